@@ -18,6 +18,7 @@ from node.cli.member.acting import (
 from node.cli.member.member_session import session
 from node.cli.member.statements import verify_statement
 from node.cli.member.typed import NOTHING, find_method, pin_program
+from node.cli.payments import read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.rpc.amounts import format_amount
 from protocol import codec
@@ -126,7 +127,9 @@ def create_order(
         memo: For the payee; everybody can read it.
         currency: Its symbol; that of the co-op without it.
     """
-    said = f"Pay {f'{amount} {currency}'.strip()} to {payee} each {every}, first on {first}"
+    minor, asset = read_typed_amount(session.client(), amount, currency or None)
+    shown = format_amount(minor, asset.decimals, asset.symbol)
+    said = f"Pay {shown} to {payee} each {every}, first on {first}"
     make_order("assets.transfer", [payee, currency, amount, memo], said, first, every, until)
 
 

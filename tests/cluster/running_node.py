@@ -12,8 +12,11 @@ from typing import Any
 from node.cluster.local import LocalNet
 from tests.cluster.real_cluster import coopd, wait_until
 
-ON_TERMINAL = "import fcntl, termios; fcntl.ioctl(0, termios.TIOCSCTTY, 0)"
-"""Makes standard input the terminal of the session, as a shell has it."""
+ON_TERMINAL = (
+    "import fcntl, signal, termios; fcntl.ioctl(0, termios.TIOCSCTTY, 0); "
+    "signal.signal(signal.SIGHUP, signal.SIG_DFL)"
+)
+"""Makes standard input the terminal of the session, as a shell has it, also when tests run under nohup."""
 
 IN_SANDBOX = "import ctypes; ctypes.CDLL(None).prctl(65, 1, 0, 0, 0)"
 """Forbids what `MemoryDenyWriteExecute=` of the systemd unit does (PR_SET_MDWE); older kernels cannot."""

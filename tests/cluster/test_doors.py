@@ -41,7 +41,7 @@ def test_a_newcomer_connects_and_reads_but_cannot_be_paid_before_an_account_exis
     connected = json.loads(coop("connect", url, "--json", home=home).stdout)
     assert connected["genesisHash"] == net.genesis.compute_hash().hex()
     address = json.loads(coop("key", "new", "eve", "--plain", "--json", home=home).stdout)["address"]
-    assert "nothing yet" in coop("me", home=home).stdout
+    assert "No money yet" in coop("me", home=home).stdout
     refused = coop("pay", address, "1", "--as", "ada", "--yes", home=net.member_home, check=False)
     assert refused.returncode == 1 and "E1230 ledger.no_account" in refused.stderr
     paid = json.loads(coop("pay", "cy", "1", "--as", "bo", "--yes", "--json", home=net.member_home).stdout)

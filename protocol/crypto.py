@@ -1,6 +1,6 @@
 """Hashes with a domain, ECDSA signatures over them, and the point arithmetic that key derivation needs.
 
-The only file that knows the curve library. It makes no chance: keys come in from outside, and nonces are
+The only file that knows libsecp256k1. It makes no chance: keys come in from outside, and nonces are
 those of RFC 6979, so one key and one digest give one signature on every machine. It does not know what is
 signed (`chain/`), how an address is made from a key policy, or where keys are kept (`node/wallet/`).
 
@@ -17,6 +17,7 @@ from typing import Any, Final, NoReturn
 from coincurve._libsecp256k1 import ffi, lib  # type: ignore[import-not-found]  # compiled, has no stub
 from coincurve.context import GLOBAL_CONTEXT
 
+from protocol import p256
 from protocol.errors import Code, Rejected
 from protocol.types import Hash32, PublicKey, Signature
 
@@ -171,9 +172,21 @@ def verify(public_key: bytes, digest: bytes, signature: bytes) -> bool:
     return bool(lib.secp256k1_ecdsa_verify(_CONTEXT, parsed, digest, point))
 
 
+def verify_any(public_key: bytes, digest: bytes, signature: bytes) -> bool:
+    """Verify a member's signature, by the scheme that its key names. Validators have secp256k1 alone."""
+    if public_key and public_key[0] in p256.SCHEMES:
+        return p256.verify(public_key, digest, signature)
+    return verify(public_key, digest, signature)
+
+
+def has_scheme(public_key: bytes) -> bool:
+    """Return whether bytes have the form of a key that can sign a transaction."""
+    return len(public_key) == PUBLIC_KEY_BYTES and public_key[0] in (2, 3, *p256.SCHEMES)
+
+
 def verify_many(items: Sequence[tuple[bytes, bytes, bytes]]) -> list[bool]:
     """Verify each (public key, digest, signature), in order: the unit of work for a worker thread."""
-    return [verify(public_key, digest, signature) for public_key, digest, signature in items]
+    return [verify_any(public_key, digest, signature) for public_key, digest, signature in items]
 
 
 def is_public_key(data: bytes) -> bool:

@@ -12,10 +12,10 @@ from typing import Final
 
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, phrase_of
-from protocol.chain.genesis import Genesis
+from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value
-from protocol.contracts import auth
+from protocol.contracts import NEWEST, auth
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.assets.records import FIAT_CLAIM
 from protocol.contracts.parameters import RAFT_RETURN
@@ -123,6 +123,7 @@ def assemble_genesis(
         Validator(o.name, public_key_of(o.consensus_key), public_key_of(o.node_key)) for o in operators
     )
     record = EpochRecord(EpochNumber(0), engine, Height(1), order_validators(validators))
+    programs = pin_versions(programs, NEWEST)
     return Genesis(name, TimeMs(time_ms), record, STATE_TREE_BITS_DEFAULT, UTC_OFFSET_SECONDS, True, programs)
 
 

@@ -18,10 +18,10 @@ from node.founding.faults import Fault, FoundingRefused
 from node.founding.number import compute_founding_number
 from node.founding.plan import Plan, read_plan
 from node.founding.programs import People, Program, make_programs
-from node.founding.sections import ENGINES, OFFICES
+from node.founding.sections import ENGINES, OFFICES, VERSIONS
 from node.terms.form import Terms
 from node.terms.toml_file import read_toml_file
-from protocol.chain.genesis import Genesis
+from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EpochRecord, Validator, order_validators
 from protocol.errors import Rejected
 from protocol.transition import apply_genesis
@@ -109,7 +109,7 @@ def _assemble(plan: Plan, people: People, programs: Sequence[Program]) -> Genesi
         choose_tree_bits(plan.members),
         plan.utc_offset_seconds,
         plan.trial,
-        tuple([program.value for program in programs]),
+        pin_versions(tuple([program.value for program in programs]), VERSIONS),
     )
 
 

@@ -31,6 +31,7 @@ class Genesis:
         is_dev: allows `dev_*` methods; never true for real money.
         programs: founding programs `[pins, calls]` or `[pins, calls, founders]`, run in order with authority
             `system("gov")` and that of the founders: whoever accepts the document accepts what they do in it.
+            The pins of the first one name the versions of builtins with which the chain begins.
     """
 
     name: str
@@ -78,6 +79,21 @@ def decode_genesis(data: bytes) -> Genesis:
         fields.flag(),
         fields.items(GENESIS_PROGRAMS_MAX),
     )
+
+
+def pin_versions(programs: tuple[Value, ...], versions: Value) -> tuple[Value, ...]:
+    """Return founding programs with which a chain begins in these (contract, version)."""
+    first, *others = programs
+    assert isinstance(first, tuple)
+    return ((versions, *first[1:]), *others)
+
+
+def list_pinned_versions(genesis: Genesis) -> tuple[Value, ...]:
+    """List the (contract, version) with which a chain begins; their form is judged with their program."""
+    match genesis.programs:
+        case ((tuple(pins), *_), *_):
+            return pins
+    return ()
 
 
 def read_founding(value: Value) -> tuple[tuple[Address, ...], Value]:

@@ -19,7 +19,7 @@ from protocol.contracts.security import contract as security
 from protocol.contracts.shares import contract as shares
 from protocol.contracts.treasury import contract as treasury
 from protocol.contracts.voting import contract as voting
-from protocol.vm.contract import Contract, Registry
+from protocol.vm.contract import Contract, Registry, Versions
 
 BUILTINS: Final[tuple[Contract, ...]] = (
     ledger.CONTRACT,
@@ -41,4 +41,9 @@ BUILTINS: Final[tuple[Contract, ...]] = (
     documents.CONTRACT,
 )
 
-REGISTRY: Final = Registry(BUILTINS, auth.has_role, grants, paused_until, find_holding=find_holding)
+LATER_VERSIONS: Final[tuple[Contract, ...]] = (auth.VERSION_2,)
+"""Oldest first. A chain runs one when its founding document pins it, or once it has decided it."""
+
+NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))
+
+REGISTRY: Final = Registry(BUILTINS, auth.has_role, grants, paused_until, LATER_VERSIONS, find_holding)

@@ -25,6 +25,7 @@ SCAN_ITEM: Final = 10
 EVENT: Final = 20
 EVENT_BYTES_PER_GAS: Final = 32
 SIGNATURE: Final = 1_000
+SIGNATURE_P256: Final = 2_500
 JOURNAL_ROW: Final = 40
 STORED_BYTE: Final = 1
 """A byte of a stored program: it is decoded and typed each time it runs."""
@@ -40,6 +41,6 @@ def compute_write_gas(size_bytes_max: int) -> int:
     return WRITE + size_bytes_max // WRITE_BYTES_PER_GAS
 
 
-def compute_envelope_gas(size_bytes: int, signatures: int) -> int:
-    """Compute the gas of a transaction before its program: its bytes and its signatures."""
-    return size_bytes // ARGUMENT_BYTES_PER_GAS + signatures * SIGNATURE
+def compute_envelope_gas(size_bytes: int, signatures: int, p256_signatures: int = 0) -> int:
+    """Compute the gas of a transaction before its program: its bytes and its signatures on each curve."""
+    return size_bytes // ARGUMENT_BYTES_PER_GAS + signatures * SIGNATURE + p256_signatures * SIGNATURE_P256

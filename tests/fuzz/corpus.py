@@ -36,6 +36,7 @@ from protocol.types import (
     TxId,
     View,
 )
+from tests.protocol.browser_keys import DEVICE, PASSKEY
 
 GENESIS_HASH = Hash32(b"g" * 32)
 KEY = SecretKey(b"\1" * 32)
@@ -120,7 +121,11 @@ def _signed(program: codec.Value) -> SignedTransaction:
     tx = Transaction("fuzz-1", (address,), 0, UNORDERED, 5, Seconds(1_000), Gas(50_000), 0, program, b"m")
     blank = assemble(tx, GENESIS_HASH, ())
     signature = TxSignature(0, crypto.public_key_of(KEY), 0, crypto.sign(KEY, blank.id))
-    return assemble(tx, GENESIS_HASH, (signature,), ((0, (1, ((0, crypto.public_key_of(KEY), 1),))),))
+    of_browsers = [
+        TxSignature(0, key.public_key, key.scheme, key.sign(blank.id)) for key in (DEVICE, PASSKEY)
+    ]
+    signatures = (signature, *of_browsers) if program is _PROGRAMS[-1] else (signature,)
+    return assemble(tx, GENESIS_HASH, signatures, ((0, (1, ((0, crypto.public_key_of(KEY), 1),))),))
 
 
 def _block(transactions: tuple[SignedTransaction, ...]) -> Block:

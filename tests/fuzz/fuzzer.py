@@ -30,7 +30,7 @@ from node.wire import (
     decode_txs,
     split,
 )
-from protocol import codec
+from protocol import codec, crypto
 from protocol.admission import ChainRules
 from protocol.chain.block import decode_block
 from protocol.chain.certificate import decode_certificate
@@ -88,6 +88,7 @@ _RECORD = EpochRecord(
 
 def _transaction(data: bytes) -> object:
     signed = decode_signed(data, GENESIS_HASH)
+    crypto.verify_many(signed.signature_checks())
     return check_admission(MemoryState(), _RULES, Seconds(500), signed)
 
 

@@ -19,6 +19,7 @@ FORBIDDEN_NAMES = {"utils", "util", "helpers", "helper", "common", "misc", "base
 CORE_STDLIB = {
     "__future__",
     "abc",
+    "base64",
     "bisect",
     "collections",
     "contextlib",
@@ -35,7 +36,7 @@ CORE_STDLIB = {
     "typing",
     "unicodedata",
 }
-CORE_FOREIGN = {"coincurve", "msgpack", "protocol"}
+CORE_FOREIGN = {"coincurve", "cryptography", "msgpack", "protocol"}
 NONDETERMINISTIC_CALLS = {
     "__import__": "import at the top of the file, where import-linter sees it",
     "eval": "write a table or a match",

@@ -10,6 +10,7 @@ from cyclopts import App, Parameter
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
+from protocol.vm.contract import Contract
 
 contract_app = App(name="contract", help="Contracts that plugins bring.")
 
@@ -37,24 +38,25 @@ def contract_check(
 
 
 @contract_app.command(name="ls")
-def contract_ls() -> None:
-    """List the contracts of the plugins that this node's settings name, with the fingerprints to vote for."""
-    from node.cli.operator.place import find_place
-    from node.plugin.loading import find_installed, load
+def contract_ls(*, builtin: bool = False) -> None:
+    """List the contracts of the plugins that this node's settings name, with the fingerprints to vote for.
 
-    rows: list[dict[str, Any]] = []
-    for name in find_place().configs[0].plugins:
-        source = find_installed(name)
-        for contract in load(source):
-            rows.append(
-                {
-                    "contract": int(contract.id),
-                    "name": contract.name,
-                    "version": contract.version,
-                    "package": source.package,
-                    "fingerprint": contract.compute_fingerprint().hex(),
-                }
-            )
+    Args:
+        builtin: List the later versions of builtin contracts that this release has, instead.
+    """
+    from node.cli.operator.place import find_place
+
+    rows = [
+        {
+            "contract": int(contract.id),
+            "name": contract.name,
+            "version": contract.version,
+            "package": package,
+            "fingerprint": contract.compute_fingerprint().hex(),
+        }
+        for contract, package in _list_versions(() if builtin else find_place().configs[0].plugins)
+        if builtin or package
+    ]
     lines = [
         f"{r['contract']:>5} {r['name']:<16} version {r['version']:<4} {r['package']:<24} {r['fingerprint']}"
         for r in rows
@@ -64,7 +66,7 @@ def contract_ls() -> None:
 
 @contract_app.command(name="decide")
 def contract_decide(number: int, version: int, /, *, from_height: int = 0, board: Path | None = None) -> None:
-    """Decide, with the keys of the council, that a version of a plugin's contract runs; 0 takes it out.
+    """Decide, with the keys of the council, that a version of a contract runs; 0 takes a plugin's out.
 
     Args:
         number: Of the contract.
@@ -148,19 +150,24 @@ def contract_installed(number: int, version: int, /) -> None:
     session.terminal.show(said, "\n".join(f"{one['operator']} has it" for one in said))
 
 
+def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:
+    """List what a chain can decide to run, each with its package; empty: it comes with this program."""
+    from node.plugin.loading import find_installed, load
+    from protocol.contracts import LATER_VERSIONS
+
+    of_plugins = [(one, source.package) for source in map(find_installed, plugins) for one in load(source)]
+    return [*[(one, "") for one in LATER_VERSIONS], *of_plugins]
+
+
 def _find(plugins: tuple[str, ...], number: int, version: int) -> tuple[bytes, str]:
     """Return fingerprint and package of a version that the settings bring.
 
     Raises:
         Failure: they bring none.
     """
-    from node.plugin.loading import find_installed, load
-
-    for name in plugins:
-        source = find_installed(name)
-        for contract in load(source):
-            if (contract.id, contract.version) == (number, version):
-                return contract.compute_fingerprint(), source.package
+    for contract, package in _list_versions(plugins):
+        if (contract.id, contract.version) == (number, version):
+            return contract.compute_fingerprint(), package
     raise Failure(
         f"Contract {number} in version {version} is not here.",
         f"the setting plugins names: {', '.join(plugins) or 'nothing'}.",

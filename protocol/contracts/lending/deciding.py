@@ -278,12 +278,16 @@ def _get_decider(ctx: Context, product: Product, record: Member) -> Address | No
         CallFailed: COMMITTEE.
     """
     actor = get_committee_actor(ctx, product, record)
-    asks_all = product.decided_by == BY_VOTE or (
-        product.decided_by == INSIDERS_BY_VOTE and is_insider(ctx.view, product, record)
-    )
-    if actor is not None and asks_all:
+    if is_for_members(ctx.view, product, record) and actor is not None:
         fail(COMMITTEE, "lending.decided_by", product.decided_by, actor)
     return actor
+
+
+def is_for_members(view: View, product: Product, record: Member) -> bool:
+    """Return whether members decide on a loan by a vote, and no committee."""
+    return product.decided_by == BY_VOTE or (
+        product.decided_by == INSIDERS_BY_VOTE and is_insider(view, product, record)
+    )
 
 
 def get_committee_actor(ctx: Context, product: Product, record: Member) -> Address | None:

@@ -142,7 +142,7 @@ def _of(key: bytes) -> int:
 
 
 def get_versions(view: View) -> Versions:
-    """Return the versions that the next block runs, besides those with which the chain began."""
+    """Return the versions that the next block runs, besides the first ones of builtins."""
     row = VERSIONS.peek(view, VERSIONS.prefix)
     return () if row is None else row[1]
 
@@ -154,6 +154,14 @@ def get_running(view: View, contract: int) -> tuple[Hash32, str]:
     return row[2], row[3]
 
 
+def put_in_force(view: View, contract: int, version: int, fingerprint: Hash32, package: str = "") -> None:
+    """Let a version of a contract run from now on."""
+    others = [pair for pair in get_versions(view) if pair[0] != contract]
+    VERSIONS.put(view, VERSIONS.prefix, (SCHEMA, tuple(sorted([*others, (contract, version)]))))
+    if version != RETIRED:
+        RUNNING.put(view, RUNNING.key(contract), (SCHEMA, version, fingerprint, package))
+
+
 def settle_upgrades(view: View, height: int, time: int, record: EpochRecord, registry: Registry) -> None:
     """Put upgrades whose height is next in force, if enough validators have them."""
     for key, row in list(UPGRADES.scan(view)):
@@ -161,11 +169,7 @@ def settle_upgrades(view: View, height: int, time: int, record: EpochRecord, reg
             continue
         contract = _of(key)
         if _may_begin(view, contract, row, record, registry):
-            others = [pair for pair in get_versions(view) if pair[0] != contract]
-            versions = tuple(sorted([*others, (contract, row[1])]))
-            VERSIONS.put(view, VERSIONS.prefix, (SCHEMA, versions))
-            if row[1] != RETIRED:
-                RUNNING.put(view, RUNNING.key(contract), (SCHEMA, row[1], row[2], row[7]))
+            put_in_force(view, contract, row[1], row[2], row[7])
             _clear(view, contract)
         elif row[5] == UPGRADE_RETRIES_MAX:
             _clear(view, contract)

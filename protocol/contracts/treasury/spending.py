@@ -112,6 +112,11 @@ def _check_line(ctx: Context, row: LineRow, amount: int) -> None:
         fail(BUDGET, "treasury.budget", left, amount)
 
 
+def count_approvals_needed(amount: int, first: int, second: int) -> int:
+    """Return how many approve a payment, by the two tiers of its asset."""
+    return 1 if amount <= first else 2 if amount <= second else 3
+
+
 def approve(ctx: Context, number: int) -> Value:
     """Approve a payment; the last approval pays it when it has no delay. Returns the state.
 
@@ -127,7 +132,7 @@ def approve(ctx: Context, number: int) -> Value:
     asset = get_fund(view, line[1])[3]
     _, first, second, delay = TIERS.get(view, TIERS.key(asset)) or (SCHEMA, 0, 0, DELAY_SECONDS_DEFAULT)
     amount = row[3]
-    needed = 1 if amount <= first else 2 if amount <= second else 3
+    needed = count_approvals_needed(amount, first, second)
     is_gov = ctx.environment.system == GOV.name
     approvals = row[7]
     if not is_gov:

@@ -12,6 +12,7 @@ from functools import cache
 from typing import Final
 
 from node.catalog_cli import COMMAND_SENTENCES
+from node.catalog_desk import DESK_SENTENCES
 from node.catalog_founding import FOUNDING_SENTENCES
 from node.catalog_operation import OPERATION_SENTENCES
 from node.catalog_store import STORE_SENTENCES
@@ -57,6 +58,7 @@ SENTENCES: Final = (
     ("Nothing was sent", "没有发送"),
     ("No key was saved", "没有保存密钥"),
     *COMMAND_SENTENCES,
+    *DESK_SENTENCES,
     *OPERATION_SENTENCES,
     *FOUNDING_SENTENCES,
     *TERMS_SENTENCES,

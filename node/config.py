@@ -81,6 +81,20 @@ class Config:
     gateway_open: bool = _key(
         False, "whether callers from elsewhere may come without a token: for totals, and own rows"
     )
+    gateway_tls_certificate: str = _key(
+        "", "PEM file with a certificate and its chain: the gateway serves https too; none when empty"
+    )
+    gateway_tls_key: str = _key("", "PEM file with the key of that certificate")
+    gateway_tls_host: str = _key("0.0.0.0", "address of https")
+    gateway_tls_port: int = _key(9443, "port of https")
+    gateway_page: bool = _key(True, "whether the gateway serves the members' page")
+    page_name: str = _key("", "name of the co-op on the page and on letters; that of the chain when empty")
+    page_domain: str = _key(
+        "", "domain of members' passkeys, the same at all operators and for ever; the page's host when empty"
+    )
+    page_origins: tuple[str, ...] = _key(
+        (), "pages of operators outside page_domain at which its passkeys sign, such as https://south.example"
+    )
     log_level: str = _key("info", "debug, info, warning or error")
     log_format: str = _key("auto", "json, text, or auto: text on a terminal and json elsewhere")
     scrub_share_pct: int = _key(
@@ -149,6 +163,12 @@ class Config:
     def evidence_path(self) -> Path:
         """File of the evidence that waits for a block."""
         return self.home / "evidence.bin"
+
+    @property
+    def tls_paths(self) -> tuple[Path, ...]:
+        """Certificate and key of the gateway, which may be one file; none without https."""
+        names = (self.gateway_tls_certificate, self.gateway_tls_key or self.gateway_tls_certificate)
+        return tuple(self.home / Path(name).expanduser() for name in names if self.gateway_tls_certificate)
 
     @property
     def token_path(self) -> Path:

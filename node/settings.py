@@ -1,9 +1,10 @@
 """The settings in force in a running node, and what of them it takes when SIGHUP tells it to read them again.
 
 Peers and log are taken at once. The gateway is started anew when something that it reads has changed, its
-token too. All else waits for the next start of the node, and the log says so.
+token and certificate too. All else waits for the next start of the node, and the log says so.
 """
 
+import ssl
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import fields, replace
@@ -26,7 +27,7 @@ class Settings:
         renew_gateway: starts the gateway anew; None when this process has none.
     """
 
-    __slots__ = ("_read", "_renew_gateway", "_token", "config")
+    __slots__ = ("_read", "_renew_gateway", "_secrets", "config")
 
     def __init__(
         self, config: Config, read: Callable[[], Config], renew_gateway: Callable[[], None] | None = None
@@ -34,35 +35,58 @@ class Settings:
         self.config = config
         self._read = read
         self._renew_gateway = renew_gateway
-        self._token = _read_token(config)
+        self._secrets = _read_secrets(config)
 
     def reload(self) -> None:
         """Read the settings again and take what can be taken; what cannot be read changes nothing."""
         log = get_logger("settings")
         try:
             found = self._read()
+            check_certificate(found)
         except OperationError as failure:
             log.error("settings.refused", what=failure.what, why=failure.why, do=failure.do)
             return
         changed = {f.name for f in fields(Config) if getattr(self.config, f.name) != getattr(found, f.name)}
-        token = _read_token(found)
+        secrets = _read_secrets(found)
         of_gateway = {name for name in changed if _is_of_gateway(name)} if self._renew_gateway else set()
-        if self._renew_gateway and (of_gateway or changed & LOG or token != self._token):
+        if self._renew_gateway and (of_gateway or changed & LOG or secrets != self._secrets):
             self._renew_gateway()
         taken = changed & TAKEN | of_gateway
         self.config = replace(self.config, **{name: getattr(found, name) for name in taken})
-        self._token = token
+        self._secrets = secrets
         if changed & LOG:
             set_up(found.log_level, found.log_format)
         waiting = sorted(changed - taken)
         (log.warning if waiting else log.info)("settings.read", taken=sorted(taken), need_restart=waiting)
 
 
+def check_certificate(config: Config) -> None:
+    """Check that the gateway could serve https, if it shall.
+
+    Raises:
+        OperationError: gateway.certificate.
+    """
+    if not config.tls_paths:
+        return
+    certificate, key = config.tls_paths
+    try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
+    except OSError as failure:
+        raise OperationError(
+            "gateway.certificate",
+            "The certificate of the gateway cannot be used.",
+            f"{certificate} with the key {key}: {failure.strerror}.",
+            "name PEM files without a passphrase in gateway_tls_certificate and gateway_tls_key",
+        ) from None
+
+
 def _is_of_gateway(name: str) -> bool:
-    return name.startswith(("gateway_", "metrics_")) and name != "gateway_with_node"
+    return name.startswith(("gateway_", "metrics_", "page_")) and name != "gateway_with_node"
 
 
-def _read_token(config: Config) -> bytes:
-    with suppress(OSError):
-        return config.token_path.read_bytes()
-    return b""
+def _read_secrets(config: Config) -> list[bytes]:
+    contents = []
+    for path in (config.token_path, *config.tls_paths):
+        with suppress(OSError):
+            contents.append(path.read_bytes())
+    return contents

@@ -16,8 +16,11 @@ from node.cli.member.acting import ask_all_at, find_gas_terms, open_actor, say_f
 from node.cli.member.board import multisig_app, treasury_app
 from node.cli.member.calls import call_contract, query_contract
 from node.cli.member.cash import cash_app, escrow_app, order_app, show_statement
+from node.cli.member.claiming import claim_account
 from node.cli.member.connecting import connect, show_nodes
 from node.cli.member.credit import credit_app
+from node.cli.member.desk import desk_app
+from node.cli.member.devices import device_app
 from node.cli.member.epoch_chain import Fork
 from node.cli.member.explain import explain_transaction
 from node.cli.member.found import found_app
@@ -38,6 +41,7 @@ from node.cli.member.product import product_app
 from node.cli.member.proving import prove
 from node.cli.member.receipts import load_bundle
 from node.cli.member.savings import savings_app
+from node.cli.member.served_page import verify_page
 from node.cli.member.sponsors import sponsor_app
 from node.cli.member.statements import export_statement
 from node.cli.member.verifying import verify_app
@@ -60,7 +64,6 @@ from node.rpc.payment_uri import BadPaymentUri, parse_payment_uri
 from protocol.addresses import format_address, format_tx_id
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.members.records import APPLICANT
-from protocol.contracts.policies import address_of_key
 
 PLUGINS = "COOP_PLUGINS"
 """In the environment: distributions of the co-op's own contracts, NAME==VERSION, separated by commas."""
@@ -75,6 +78,10 @@ app.command(papers_app)
 app.command(product_app)
 app.command(sponsor_app)
 app.command(found_app)
+app.command(desk_app)
+app.command(device_app)
+app.command(claim_account, name="claim")
+verify_app.command(verify_page, name="page")
 app.command(connect)
 app.command(show_nodes, name="nodes")
 app.command(call_contract, name="call")
@@ -93,8 +100,7 @@ for command_name, command in vote_commands.items():
 @app.command
 def me() -> None:
     """Show your address and all that you have, as it was at one height."""
-    name = session.home.pick_key(session.acts_as)
-    address = address_of_key(session.home.keyring.entry(name).public_key)
+    name, address = session.me()
     text = format_address(address, session.home.chain().hrp)
     client = session.client()
     height, balances = ask_all_at(client, "assets_balances", "asset", address=text)

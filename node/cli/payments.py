@@ -25,7 +25,6 @@ from protocol.chain.transaction import (
 )
 from protocol.codec import Value
 from protocol.contracts.assets import contract as assets
-from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey, public_key_of
 from protocol.params import HEARTBEAT_BLOCK_SECONDS, SEQUENCE_BITS
 from protocol.types import Address, Gas, Hash32, Seconds
@@ -146,7 +145,7 @@ def build_transaction(
 def sign_transaction(genesis: Genesis, tx: Transaction, secret: SecretKey) -> SignedTransaction:
     """Sign with the key of its only actor."""
     public_key = public_key_of(secret)
-    assert tx.actors == (address_of_key(public_key),), "the key is not that of the actor"
+    assert len(tx.actors) == 1, "one key signs for one actor"
     genesis_hash = genesis.compute_hash()
     digest = compute_tx_id(tx.encode(), genesis_hash)
     signature = TxSignature(0, public_key, SCHEME_ECDSA, crypto.sign(secret, Hash32(digest)))

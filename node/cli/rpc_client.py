@@ -116,6 +116,14 @@ class RpcClient:
             raise self._unusable("its answer is not JSON-RPC")
         return answer["result"]
 
+    def get(self, path: str) -> bytes:
+        """Return what this gateway serves at a path, whatever the status.
+
+        Raises:
+            Failure: it does not answer.
+        """
+        return self._request("GET", path, None, sends=False)[1]
+
     def close(self) -> None:
         """Close the connection."""
         self._connection.close()
@@ -127,11 +135,11 @@ class RpcClient:
         self._connection.connect()
         self._connection.sock.settimeout(self.timeout)
 
-    def _post(self, body: bytes, *, sends: bool) -> Any:
+    def _request(self, method: str, path: str, body: bytes | None, *, sends: bool) -> tuple[int, bytes]:
         try:
             if self._connection.sock is None:
                 self._connect()
-            self._connection.request("POST", self._path, body, self._headers)
+            self._connection.request(method, path, body, self._headers)
             response = self._connection.getresponse()
             data = response.read(ANSWER_BYTES_MAX + 1)
         except (OSError, http.client.HTTPException) as failure:
@@ -148,10 +156,14 @@ class RpcClient:
         if len(data) > ANSWER_BYTES_MAX:
             self._connection.close()  # what is left of the answer would stand before the next one
             raise self._unusable(f"its answer has more than {ANSWER_BYTES_MAX:,} bytes, the limit")
+        return response.status, data
+
+    def _post(self, body: bytes, *, sends: bool) -> Any:
+        status, data = self._request("POST", self._path, body, sends=sends)
         try:
             return msgspec.json.decode(data)
         except msgspec.DecodeError:
-            raise self._unusable(f"HTTP {response.status}, and no JSON") from None
+            raise self._unusable(f"HTTP {status}, and no JSON") from None
 
     def _unusable(self, why: str) -> Failure:
         return Failure(

@@ -61,6 +61,11 @@ class LocalNode(msgspec.Struct):
         """Return the address of its gateway."""
         return f"http://127.0.0.1:{self.gateway_port}"
 
+    @property
+    def page(self) -> str:
+        """Return the address of the members' page: by name, since passkeys refuse numbers."""
+        return f"http://localhost:{self.gateway_port}/"
+
     def status(self, timeout_seconds: float = 2.0) -> Status | None:
         """Ask the daemon how it is; None when it does not answer."""
         try:
@@ -357,6 +362,7 @@ def _write_node(
         listen_port=node.listen_port,
         gateway_port=node.gateway_port,
         gateway_with_node=False,
+        page_name=genesis.name.replace("-", " ").title(),
         peers=peers,
     )
     (home / CONFIG_FILE).write_text(render(replace(config, **settings)), encoding="utf-8")  # type: ignore[arg-type]

@@ -90,7 +90,7 @@ LINES: Final = (
 )
 
 COOP: Final = Coop("sacco", (Currency(CURRENCY, "CNY", 2),), PAR)
-OFFICES: Final = ("board", "treasurer", "registrar", "auditor", "compliance", "credit", LOAN_OFFICER)
+OFFICES: Final = ("board", "treasurer", "registrar", "auditor", "compliance", "credit", LOAN_OFFICER, "desk")
 SAVINGS: Final = (
     {"like": "book", "name": "savings book", "rate": {"0": "2 %", "10,000": "2.5 %"}},
     {"like": "notice", "name": "thirty days"},
@@ -278,6 +278,7 @@ def _offices() -> Value:
         *(call("members.grant_role", demo_address(name), "credit", 0) for name in CREDIT),
         call("members.grant_role", demo_address("lou"), LOAN_OFFICER, 0),
         call("members.grant_role", demo_address("ren"), "registrar", 0),
+        *(call("members.grant_role", demo_address(name), "desk", 0) for name in ("till", "desk")),
         call("members.grant_role", demo_address("audit"), "auditor", 0),
         call("members.grant_role", demo_address("lex"), "compliance", 0),
         call("auth.open", board),

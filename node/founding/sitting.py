@@ -26,7 +26,7 @@ from node.wallet.derivation import BOARD_KEY_INDEX, compute_member_key
 from node.wallet.phrase import Phrase
 from protocol.crypto import SecretKey
 
-OFFICES: Final = ("cashier", "custodian", "registrar", "treasurer", "credit", "loan_officer")
+OFFICES: Final = ("cashier", "custodian", "registrar", "desk", "treasurer", "credit", "loan_officer")
 """What the founder does alone until others do it."""
 
 

@@ -57,7 +57,7 @@ class Denied:
     do: str
 
 
-_OTHER_NAME: Final = Denied(
+OTHER_NAME: Final = Denied(
     403,
     "this gateway does not go by that host name",
     "its operator can add it to gateway_names in coopd.toml",
@@ -124,7 +124,7 @@ def judge(
     """
     host = headers.get("host", "")
     if name_of(host) not in door.names:
-        return _OTHER_NAME
+        return OTHER_NAME
     origin = headers.get("origin")
     if origin is not None and not _is_own_origin(origin, host, door):
         return _OTHER_ORIGIN

@@ -1,11 +1,29 @@
 """What a method raises when it refuses: a slug of the catalogue with its numbers; its form on the wire."""
 
-from typing import Any
+from collections.abc import Callable
+from typing import Any, Final
 
 from node.catalog import Entry, by_code, by_slug, fill
 from protocol.chain.receipt import Receipt
 from protocol.errors import Rejected
+from protocol.money import date_from_days
 from protocol.vm.contract import Registry
+
+MONEY_RULES: Final = frozenset(
+    {
+        *("assets.cap", "assets.daily_limit", "assets.float_limit", "grants.per_call", "grants.per_period"),
+        *("ledger.close_empty", "ledger.exceeds_hold", "ledger.nonneg_credit", "ledger.nonneg_debit"),
+        *("lending.auto_max", "lending.coverage_bp", "lending.fee", "lending.liquid", "lending.principal"),
+        *("lending.cap", "lending.cover_seen", "lending.forgive_max", "lending.score_limit"),
+        *("lending.shares", "lending.waive_max", "security.savings"),
+        *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),
+        *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),
+        *("treasury.budget", "treasury.line_used", "treasury.surplus", "treasury.tiers"),
+    }
+)
+"""Rules whose limit and actual value are amounts."""
+DAY_RULES: Final = frozenset({"members.kyc_until", "shares.redeem_after"})
+"""Rules whose limit and actual value are days of the co-op's calendar."""
 
 
 class RpcFailure(Exception):
@@ -53,6 +71,17 @@ def failure_of_receipt(receipt: Receipt, registry: Registry) -> RpcFailure:
 def room_left(limit: int | str | bytes | None) -> int | str | bytes | None:
     """Return a limit as people read it: what was passed before leaves nothing, not less than that."""
     return max(limit, 0) if isinstance(limit, int) else limit
+
+
+def say_bound(rule: str, value: int | str | bytes | None, say_amount: Callable[[int], str]) -> str | None:
+    """Write the limit of a rule, or what was found instead, if it is a day, an amount or a ratio."""
+    if not isinstance(value, int):
+        return None
+    if rule in DAY_RULES:
+        return "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
+    if rule in MONEY_RULES:
+        return say_amount(value)
+    return f"{value // 100:,}.{value % 100:02} %" if rule.endswith("_bp") else None
 
 
 def error_object(entry: Entry, params: dict[str, Any], language: str) -> dict[str, Any]:

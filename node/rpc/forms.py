@@ -19,7 +19,7 @@ from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.types import Address
-from protocol.vm.program import NO_ACTOR
+from protocol.vm.program import NO_ACTOR, TAG_LIST
 
 
 class Form(msgspec.Struct, rename="camel"):
@@ -227,13 +227,19 @@ def transaction_form(signed: SignedTransaction, facts: ChainFacts) -> TxForm:
     )
 
 
-def memo_text(memo: bytes) -> str:
-    """Write a memo as text where it is text, else as 0x-hex."""
+def read_words(memo: bytes) -> str | None:
+    """Return a memo that is text; None for a sealed one, and for other bytes."""
     try:
         text = memo.decode("utf-8")
     except UnicodeDecodeError:
-        return to_hex(memo)
-    return text if all(char >= " " for char in text) else to_hex(memo)
+        return None
+    return text if all(char >= " " for char in text) else None
+
+
+def memo_text(memo: bytes) -> str:
+    """Write a memo as text where it is text, else as 0x-hex."""
+    words = read_words(memo)
+    return to_hex(memo) if words is None else words
 
 
 def program_form(program: Value, actors: list[str], facts: ChainFacts) -> list[CallForm]:
@@ -259,12 +265,19 @@ def _instruction_form(instruction: Value, actors: list[str], facts: ChainFacts) 
                 return CallForm(str(contract_id), str(method_id), name, plain_json(arguments))
             contract, method = known
             named = {
-                camel(declared.name): kind_json(declared.kind, value, facts.hrp)
+                camel(declared.name): kind_json(declared.kind, _untag(value), facts.hrp)
                 for declared, value in zip(method.arguments, arguments, strict=True)
             }
             return CallForm(contract.name, camel(method.name), name, named)
         case _:
             return CallForm("?", "?", None, plain_json(instruction))
+
+
+def _untag(argument: Value) -> Value:
+    """Return an argument without the tags of its lists, which are none of their items."""
+    if isinstance(argument, tuple) and argument[:1] == (TAG_LIST,):
+        return tuple(map(_untag, argument[1:]))
+    return argument
 
 
 def receipt_form(receipt: Receipt, facts: ChainFacts) -> ReceiptForm:

@@ -26,9 +26,11 @@ from node.rpc.dispatch import TRUSTED_LIMITS
 from node.rpc.exposition import Exposition
 from node.rpc.http_protocol import BoundedHttp
 from node.rpc.methods.table import build_methods
+from node.rpc.page_files import Site
 from node.rpc.server import KEEP_ALIVE_SECONDS, Web
 from node.rpc.service import News, Service, facts_of
 from node.rpc.subscriptions import QUIET_SECONDS
+from node.settings import check_certificate
 from node.store.store import Store
 from protocol.contracts import REGISTRY
 
@@ -59,8 +61,9 @@ def open_door(config: Config) -> Door:
     """Return who may call, from the settings and the token file.
 
     Raises:
-        OperationError: gateway.no_token: it would be open to the network without one.
+        OperationError: gateway.no_token: it would be open to the network without one; gateway.certificate.
     """
+    check_certificate(config)
     token = _read_token(config.token_path)
     if not is_loopback(config.gateway_host) and token is None:
         raise OperationError(
@@ -95,7 +98,7 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
     log = get_logger("gateway")
     news = News()
     daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
-    service = Service(store, facts_of(store.genesis(), REGISTRY), daemon, news)
+    service = Service(store, facts_of(store.genesis(), REGISTRY), daemon, news, _read_site(config))
 
     def on_bug(method: str, bug: BaseException) -> None:
         log.error("method_failed", method=method, exc_info=bug)
@@ -106,11 +109,16 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
     if config.metrics_port:
         metrics = configure_server(web.metrics_app(), "127.0.0.1", config.metrics_port)
         beside.append(asyncio.create_task(_SecondServer(metrics).serve()))
+    if config.tls_paths:
+        secure = configure_server(web.app(), config.gateway_tls_host, config.gateway_tls_port)
+        secure.ssl_certfile, secure.ssl_keyfile = config.tls_paths
+        beside.append(asyncio.create_task(_SecondServer(secure).serve()))
     log.info(
         "gateway_started",
         host=config.gateway_host,
         port=config.gateway_port,
         metrics_port=config.metrics_port,
+        page=f"http://localhost:{config.gateway_port}/" if config.gateway_page else None,
         # What programs of this machine need, unless the chain is one of development.
         token_file=None if door.trusts_machine else str(config.token_path),
         pid=os.getpid(),
@@ -121,6 +129,12 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
         for task in beside:
             task.cancel()
     log.info("gateway_stopped")
+
+
+def _read_site(config: Config) -> Site:
+    domain = name_of(read_origin(config.page_domain).partition("://")[2])
+    origins = tuple(map(read_origin, config.page_origins))
+    return Site(config.gateway_page, config.page_name, config.operator, domain, origins)
 
 
 class _SecondServer(uvicorn.Server):

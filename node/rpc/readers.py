@@ -1,4 +1,4 @@
-"""What a caller may read: every method is public, shows own rows, or is for trusted callers alone.
+"""What a caller may read: every method is public, shared in the co-op, of own rows, or for trusted callers.
 
 A method that is not named here is for trusted callers alone, so a new one tells nobody anything until it is
 named. Where the members decided that their books are public (`books_public`, a parameter of the registry),
@@ -25,9 +25,10 @@ from node.rpc.sign_in import check_now
 from node.rpc.values import from_hex, read_address
 from protocol.addresses import parse_tx_id
 from protocol.chain.transaction import decode_signed, decode_transaction
+from protocol.contracts.auth import is_open
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS
-from protocol.contracts.members.records import find_by_account
+from protocol.contracts.members.records import ACTIVE, find_by_account, get_member
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS
 from protocol.errors import Rejected
@@ -50,12 +51,17 @@ savings_liquidity savings_product savings_products savings_rates savings_total s
 shares_class shares_classes shares_price shares_year
 treasury_actuals treasury_budget treasury_cashFlow treasury_closedYear treasury_fund treasury_funds
 treasury_line treasury_report treasury_tiers tx_getSignBytes tx_submit tx_submitAndWait
+claim_offer claim_prepare member_findKey page_getSetup tx_explainFailure
 util_decodeAddress util_formatAmount util_parseUri
 voting_byState voting_candidates voting_count voting_election voting_hearing voting_policies
 voting_policy voting_program voting_proposal voting_ranking voting_tally
 """
 PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 """Totals, products, rules, proposals and what proves them; and what changes nothing but by a signature."""
+
+FOR_ACCOUNTS: Final = frozenset({"assets_getCashiers", "member_getPayee"})
+"""For everybody who has an account."""
+FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_waiting"})
 
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 
@@ -119,9 +125,10 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         _is_address,
         """assets_balance assets_balances assets_statement audit_export auth_account auth_roles
         gov_getEligibility gov_getPower gov_getVote grants_byGrantee grants_byGrantor loan_list loan_quote
-        member_getCredit member_getStatement savings_get tx_list""",
+        assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list""",
     ),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
+    **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork"),
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of(
@@ -144,8 +151,8 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         lending_state loan_get loan_getSchedule security_case security_collateral security_cover
         security_guarantees""",
     ),
-    **_all_of("account", _is_row_of(ACCOUNTS), "savings_account savings_getStatement"),
-    **_all_of("id", _is_transaction, "tx_get tx_getReceipt"),
+    **_all_of("account", _is_row_of(ACCOUNTS), "savings_account savings_export savings_getStatement"),
+    **_all_of("id", _is_transaction, "audit_explain tx_get tx_getReceipt"),
     **_all_of("tx", _is_body, "tx_simulate"),
     **_all_of("key", _is_key, "proof_get"),
 }
@@ -172,7 +179,11 @@ def check_reader(call: Call, name: str, params: Any) -> None:
         RpcFailure: rpc.not_yours, signin.expired, signin.wrong_key; what a wrong param gives.
         Rejected: a param is not what it must be.
     """
-    if call.caller.trust is Trust.TRUSTED or name in PUBLIC:
+    if (
+        call.caller.trust is Trust.TRUSTED
+        or name in PUBLIC
+        or (name == "loan_quote" and params.address is None)
+    ):
         return
     if name in BY_TOPIC:
         check_topic(call, parse_topic(params.topic, params.filter, call.facts))
@@ -184,7 +195,17 @@ def check_reader(call: Call, name: str, params: Any) -> None:
         param, owns = OWN[name]
         if owns(call, own, getattr(params, param)):
             return
-    raise RpcFailure("rpc.not_yours", method=name)
+    if own is None or not _is_shared_with(call, own, name):
+        raise RpcFailure("rpc.not_yours", method=name)
+
+
+def _is_shared_with(call: Call, own: Address, name: str) -> bool:
+    """Anybody can make a key and sign in with it: what the co-op shares needs an account, or a membership."""
+    with call.view() as view:
+        if name in FOR_ACCOUNTS:
+            return is_open(view, own)
+        member = find_by_account(view, own) if name in FOR_ACTIVE_MEMBERS else None
+        return member is not None and get_member(view, member).status == ACTIVE
 
 
 def check_topic(call: Call, topic: Topic) -> None:
@@ -193,11 +214,16 @@ def check_topic(call: Call, topic: Topic) -> None:
     Raises:
         RpcFailure: rpc.not_yours, signin.expired, signin.wrong_key.
     """
-    if call.caller.trust is Trust.TRUSTED or topic.name in PUBLIC_TOPICS or _are_books_public(call):
+    if topic.name in PUBLIC_TOPICS or reads_everything(call):
         return
     own = _own_address(call)
     if own is None or topic.address != own:
         raise RpcFailure("rpc.not_yours", method=f"the topic {topic.name}")
+
+
+def reads_everything(call: Call) -> bool:
+    """Return whether a caller may see the rows of all members."""
+    return call.caller.trust is Trust.TRUSTED or _are_books_public(call)
 
 
 def _are_books_public(call: Call) -> bool:

@@ -5,6 +5,7 @@ read only as far as its limit.
 """
 
 import asyncio
+import gzip
 import re
 import time
 from collections.abc import AsyncIterator
@@ -24,11 +25,13 @@ from node.catalog import by_number, by_slug, choose_language
 from node.config import VERSION
 from node.ipc.messages import AskStatus, Status
 from node.log import get_logger
-from node.rpc.access import METRICS_CLOSED, Caller, Denied, Door, Trust, judge, name_of
+from node.rpc.access import METRICS_CLOSED, OTHER_NAME, Caller, Denied, Door, Trust, judge, name_of
 from node.rpc.dispatch import ANONYMOUS_LIMITS, TRUSTED_LIMITS, Dispatcher, Limits, Method
 from node.rpc.events import EventFilter, parse_cursor, parse_topic
 from node.rpc.exposition import Exposition
 from node.rpc.failure import RpcFailure, error_object, failure_of
+from node.rpc.page_files import load_page
+from node.rpc.pages import PATHS, Pages, takes_gzip
 from node.rpc.readers import check_topic
 from node.rpc.service import Call, Service
 from node.rpc.sign_in import SCHEME, check_now, check_place, read_proof
@@ -41,6 +44,9 @@ ANSWERS_RUNNING_MAX: Final = 1_024
 BODY_TIMEOUT_SECONDS: Final = 30
 WEBSOCKETS_MAX: Final = 256
 KEEP_ALIVE_SECONDS: Final = 15
+PACKED_BYTES_MIN: Final = 1_024
+PACKED_BYTES_MAX: Final = 1024 * 1024
+"""Answers that are packed: smaller ones gain nothing, larger ones would keep other callers waiting."""
 RETRY_MS: Final = 1_000
 COOKIE: Final = "coop_member"
 """Holds a member's proof for `/events` alone: a page cannot give headers to its EventSource."""
@@ -62,6 +68,7 @@ class Web:
         self._service = service
         self._methods = methods
         self._door = door
+        self._pages = Pages(service.site)
         self._numbers = exposition
         self._dispatcher: Dispatcher[Call] = Dispatcher(methods, self._count_call, on_bug)
         self._running = 0
@@ -80,6 +87,7 @@ class Web:
                 Route("/metrics", self._metrics, methods=["GET"]),
                 Route("/version", self._version, methods=["GET"]),
                 Route("/e/{number}", self._explain, methods=["GET"]),
+                *[Route(path, self._page, methods=["GET"]) for path in PATHS],
                 WebSocketRoute("/ws", self._ws),
             ],
             middleware=[
@@ -127,7 +135,15 @@ class Web:
             self._numbers.observe_body(time.perf_counter() - began)
         if answer is None:
             return Response(status_code=204)
+        if PACKED_BYTES_MIN <= len(answer) <= PACKED_BYTES_MAX and takes_gzip(request):
+            return Response(gzip.compress(answer, 1), 200, {"Content-Encoding": "gzip"}, "application/json")
         return Response(answer, media_type="application/json")
+
+    async def _page(self, request: Request) -> Response:
+        """Serve the page also where calls are refused: it then says which setting opens the gateway."""
+        if name_of(request.headers.get("host", "")) not in self._door.names:
+            return _denied(OTHER_NAME, _language_of(request))
+        return self._pages.answer(request)
 
     async def _ws(self, socket: WebSocket) -> None:
         language = _language_of(socket)
@@ -226,7 +242,9 @@ class Web:
         return Response(self._numbers.write(await self._status()), media_type="text/plain; version=0.0.4")
 
     async def _version(self, request: Request) -> Response:
-        return _json({"version": VERSION, "chainId": self._service.facts.chain_id}, 200)
+        return _json(
+            {"version": VERSION, "chainId": self._service.facts.chain_id, "page": load_page().digest}, 200
+        )
 
     async def _explain(self, request: Request) -> Response:
         text = request.path_params["number"]

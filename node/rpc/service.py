@@ -5,6 +5,7 @@ use it. No read transaction is held while anything is awaited; what was committe
 """
 
 import asyncio
+import time
 from collections import OrderedDict
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -15,15 +16,17 @@ from node.ipc.client import DaemonClient, DaemonUnreachable
 from node.ipc.messages import Admin, Answer, Request, Verdict
 from node.rpc.access import Caller
 from node.rpc.failure import RpcFailure
+from node.rpc.page_files import Site
 from node.rpc.values import read_address
+from node.rpc.waiting_room import WaitingRoom
 from node.store.sound import RowDamaged, SoundReader
 from node.store.store import Store
-from protocol.addresses import HRP_MAIN, HRP_TEST
+from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.members.records import find_by_account
 from protocol.errors import Rejected
-from protocol.types import Hash32, Height, TimeMs, TxId
+from protocol.types import Address, Hash32, Height, Seconds, TimeMs, TxId
 from protocol.vm.contract import Registry
 from protocol.vm.view import StateReader, View
 
@@ -74,11 +77,13 @@ class News:
 class Service:
     """Hold what the methods of one gateway share."""
 
-    def __init__(self, store: Store, facts: ChainFacts, daemon: DaemonClient, news: News) -> None:
+    def __init__(self, store: Store, facts: ChainFacts, daemon: DaemonClient, news: News, site: Site) -> None:
         self.store = store
         self.facts = facts
         self.daemon = daemon
         self.news = news
+        self.site = site
+        self.waiting = WaitingRoom()
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._receipts: dict[TxId, set[asyncio.Future[Receipt]]] = {}
         self._receipts_height = Height(0)
@@ -245,6 +250,20 @@ class Call:
             if state is None:
                 raise RpcFailure("chain.pruned", asked=height, oldest=self.store.oldest_state())
             yield state
+
+    @contextmanager
+    def view(self) -> Iterator[View]:
+        """Open the records at the height of the call."""
+        with self.state(self.height) as state:
+            yield View(state)
+
+    def name(self, address: Address) -> str:
+        """Write an address of this chain."""
+        return format_address(address, self.facts.hrp)
+
+    def now(self) -> Seconds:
+        """Return the time on the chain: this machine's, unless clocks of development were moved ahead."""
+        return Seconds(max(int(time.time()), self.store.head().time_ms // 1_000))
 
     def member_of(self, view: View, address: str) -> int:
         """Return the number of the member who has an account.

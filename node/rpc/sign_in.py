@@ -17,10 +17,11 @@ from functools import lru_cache
 from typing import Final
 
 from node.rpc.failure import RpcFailure
+from node.wallet.letters import list_letter_keys
 from protocol import codec, crypto
 from protocol.codec import Reader as Fields
-from protocol.contracts.auth import POLICIES
-from protocol.contracts.policies import address_of_key, list_keys, read_policy
+from protocol.contracts.auth import find_policy
+from protocol.contracts.policies import address_of_key, list_keys
 from protocol.crypto import Domain, SecretKey
 from protocol.errors import Rejected
 from protocol.types import Address, Hash32, PublicKey
@@ -30,7 +31,7 @@ SCHEME: Final = "member"
 SIGN_IN_SECONDS_MAX: Final = 12 * 3_600
 """How far ahead the expiry of a proof may lie."""
 HOST_BYTES_MAX: Final = 253
-PROOF_BYTES_MAX: Final = 512
+PROOF_BYTES_MAX: Final = 1_024
 _PROOFS_KEPT: Final = 4_096
 _SECONDS_BITS: Final = 48
 
@@ -68,7 +69,7 @@ def read_proof(text: str) -> Proof:
     try:
         raw = base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
         outer = Fields(codec.decode(raw, PROOF_BYTES_MAX), "sign-in", 2)
-        content, signature = outer.any(), outer.data(64)
+        content, signature = outer.any(), outer.data_up_to(PROOF_BYTES_MAX)
         inner = Fields(content, "sign-in", 5)
         proof = Proof(
             Hash32(inner.data(32)),
@@ -79,7 +80,9 @@ def read_proof(text: str) -> Proof:
         )
     except (binascii.Error, ValueError, Rejected):
         raise RpcFailure("signin.malformed") from None
-    if not crypto.verify(proof.public_key, crypto.digest(Domain.SIGN_IN, codec.encode(content)), signature):
+    if not crypto.verify_any(
+        proof.public_key, crypto.digest(Domain.SIGN_IN, codec.encode(content)), signature
+    ):
         raise RpcFailure("signin.signature")
     return proof
 
@@ -109,9 +112,12 @@ def check_now(proof: Proof, view: View, now: int) -> None:
         raise RpcFailure("signin.expired", expires=proof.expires, now=now)
     if proof.expires - now > SIGN_IN_SECONDS_MAX:
         raise RpcFailure("signin.too_long", limit=SIGN_IN_SECONDS_MAX, asked=proof.expires - now)
-    row = POLICIES.get(view, POLICIES.key(proof.address))
-    keys = () if row is None else list_keys(read_policy(row[1]))
-    if proof.public_key not in keys and not (
-        row is None and address_of_key(proof.public_key) == proof.address
-    ):
+    key, policy = proof.public_key, find_policy(view, proof.address)
+    if policy is None:
+        is_own = address_of_key(key) == proof.address
+    else:
+        is_own = key in list_keys(policy) and key not in list_letter_keys(
+            policy
+        )  # a stolen letter reads nothing
+    if not is_own:
         raise RpcFailure("signin.wrong_key")

@@ -152,7 +152,7 @@ def open_proxied(home: Path, quiet_seconds: int, cut_seconds: int) -> Iterator[P
     (Path(node.home) / "genesis.bin").write_bytes(genesis.encode())
     (Path(node.home) / "gateway.token").write_text(TOKEN)
     (Path(node.home) / "gateway.token").chmod(0o600)
-    certificate = _make_certificate(home)
+    certificate = make_certificate(home)
     (home / "nginx.conf").write_text(
         NGINX_FRAME.format(home=home, port=PORTS["plain"], gateway_port=node.gateway_port)
     )
@@ -190,7 +190,7 @@ def _print_proxy(server: str, home: str, certificate: Path) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
 
-def _make_certificate(home: Path) -> Path:
+def make_certificate(home: Path) -> Path:
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, NAME)])
     now = datetime.datetime.now(datetime.UTC)

@@ -29,14 +29,19 @@ def coopd(*arguments: str, home: Path, check: bool = True) -> subprocess.Complet
     return run("node", *arguments, "--home", str(home), check=check)
 
 
-def coop(*arguments: str, home: Path, check: bool = True) -> subprocess.CompletedProcess[str]:
-    return run("node.cli.coop", *arguments, "--home", str(home), check=check)
+def coop(
+    *arguments: str, home: Path, check: bool = True, typed: str = ""
+) -> subprocess.CompletedProcess[str]:
+    return run("node.cli.coop", *arguments, "--home", str(home), check=check, typed=typed)
 
 
-def run(module: str, *arguments: str, check: bool = True) -> subprocess.CompletedProcess[str]:
+def run(
+    module: str, *arguments: str, check: bool = True, typed: str = ""
+) -> subprocess.CompletedProcess[str]:
     code = f"import sys; from {module if module != 'node' else 'node.__main__'} import main; main()"
     done = subprocess.run(
         [sys.executable, "-c", code, *arguments],
+        input=typed,
         capture_output=True,
         text=True,
         timeout=PATIENCE_SECONDS,

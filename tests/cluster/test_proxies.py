@@ -16,6 +16,7 @@ from node.cli.operator.check_public import check_public
 from node.cli.operator.finding import Level
 from node.cli.payments import build_transfer, sign_transaction
 from node.cluster.founding import CURRENCY_NUMBER, demo_address, demo_key
+from node.rpc.page_files import load_page
 from protocol.addresses import HRP_MAIN, format_address
 from tests.cluster.proxied import HERE, METRICS_PORT, NAME, PORTS, TOKEN, Proxied, enter, open_proxied
 from tests.cluster.real_cluster import wait_until
@@ -39,6 +40,7 @@ def proxied(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Proxied]:
 @pytest.mark.parametrize("door", PORTS)
 def test_a_stranger_reads_public_things_alone(proxied: Proxied, door: str) -> None:
     assert proxied.call(door, "node_getInfo")["isDev"] is False
+    assert proxied.request(door, "GET", "/").content == load_page().files["/"]
     assert proxied.call(door, "ledger_totals", asset=1)["value"]
     for method, params in (
         ("assets_balance", {"address": ADA, "asset": 1}),

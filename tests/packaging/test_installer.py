@@ -13,6 +13,7 @@ import pytest
 
 from node.cluster.local import find_ports
 from node.config import VERSION
+from node.rpc.page_files import load_page
 from tests.cluster.real_cluster import own_port, wait_until
 from tests.packaging.conftest import ROOT
 
@@ -71,7 +72,7 @@ def test_the_commands_of_the_readme_install_it_and_make_blocks(machine: Machine)
         f"{commands}\n"
         "export COOP_HOME=~/.local/share/coopd/localnet/coop\n"
         "coop --as ada --yes pay bo 25\n"
-        "coop verify receipt\n"
+        "coop verify receipt; coop verify page\n"
         "coopd localnet kill n2; coopd localnet restart n2\n"
         "tries=0; until coopd --home ~/.local/share/coopd/localnet/n2 --quiet health\n"
         "do tries=$((tries + 1)); [ $tries -lt 100 ]; done\n"
@@ -80,6 +81,9 @@ def test_the_commands_of_the_readme_install_it_and_make_blocks(machine: Machine)
     )
     assert done.returncode == 0, done.stdout + done.stderr
     assert "The receipt is valid. No node was trusted for this." in done.stdout
+    assert f"serves the page {load_page().digest} of" in done.stdout, (
+        "a release has all files of the checkout"
+    )
     version = machine.in_use().partition("-")[0]
     assert done.stdout.splitlines()[-3:-1] == [version, version]
 

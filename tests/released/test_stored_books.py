@@ -7,7 +7,10 @@ import pytest
 
 from node.cli.operator.export import write_books
 from node.cli.operator.money_check import find_money_faults
+from node.cli.payments import build_transfer, read_clock, send
 from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Failure
+from node.cluster.founding import demo_address
 from node.cluster.local import LocalNet
 from node.cluster.time_travel import tell_clock
 from node.config import load
@@ -19,7 +22,8 @@ from protocol.chain.block import decode_block
 from protocol.chain.transaction import decode_signed
 from protocol.transition import answer_query
 from protocol.types import Seconds
-from tests.cluster.real_cluster import coop, own_port, wait_equal, wait_ready, wait_until
+from tests.cluster.real_cluster import coop, coopd, own_port, wait_equal, wait_ready, wait_until
+from tests.protocol.browser_keys import PASSKEY
 from tests.released.next_version import raise_version
 from tests.released.stored_books import ARCHIVES, REPORT_NAMES, read_report, unpack_books
 
@@ -108,6 +112,31 @@ def test_the_chain_goes_on(archive: Path, net: LocalNet, monkeypatch: pytest.Mon
     kept = client.call("treasury_report", asset=CURRENCY, at=stored)["value"]
     assert tuple(int(kept[name]) for name in REPORT_NAMES) == read_report(archive)
     assert client.call("treasury_report", asset=CURRENCY)["value"]["isBalanced"]
+    let_passkeys_sign(net, client)
     client.close()
     net.stop()
     assert_whole(net)
+
+
+def let_passkeys_sign(net: LocalNet, client: RpcClient) -> None:
+    """Take version 2 of auth by the commands of docs/signatures.md."""
+
+    def pay() -> bool:
+        now = read_clock(client, net.genesis)
+        tx = build_transfer(net.genesis, demo_address("ada"), demo_address("bo"), CURRENCY, 1, now=now)
+        return bool(send(client, PASSKEY.sign_transaction(net.genesis, tx), 30_000)["ok"])
+
+    def is_in_force() -> bool:
+        coop("--as", "ada", "--yes", "pay", "bo", "1", home=net.member_home)
+        return bool(client.call("page_getSetup")["browserKeys"])
+
+    coop("--as", "ada", "--yes", "device", "add", "0x" + PASSKEY.public_key.hex(), home=net.member_home)
+    with pytest.raises(Failure, match="too early"):
+        pay()
+    assert "auth" in coopd("contract", "ls", "--builtin", home=net.home).stdout
+    coopd("--yes", "contract", "decide", "2", "2", home=net.home)
+    wait_equal(net)
+    coopd("contract", "installed", "2", "2", home=net.home)
+    coopd("localnet", "advance", "25h", home=net.home)
+    wait_until(is_in_force, "version 2 runs")
+    assert pay()

@@ -17,14 +17,14 @@ from node.cli.payments import build_transaction, compute_clock, read_time, send,
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.rpc.amounts import format_amount
-from node.rpc.failure import failure_of_receipt, room_left
+from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from node.rpc.values import AMOUNT_NAMES, camel, kind_json, plain_json
 from protocol import codec
 from protocol.addresses import format_address, format_tx_id, parse_address
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
-from protocol.money import date_from_days
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.contract import EventType
@@ -38,21 +38,6 @@ LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 """Rows of one list that are fetched: a node that never ends it fills no memory."""
 
 DIGESTS: Final = frozenset({"hash", "public key", "tag"})
-MONEY_RULES: Final = frozenset(
-    {
-        *("assets.cap", "assets.daily_limit", "assets.float_limit", "grants.per_call", "grants.per_period"),
-        *("ledger.close_empty", "ledger.exceeds_hold", "ledger.nonneg_credit", "ledger.nonneg_debit"),
-        *("lending.auto_max", "lending.coverage_bp", "lending.fee", "lending.liquid", "lending.principal"),
-        *("lending.cap", "lending.cover_seen", "lending.forgive_max", "lending.score_limit"),
-        *("lending.shares", "lending.waive_max", "security.savings"),
-        *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),
-        *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),
-        *("treasury.budget", "treasury.line_used", "treasury.surplus", "treasury.tiers"),
-    }
-)
-"""Rules whose limit and actual value are amounts."""
-DAY_RULES: Final = frozenset({"members.kyc_until", "shares.redeem_after"})
-"""Rules whose limit and actual value are days of the co-op's calendar."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,6 +110,12 @@ def act(
     signed = sign_transaction(genesis, terms.apply(built, gas), secret)
     if keep is not None:
         keep()
+    return deliver(actor, signed)
+
+
+def deliver(actor: Actor, signed: SignedTransaction) -> dict[str, Any]:
+    """Send what is signed, and prove its receipt; returns and raises as `act` does."""
+    client = actor.client
     session.terminal.note(session.terminal.translate(f"sent      {format_tx_id(signed.id)}  waiting"))
     receipt = send(client, signed)
     if not receipt["ok"]:
@@ -334,13 +325,10 @@ def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
         return name_of(Address(value))
     if isinstance(value, bytes):
         return _show_bytes("0x" + value.hex())
-    if rule in DAY_RULES and isinstance(value, int):
-        return "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
-    if rule in MONEY_RULES and isinstance(value, int):
-        asset = words.asset()
-        return format_amount(value, asset.decimals, asset.symbol)
-    if rule.endswith("_bp") and isinstance(value, int):
-        return f"{value // 100:,}.{value % 100:02} %"
+    if said := say_bound(
+        rule, value, lambda minor: format_amount(minor, words.asset().decimals, words.asset().symbol)
+    ):
+        return said
     if isinstance(value, int) and value > 10**9:
         return words.show_time(value)
     return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)

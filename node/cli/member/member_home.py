@@ -157,6 +157,19 @@ class MemberHome:
         self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         write_whole(self.path / "contacts.json", msgspec.json.format(msgspec.json.encode(contacts)))
 
+    def account_of(self, name: str) -> Address:
+        """Return for which account a key signs: the one that it has claimed, else the one made from it."""
+        with suppress(FileNotFoundError):
+            return parse_address(self._account_file(name).read_text(encoding="utf-8").strip())[1]
+        return address_of_key(self.keyring.entry(name).public_key)
+
+    def save_account(self, name: str, account: Address) -> None:
+        """Remember for which account a key signs."""
+        write_whole(self._account_file(name), format_address(account, self.chain().hrp).encode())
+
+    def _account_file(self, name: str) -> Path:
+        return self.path / f"account-{self.keyring.entry(name).public_key.hex()[:16]}.txt"
+
     def find_address(self, who: str) -> Address:
         """Return the address of a contact, of a key of this folder, or that is typed out.
 
@@ -166,7 +179,7 @@ class MemberHome:
         chain = self.chain()
         known = self.contacts().get(who)
         if known is None and who in self.keyring.names():
-            return address_of_key(self.keyring.entry(who).public_key)
+            return self.account_of(who)
         try:
             hrp, address = parse_address(known or who)
         except Rejected as rejected:
@@ -207,7 +220,7 @@ class MemberHome:
         names = {}
         for name in self.keyring.names():
             with suppress(OperationError):
-                names[address_of_key(self.keyring.entry(name).public_key)] = name
+                names[self.account_of(name)] = name
         return names
 
     def pick_key(self, name: str | None) -> str:

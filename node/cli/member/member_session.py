@@ -11,7 +11,6 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
 from node.rpc.sign_in import sign_proof
 from protocol.contracts import REGISTRY
-from protocol.contracts.policies import address_of_key
 from protocol.types import Address
 from protocol.vm.contract import Registry
 
@@ -65,7 +64,7 @@ class Session:
             Failure: there is none, or one must be named.
         """
         name = self.home.pick_key(self.acts_as)
-        return name, address_of_key(self.home.keyring.entry(name).public_key)
+        return name, self.home.account_of(name)
 
     def load_plugins(self, names: tuple[str, ...]) -> None:
         """Load contracts of the co-op's own, each `name==version`, to call them by name.
@@ -85,11 +84,17 @@ class Session:
             Failure: the node does not answer; asked only when there are plugins.
         """
         if self._contracts is None:
-            running = self.client().call("registry_versions")["value"] if self.has_plugins else ()
-            pairs = [(int(one["contract"]), int(one["version"])) for one in running]
+            pairs = self.ask_versions() if self.has_plugins else []
             self._contracts = REGISTRY.at(tuple([pair for pair in pairs if REGISTRY.find(*pair) is not None]))
         assert self._contracts is not None, "every version in it was found"
         return self._contracts
+
+    def ask_versions(self) -> list[tuple[int, int]]:
+        """Ask which (contract, version) the chain runs besides the first ones of builtins."""
+        return [
+            (int(one["contract"]), int(one["version"]))
+            for one in self.client().call("registry_versions")["value"]
+        ]
 
     def passphrase(self, name: str) -> str | None:
         """Ask for the passphrase of a key that is sealed."""

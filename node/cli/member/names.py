@@ -1,7 +1,6 @@
 """`coop key` and `coop contacts`: the keys of this machine, and names for the addresses of others."""
 
 import sys
-from typing import Any
 
 from cyclopts import App
 
@@ -9,7 +8,6 @@ from node.cli.member.member_session import session
 from node.cli.terminal import Failure
 from node.wallet.derivation import BOARD_KEY_INDEX
 from protocol.addresses import format_address
-from protocol.contracts.policies import address_of_key
 
 key_app = App(name="key", help="Keys of this machine.")
 contacts_app = App(name="contacts", help="Names for addresses.")
@@ -28,7 +26,7 @@ def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None
 
     phrase = new_phrase(Language.CHINESE if chinese else Language.ENGLISH)
     entry = session.home.keyring.recover(name, phrase, None if plain else session.terminal.new_passphrase())
-    address = _address_text(entry.public_key)
+    address = _address_text(entry.name)
     session.terminal.show(
         {"name": name, "address": address, "phrase": phrase.reveal()},
         f"{name}   {address}\n"
@@ -48,7 +46,7 @@ def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> No
     words = session.terminal.secret("recovery phrase: ") if sys.stdin.isatty() else sys.stdin.readline()
     passphrase = None if plain else session.terminal.new_passphrase()
     entry = session.home.keyring.recover(name, words, passphrase, BOARD_KEY_INDEX if board else 0)
-    address = _address_text(entry.public_key)
+    address = _address_text(entry.name)
     session.terminal.show({"name": name, "address": address}, f"{name}   {address}")
 
 
@@ -56,7 +54,7 @@ def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> No
 def key_show() -> None:
     """List the keys of this machine with their addresses."""
     entries = [session.home.keyring.entry(name) for name in session.home.keyring.names()]
-    rows = [{"name": e.name, "address": _address_text(e.public_key), "sealed": e.encrypted} for e in entries]
+    rows = [{"name": e.name, "address": _address_text(e.name), "sealed": e.encrypted} for e in entries]
     lines = [f"{r['name']:<12} {r['address']}{'' if r['sealed'] else '   unsealed'}" for r in rows]
     session.terminal.show(rows, "\n".join(lines) or "no keys yet: coop key new NAME")
 
@@ -88,9 +86,9 @@ def contacts_rm(name: str, /) -> None:
     session.terminal.show({"name": name, "removed": known is not None}, f"{name} is forgotten")
 
 
-def _address_text(public_key: Any) -> str:
+def _address_text(name: str) -> str:
     try:
         hrp = session.home.chain().hrp
     except Failure:
         hrp = "coop"
-    return format_address(address_of_key(public_key), hrp)
+    return format_address(session.home.account_of(name), hrp)

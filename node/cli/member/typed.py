@@ -8,6 +8,7 @@ import datetime
 import hashlib
 import re
 import shlex
+from contextlib import suppress
 from difflib import get_close_matches
 from functools import cache
 from pathlib import Path
@@ -16,7 +17,7 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.member_home import MemberHome
-from node.cli.member.member_session import known_contracts
+from node.cli.member.member_session import known_contracts, session
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
@@ -25,6 +26,7 @@ from node.rpc.values import AMOUNT_NAMES, camel, from_hex, kind_value
 from protocol import codec
 from protocol.addresses import format_address
 from protocol.codec import Value
+from protocol.contracts import NEWEST
 from protocol.errors import Rejected
 from protocol.types import Address
 from protocol.vm.contract import Contract, Method
@@ -103,7 +105,7 @@ class Words:
         """Read calls, separated by `;`, as the bytes of a stored program that pins what it calls."""
         calls = []
         for part in text.split(";"):
-            name, *texts = shlex.split(part)
+            name, *texts = split_call(part)
             calls.append(self.read_call(name, texts, owner, actor))
         return pin_program(tuple(calls))
 
@@ -249,10 +251,30 @@ def read_words(doc: str) -> dict[int, str]:
 
 
 def pin_program(calls: tuple[Value, ...]) -> bytes:
-    """Return the bytes of a stored program that runs with the versions of contracts known here, or fails."""
+    """Return the bytes of a stored program that runs with today's versions of its contracts, or fails."""
     used = sorted({call[0] for call in calls if isinstance(call, tuple) and isinstance(call[0], int)})
-    known = known_contracts().by_id
-    return codec.encode((tuple([(number, known[number].version) for number in used]), calls))
+    versions = {number: known_contracts().by_id[number].version for number in used}
+    if any(number in versions for number, _ in NEWEST):
+        versions.update(session.ask_versions())
+    return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
+
+
+def make_call(name: str, *arguments: Value) -> Value:
+    """Return the instruction by which the only actor calls `contract.method`."""
+    contract, method = find_method(name)
+    return (contract.id, method.id, 0, tuple(map(literal, arguments)))
+
+
+def split_call(text: str) -> list[str]:
+    """Split a call into its method and its arguments, as a shell does.
+
+    Raises:
+        Failure: it is empty, or a quote is not closed.
+    """
+    with suppress(ValueError):
+        if words := shlex.split(text):
+            return words
+    raise _refused("a call is empty, or a quote in it is not closed", "as in: 'shares.buy 1 5'")
 
 
 def read_digest(text: str) -> bytes:

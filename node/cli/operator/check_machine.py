@@ -203,6 +203,8 @@ def check_ports(config: Config) -> Iterator[Finding]:
     if config.gateway_with_node:
         wanted.append((config.gateway_host, config.gateway_port, "gateway_port"))
         wanted += [("127.0.0.1", config.metrics_port, "metrics_port")] if config.metrics_port else []
+        if config.tls_paths:
+            wanted.append((config.gateway_tls_host, config.gateway_tls_port, "gateway_tls_port"))
     taken = 0
     for host, port, name in wanted:
         try:

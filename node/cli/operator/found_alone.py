@@ -72,7 +72,9 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool) -
     if again:
         _put_aside(config.home)
     if not is_made:
-        make_node_folder(replace(config, operator=who, peers=()), node_keys)
+        make_node_folder(
+            replace(config, operator=who, peers=(), page_name=sitting.founding.plan.name), node_keys
+        )
     _write(config, who, sitting, summary, passphrase)
     if terminal.yes:
         write_whole(config.home / PHRASE_FILE, phrase.reveal().encode() + b"\n")

@@ -52,7 +52,7 @@ def begin(
             **ask_co_op(said).say(datetime.now(UTC)),
             "board": {"threshold": threshold or len(board) // 2 + 1, "members": list(board)},
             "operators": {"validators": list(operators)},
-            "offices": {"cashier": [], "custodian": [], "registrar": []},
+            "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
         }
         text, done = _fill_up(known), "written"
     with disk_errors("found.disk", f"write {file}"):
@@ -213,4 +213,7 @@ def _add_peers(config: Config, checked: Checked) -> Config:
     peers = tuple([Peer(c.name, c.key, c.host, c.port) for c in named if c is not own])
     is_hidden = is_loopback(config.listen_host) and not is_loopback(own.host)
     host = ANY_ADDRESS if is_hidden else config.listen_host
-    return replace(config, operator=own.name, peers=peers, listen_host=host, listen_port=own.port)
+    name = checked.founding.plan.name
+    return replace(
+        config, operator=own.name, page_name=name, peers=peers, listen_host=host, listen_port=own.port
+    )

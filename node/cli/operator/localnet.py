@@ -399,6 +399,7 @@ def _not_started(net: "LocalNet") -> Failure:
 def _screen_json(net: "LocalNet") -> dict[str, Any]:
     return {
         "home": str(net.home),
+        "page": net.state.nodes[0].page,
         "memberHome": str(net.member_home),
         "nodes": [{"name": node.name, "url": node.url, "home": node.home} for node in net.state.nodes],
         "basePort": net.state.base_port,
@@ -425,6 +426,7 @@ def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> 
         f"  stop      {f'{coopd} localnet down' if detach else 'Ctrl-C'}; forget: {coopd} localnet clean",
         "",
         "Try, in another terminal:",
+        f"  {coop} --as ada device link   # prints where a browser gets in as ada",
         f"  {coop} --as ada me",
         f"  {coop} --as ada pay bo 25 --memo seeds",
         f"  {coop} verify receipt",
@@ -441,7 +443,7 @@ def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> 
         lines.insert(1, f"  It is {shown} there: its clocks are ahead of those of this machine.")
     if net.state.base_port != wanted_port:
         lines.insert(1, f"  Ports from {wanted_port} on were busy; these are {net.state.base_port} and up.")
-    return "\n".join(lines)
+    return "\n".join([f"The members' page: {first.page}", *lines])
 
 
 def _find_spare(net: "LocalNet") -> list[str]:

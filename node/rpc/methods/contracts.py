@@ -68,6 +68,14 @@ def _runner(contract: Contract, query: Query) -> Callable[[Call, Any], Awaitable
     return run
 
 
+def read_query(call: Call, state: StateReader, name: str, *arguments: Value) -> Any:
+    """Answer `contract.query` of a builtin for another method, with the names of its fields."""
+    contract, _, query = name.partition(".")
+    found = call.facts.registry.find_query(contract, query)
+    value = _ask(call, state, call.now(), call.facts.registry.by_name[contract], found, arguments)
+    return kind_json(found.result, value, call.facts.hrp)
+
+
 def _ask(
     call: Call,
     state: StateReader,

@@ -8,6 +8,8 @@ what all nodes agreed on.
 
 from typing import Any, assert_never
 
+from msgspec.structs import replace
+
 from node.books.export import Place, show_ref
 from node.books.postings import Posting, decode_posting
 from node.rpc.dispatch import Method
@@ -24,6 +26,7 @@ from node.rpc.forms import (
 )
 from node.rpc.methods.params import Params, TxIdParam
 from node.rpc.methods.tx import find_done, read_id
+from node.rpc.readers import reads_everything
 from node.rpc.service import Call
 from node.rpc.values import camel, plain_json, to_hex
 from protocol import codec
@@ -143,6 +146,10 @@ async def explain(call: Call, params: ExplainParams) -> Explanation:
         forms = program_form(program, actors, call.facts)
         calls = [_explain_call(call, before, form, at, receipt) for at, form in enumerate(forms)]
     place = Place(call.facts.genesis.name, call.facts.hrp, 0, {}, height, header.time_ms // 1_000)
+    legs = list_legs(call.store.journal_rows(height), index, place)
+    if not reads_everything(call):
+        # Who pays somebody must not learn what the other one has; a job may have served many at once.
+        legs = [replace(leg, debit_balance=None, credit_balance=None) for leg in legs if signed is not None]
     return Explanation(
         to_hex(run_id),
         format_tx_id(run_id),
@@ -164,7 +171,7 @@ async def explain(call: Call, params: ExplainParams) -> Explanation:
         receipt.gas,
         calls,
         None if receipt.is_ok else _failure(call, receipt),
-        list_legs(call.store.journal_rows(height), index, place),
+        legs,
         [event_form(event, call.facts) for event in receipt.events],
     )
 

@@ -10,15 +10,21 @@ import msgspec
 
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
-from node.rpc.forms import Form
+from node.rpc.forms import CallForm, Form, program_form, read_words
 from node.rpc.methods.books import RecordProof, prove_record
 from node.rpc.methods.params import AddressParam, At, Params
 from node.rpc.service import Call
 from node.rpc.values import camel, kind_json, read_address, to_hex
+from protocol import codec
+from protocol.chain.receipt import decode_receipt
+from protocol.chain.transaction import decode_signed
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.stored import load_program
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting import vetoes, weights
+from protocol.contracts.voting.elections import PAPERS
+from protocol.contracts.voting.priorities import PRIORITIES, SPREADS
+from protocol.contracts.voting.proposals import PROPOSED
 from protocol.elections.decision import WHOLE_BP, count_missing_yes
 from protocol.errors import CallFailed
 from protocol.params import QUERY_ITEMS_MAX
@@ -118,7 +124,8 @@ class ProposalForm(Form):
     """A proposal with its rules, its times and how it stands; `program` is what runs when it has passed.
 
     `signers` are the members who have signed for it, as its policy may ask before it is discussed; `ends` of
-    a draft is until when. `objections` are those of members who would stop what has passed.
+    a draft is until when. `objections` are those of members who would stop what has passed. `calls`
+    are the program by name, `words` the memo with which it was proposed, `credits` what each member spreads.
     """
 
     height: int
@@ -145,10 +152,16 @@ class ProposalForm(Form):
     objections_needed: int
     policy: dict[str, Any]
     tally: TallyForm
+    calls: list[CallForm]
+    words: str | None
+    credits: int | None
 
 
 class VoteForm(Form):
-    """A ballot; `choice` is null while nothing is cast, and abstain for a sealed one that is not opened."""
+    """A ballot; `choice` is null while nothing is cast, and abstain for a sealed one that is not opened.
+
+    `hasPaper`: the member has ranked candidates, or spread credits.
+    """
 
     height: int
     member: int | None
@@ -156,6 +169,7 @@ class VoteForm(Form):
     own: int
     carried: int
     is_sealed: bool
+    has_paper: bool = False
 
 
 class Eligibility(Form):
@@ -210,6 +224,7 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         signers = [v.SPONSORS.parts(key)[1] for key, _ in v.SPONSORS.scan(view, params.proposal)]
         objections = vetoes.count_objections(view, params.proposal)
         needed = vetoes.count_needed(view, proposal, policy)
+        _, credits, _ = PRIORITIES.get(view, PRIORITIES.key(params.proposal)) or (0, None, 0)
     shown = {camel(field.name): kind_json(field.kind, getattr(policy, field.name), call.facts.hrp)
              for field in v.POLICIES.fields}  # fmt: skip
     return ProposalForm(
@@ -237,7 +252,25 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         needed,
         shown,
         tally,
+        program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
+        _find_words(call, params.proposal, proposal),
+        credits,
     )
+
+
+def _find_words(call: Call, number: int, proposal: v.Proposal) -> str | None:
+    """Return the memo of the transaction that proposed it: in its first reading, right above the snapshot."""
+    with call.sound() as chain:
+        header = chain.header(proposal.snapshot + 1) if proposal.snapshot >= call.store.base() else None
+        if header is None:
+            return None
+        for receipt in map(decode_receipt, chain.receipts(header)):
+            if (PROPOSED.contract, PROPOSED.id, number) in [
+                (e.contract, e.event, *e.fields[:1]) for e in receipt.events
+            ]:
+                signed = decode_signed(chain.transactions(header)[receipt.index], call.facts.genesis_hash)
+                return read_words(signed.tx.memo) or None
+    return None
 
 
 async def get_tally(call: Call, params: TallyParams) -> TallyForm:
@@ -261,8 +294,9 @@ async def get_vote(call: Call, params: VoterParams) -> VoteForm:
             return VoteForm(height, None, None, 0, 0, False)
         row = v.BALLOTS.get(view, v.BALLOTS.key(params.proposal, member))
         is_sealed = v.SEALED_BALLOTS.get(view, v.SEALED_BALLOTS.key(params.proposal, member)) is not None
+        has_paper = any(one.get(view, one.key(params.proposal, member)) for one in (PAPERS, SPREADS))
     if row is None:
-        return VoteForm(height, member, None, 0, 0, is_sealed)
+        return VoteForm(height, member, None, 0, 0, is_sealed, has_paper)
     return VoteForm(height, member, CHOICES[row[1]], row[2], row[3], is_sealed)
 
 

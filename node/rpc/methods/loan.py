@@ -313,7 +313,7 @@ def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
     if STATES.get(view, STATES.key(number)) is not None:
         book = open_book(view, number, loan, product, get_state(view, number), today)
     claim = CLAIMS.get(view, CLAIMS.key(number))
-    cover, guarantors = _find_security(view, number, today)
+    cover, guarantors = find_security(view, number, today)
     return LoanForm(
         number,
         loan.member,
@@ -343,7 +343,7 @@ def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
     )
 
 
-def _find_security(view: View, number: int, today: int) -> tuple[int, int]:
+def find_security(view: View, number: int, today: int) -> tuple[int, int]:
     """Return what stands for a loan today, and how many guarantors do."""
     if CASES.get(view, CASES.key(number)) is None:
         return 0, 0

@@ -20,6 +20,7 @@ TxIdParam: TypeAlias = Annotated[
     str, msgspec.Meta(max_length=90, description="transaction id: 0x-hex of 32 bytes, or tx1...")
 ]
 AddressParam: TypeAlias = Annotated[str, msgspec.Meta(max_length=90, description="address, bech32m")]
+Number: TypeAlias = Annotated[int, msgspec.Meta(ge=1, lt=1 << 32)]
 Limit: TypeAlias = Annotated[int, msgspec.Meta(ge=1, le=200)]
 CursorParam: TypeAlias = Annotated[str, msgspec.Meta(max_length=64)] | None
 

@@ -8,10 +8,17 @@ import msgspec
 
 from node.rpc.dispatch import Method
 from node.rpc.forms import Form
-from node.rpc.methods.books import Day, StatementForm, StatementParams, get_statement
-from node.rpc.methods.params import AddressParam, At, Limit, Params
+from node.rpc.methods.books import (
+    Day,
+    ExportForm,
+    ExportParams,
+    StatementForm,
+    StatementParams,
+    export,
+    get_statement,
+)
+from node.rpc.methods.params import AddressParam, At, Limit, Number, Params
 from node.rpc.service import Call
-from protocol.addresses import format_address
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     ADDRESS_OF,
@@ -45,6 +52,16 @@ class SavingsStatementParams(Params):
     first: Annotated[int, msgspec.Meta(ge=1, lt=1 << 48)] = 1
     limit: Limit = 30
     prove: bool = False
+    at: At = None
+
+
+class SavingsExportParams(Params):
+    """A savings account, a format of `audit_export`, and the days."""
+
+    account: Number
+    format: str
+    from_day: Day | None = None
+    to_day: Day | None = None
     at: At = None
 
 
@@ -111,25 +128,34 @@ def _show(view: View, row: Any) -> SavingsForm:
 
 async def get_savings_statement(call: Call, params: SavingsStatementParams) -> StatementForm:
     """Return postings of a savings account with its running balance."""
+    wanted = StatementParams(
+        **_locate(call, params), first=params.first, limit=params.limit, prove=params.prove
+    )
+    return await get_statement(call, wanted)
+
+
+async def export_savings(call: Call, params: SavingsExportParams) -> ExportForm:
+    """Write the postings of a savings account in a form that other programs read."""
+    return await export(call, ExportParams(**_locate(call, params), format=params.format))
+
+
+def _locate(call: Call, params: SavingsStatementParams | SavingsExportParams) -> dict[str, Any]:
+    """Return the params that name a savings account in the ledger, where it is the contract's."""
     height = call.state_height_of(params.at)
     with call.state(height) as state:
         view = View(state)
         if ACCOUNTS.get(view, ACCOUNTS.key(params.account)) is None:
             raise Rejected(NO_ACCOUNT, "savings.account")
         product = get_product(view, get_savings(view, params.account).product)
-    wanted = StatementParams(
-        address=format_address(ADDRESS_OF, call.facts.hrp),
-        account_class=TERM_DEPOSIT if product.kind == TERM else SAVINGS,
-        asset=product.asset,
-        sub=params.account,
-        from_day=params.from_day,
-        to_day=params.to_day,
-        first=params.first,
-        limit=params.limit,
-        prove=params.prove,
-        at=height,
-    )
-    return await get_statement(call, wanted)
+    return {
+        "address": call.name(ADDRESS_OF),
+        "account_class": TERM_DEPOSIT if product.kind == TERM else SAVINGS,
+        "asset": product.asset,
+        "sub": params.account,
+        "from_day": params.from_day,
+        "to_day": params.to_day,
+        "at": height,
+    }
 
 
 METHODS: tuple[Method[Any], ...] = (
@@ -148,5 +174,13 @@ METHODS: tuple[Method[Any], ...] = (
         "Postings of a savings account with their running balance.",
         get_savings_statement,
         ("savings.no_account", "chain.height_unavailable", "chain.pruned"),
+    ),
+    Method(
+        "savings_export",
+        SavingsExportParams,
+        ExportForm,
+        "Postings of a savings account as CSV, camt.053 or beancount.",
+        export_savings,
+        ("savings.no_account", "rpc.too_large", "chain.pruned"),
     ),
 )

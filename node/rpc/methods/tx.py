@@ -105,6 +105,7 @@ class TxState(Form):
     transaction: TxForm | None
     receipt: ReceiptForm | None
     job: int | None = None
+    time: int | None = None
 
 
 class RunProofForm(Form):
@@ -308,6 +309,7 @@ def _find_any(call: Call, tx_id: TxId) -> TxState | None:
         None if raw is None else transaction_form(decode_signed(raw, call.facts.genesis_hash), call.facts),
         receipt_form(receipt, call.facts),
         find_job(receipt)[0] if found.is_job else None,
+        found.header.time_ms,
     )
 
 

@@ -90,8 +90,8 @@ def test_offices_are_held_by_those_who_are_named(state: MemoryState) -> None:
     assert all("board" in roles(name) for name in BOARD)
     assert all("treasurer" in roles(name) for name in TREASURERS)
     assert [roles(name) for name in STAFF] == [
-        set(),
-        set(),
+        {"desk"},
+        {"desk"},
         {"registrar"},
         set(),
         {"auditor"},

@@ -29,6 +29,7 @@ from node.ipc.messages import (
 from node.rpc.access import LOCAL_NAMES, Door
 from node.rpc.exposition import Exposition
 from node.rpc.methods.table import build_methods
+from node.rpc.page_files import Site
 from node.rpc.server import Web
 from node.rpc.service import News, Service, facts_of
 from protocol.chain.evidence import decode_evidence
@@ -166,7 +167,7 @@ def real_gateway(tmp_path: Path) -> Iterator[Caller]:
 
 def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: bool = True) -> Iterator[Caller]:
     daemon = FakeDaemon(chain)
-    service = Service(chain.store, facts_of(chain.genesis, REGISTRY), daemon, News())  # type: ignore[arg-type]
+    service = Service(chain.store, facts_of(chain.genesis, REGISTRY), daemon, News(), Site())  # type: ignore[arg-type]
     daemon.service = service
     door = Door(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
     bugs: list[BaseException] = []

@@ -14,7 +14,7 @@ from node.rpc.access import Caller, Trust
 from node.rpc.events import Cursor, EventFilter, parse_topic
 from node.rpc.failure import RpcFailure
 from node.rpc.methods.table import build_methods
-from node.rpc.readers import BY_TOPIC, OWN, PUBLIC
+from node.rpc.readers import BY_TOPIC, FOR_ACCOUNTS, FOR_ACTIVE_MEMBERS, OWN, PUBLIC
 from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX, sign_proof
 from node.rpc.subscriptions import follow
 from protocol import codec, crypto
@@ -26,10 +26,10 @@ from protocol.errors import Rejected
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
-    assets_cashier assets_custodians assets_escrow assets_freeze audit_explain chain_getBlock credit_dispute
+    assets_cashier assets_custodians assets_escrow assets_freeze chain_getBlock credit_dispute
     docs_document docs_find grants_grant ledger_account ledger_hold ledger_statement members_hearing
     members_members multisig_pending multisig_program net_getPeers sched_due sched_history sched_job
-    sched_program shares_position treasury_payment treasury_stream treasury_waiting voting_leaving
+    sched_program shares_position treasury_payment treasury_stream voting_leaving
     voting_objections
 """
 
@@ -58,6 +58,7 @@ def test_every_method_is_decided() -> None:
     sets = [
         PUBLIC - {"coop_signIn", "coop_unsubscribe"},
         set(OWN),
+        FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
         BY_TOPIC - {"coop_subscribe"},
         set(TRUSTED_ALONE.split()),
     ]
@@ -184,7 +185,7 @@ def test_a_host_name_is_of_253_bytes_at_most(gateway: Any) -> None:
         sign_in.read_proof(proof_of(gateway, host="a" * (HOST_BYTES_MAX + 1)))
 
 
-def test_a_proof_is_of_512_bytes_at_most(gateway: Any) -> None:
+def test_a_proof_is_of_1024_bytes_at_most(gateway: Any) -> None:
     # Both hold no proof, but only one of them is looked into.
     for size, taken in ((PROOF_BYTES_MAX, True), (PROOF_BYTES_MAX + 1, False)):
         raw = codec.encode(b"x" * (size - 3))

@@ -8,11 +8,12 @@ from typing import Any, cast
 import msgspec
 import pytest
 
-from node.cli.member.acting import DAY_RULES, MONEY_RULES, show_bound, show_field
+from node.cli.member.acting import show_bound, show_field
 from node.cli.member.member_home import MemberHome
 from node.cli.member.typed import Words, find_method, pin_program, read_digest
 from node.cli.terminal import Exit, Failure
 from node.cluster.founding import demo_address, make_genesis, make_operators
+from node.rpc.failure import DAY_RULES, MONEY_RULES
 from node.rpc.values import AMOUNT_NAMES
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address

@@ -1,0 +1,124 @@
+"""`coop claim`: a letter opens its account to a key of this machine, together with somebody at the desk."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Final, NamedTuple
+
+from node.cli.member.member_session import session
+from node.cli.member.papers import read_secret
+from node.cli.payments import build_transaction, read_time
+from node.cli.terminal import Exit, Failure
+from node.rpc.values import to_hex
+from node.wallet.letters import (
+    CLAIM_LANE,
+    Claim,
+    compute_check_number,
+    derive_letter_key,
+    letter_policy,
+    read_code,
+)
+from protocol import crypto
+from protocol.chain.transaction import (
+    SCHEME_ECDSA,
+    SignedTransaction,
+    Transaction,
+    TxSignature,
+    assemble,
+    compute_tx_id,
+)
+from protocol.codec import Value
+from protocol.crypto import SecretKey
+from protocol.params import EXPIRY_SECONDS_MAX
+from protocol.types import Address, Hash32, Seconds
+
+CLAIM_GAS: Final = 40_000
+CLAIM_SECONDS: Final = EXPIRY_SECONDS_MAX - 3_600
+
+
+class Letter(NamedTuple):
+    """The key of a letter, with what `claim_prepare` says of its account."""
+
+    secret: SecretKey
+    account: Address
+    sequence: int
+    reveals: bool
+    officers: list[Address]
+
+    def sign(self, tx: Transaction) -> SignedTransaction:
+        """Sign the half that is the member's."""
+        genesis_hash, actor = session.home.chain().genesis.compute_hash(), tx.actors.index(self.account)
+        key, digest = self.secret.public_key, Hash32(compute_tx_id(tx.encode(), genesis_hash))
+        signature = TxSignature(actor, key, SCHEME_ECDSA, crypto.sign(self.secret, digest))
+        return assemble(
+            tx, genesis_hash, (signature,), ((actor, letter_policy(key)),) if self.reveals else ()
+        )
+
+    def build(
+        self, officer: Address, make_calls: Callable[[int], tuple[Value, ...]], gas: int, now: int
+    ) -> Transaction:
+        """Build what the account does and pays for, with an officer beside it; the calls get its place."""
+        actors = tuple(sorted((self.account, officer)))
+        own = actors.index(self.account)
+        tx = build_transaction(session.home.chain().genesis, self.account, make_calls(own), gas, now)
+        return replace(tx, actors=actors, payer=own)
+
+
+def open_letter(typed: str, member: int | None) -> Letter:
+    """Read a code, or ask for it, and find its account.
+
+    Raises:
+        Failure: claim.code, claim.dead, claim.no_desk.
+    """
+    home = session.home
+    chain = home.chain().genesis.name
+    code = read_code(chain, typed or read_secret("code on the letter: "))
+    if code is None:
+        raise Failure(
+            "This code has a typing error.",
+            "its last four signs do not fit the others, or it is of another co-op.",
+            "compare it with the letter, sign by sign",
+            "claim.code",
+            Exit.USAGE,
+        )
+    secret = derive_letter_key(chain, code)
+    found = session.client().call("claim_prepare", key=to_hex(secret.public_key), member=member)
+    officers = list(map(home.find_address, found["officers"]))
+    return Letter(secret, home.find_address(found["address"]), found["sequence"], found["reveals"], officers)
+
+
+def claim_account(
+    code: str = "",
+    /,
+    *,
+    name: str = "me",
+    member: int | None = None,
+    keep_letter: bool = True,
+    plain: bool = False,
+) -> None:
+    """Open your account with the code of your letter; somebody at the desk confirms it within a day.
+
+    Args:
+        code: As on the letter; asked for without it, which keeps it out of the history of the shell.
+        name: What to call the key that is made here.
+        member: Your number, if the letter replaces a lost one.
+        keep_letter: Letter and desk can give you another key when this one is lost.
+        plain: Keep the key unsealed: whoever reads the file can sign. For tests only.
+    """
+    home, terminal, client = session.home, session.terminal, session.client()
+    letter = open_letter(code, member)
+    if name not in home.keyring.names() or home.account_of(name) != letter.account:
+        home.keyring.create(name, None if plain else terminal.new_passphrase())
+        home.save_account(name, letter.account)
+    claim = Claim(letter.account, letter.secret.public_key, home.keyring.entry(name).public_key, keep_letter)
+    now, txs = read_time(client, home.chain().genesis), []
+    for officer in letter.officers:
+        tx = letter.build(officer, lambda own: (claim.make_call(own),), CLAIM_GAS, now)
+        tx = replace(tx, lane=CLAIM_LANE, sequence=letter.sequence, valid_until=Seconds(now + CLAIM_SECONDS))
+        txs.append(to_hex(letter.sign(tx).raw))
+    address, check = client.call("claim_offer", txs=txs)["address"], compute_check_number(claim.new_key)
+    terminal.show(
+        {"name": name, "address": address, "check": check},
+        terminal.translate(
+            f"Tell the desk the check number {check}. Once it has confirmed: coop --as {name} me"
+        ),
+    )

@@ -1,0 +1,257 @@
+"""`coop desk`: what officers do for members at the counter: letters, claims, and members without a phone."""
+
+import secrets
+import unicodedata
+from pathlib import Path
+from typing import Any, Final
+
+from cyclopts import App
+
+from node.cli.member.acting import Actor, act, act_and_show, deliver, open_actor, show_receipt
+from node.cli.member.claiming import open_letter
+from node.cli.member.devices import find_page
+from node.cli.member.member_session import session
+from node.cli.member.printed_letter import PrintedLetter
+from node.cli.member.typed import NOTHING, make_call, split_call
+from node.cli.payments import compute_clock, read_typed_amount
+from node.cli.terminal import Exit, Failure
+from node.files import write_whole
+from node.rpc.amounts import format_amount
+from node.rpc.values import from_hex, to_hex
+from node.wallet.letters import (
+    compute_check_number,
+    derive_letter_key,
+    draw_code,
+    format_code,
+    letter_policy,
+    read_claim,
+)
+from protocol import crypto
+from protocol.addresses import format_address
+from protocol.chain.transaction import SCHEME_ECDSA, SignedTransaction, TxSignature, assemble, decode_signed
+from protocol.codec import Value
+from protocol.contracts.policies import compute_address
+from protocol.types import Address, Hash32, PublicKey
+
+PERSON: Final = 1
+COUNTER_GAS: Final = 100_000
+"""For what a member does at the counter; the officer cannot try it first, since the rows are not his."""
+
+desk_app = App(name="desk", help="At the counter: letters, new phones, members without a phone.")
+
+
+@desk_app.command
+def letter(name: str, file: Path, /, *, page: str = "") -> None:
+    """Take somebody's application as a registrar, and write the letter whose code opens the account.
+
+    Args:
+        name: For the letter alone; it is sent nowhere.
+        file: HTML to print, and then to delete.
+        page: Address of the members' page; that of your gateway without it.
+    """
+    actor = open_actor()
+    printed, key = _draw(actor, name, file, page)
+    account = compute_address(letter_policy(key))
+    receipt = act(actor, (_application(account),), keep=lambda: _write(file, printed))
+    _hand_out(file, printed._replace(member=receipt["results"][0]), account)
+
+
+@desk_app.command
+def reissue(member: int, name: str, file: Path, /, *, page: str = "") -> None:
+    """Replace a lost letter, as one of the board. A second one confirms; seven days later it counts.
+
+    Args:
+        member: Number.
+        name: For the letter alone; it is sent nowhere.
+        file: HTML to print, and then to delete.
+        page: Address of the members' page; that of your gateway without it.
+    """
+    actor = open_actor()
+    account = _find_account(actor, member)
+    printed, key = _draw(actor, name, file, page)
+    printed = printed._replace(member=member)
+    act(
+        actor,
+        (make_call("recovery.attest", account, letter_policy(key), bytes(32)),),
+        keep=lambda: _write(file, printed),
+    )
+    _hand_out(file, printed, account)
+    _note(f"It counts in seven days, if another one of the board types: coop desk confirm {member}")
+
+
+@desk_app.command
+def confirm(member: int, /) -> None:
+    """Confirm a member's new letter, as the second one of the board."""
+    act_and_show([("recovery.confirm", [_name(_find_account(open_actor(), member))])])
+
+
+@desk_app.command
+def claim(check: str = "", /) -> None:
+    """List the claims that wait; with the check number that a member shows you, let that device in.
+
+    Args:
+        check: Six digits, read on the member's own screen.
+    """
+    actor, terminal = open_actor(), session.terminal
+    items = actor.client.call("claim_list", officer=_name(actor.address))["items"]
+    if not check:
+        return terminal.show(items, "\n".join(map(_describe, items)) or terminal.translate("No claim waits."))
+    check = "".join(unicodedata.normalize("NFKC", check).split())
+    matching = [one for one in items if one["check"] == check]
+    if len(matching) != 1:
+        raise _other_device(check)
+    (item,) = matching
+    terminal.note(_describe(item))
+    account = session.home.find_address(item["address"])
+    if not item["isOpen"]:
+        receipt = act(actor, (_application(account),))
+    if item["tx"] is not None:
+        signed = decode_signed(from_hex(item["tx"]), actor.genesis.compute_hash())
+        found, officer = read_claim(signed) or (None, None)
+        if found is None or (found.account, officer, compute_check_number(found.new_key)) != (
+            account,
+            actor.address,
+            check,
+        ):
+            raise _other_device(check)
+        _note(
+            "Compare the papers with the register: this device will sign for the account, and no earlier one."
+        )
+        receipt = _countersign(actor, signed)
+    show_receipt(receipt, actor.words)
+
+
+@desk_app.command
+def pay(
+    who: str, amount: str, /, *, memo: str = NOTHING, currency: str = "", member: int | None = None
+) -> None:
+    """Pay for a member without a phone, who types the code of the letter; prints the slip.
+
+    Args:
+        who: Contact or address of who is paid.
+        amount: As in 25 or 25.50.
+        memo: For the payee; everybody can read it.
+        currency: Its symbol; that of the co-op without it.
+        member: Number, if the letter replaces a lost one.
+    """
+    minor, asset = read_typed_amount(session.client(), amount, currency or None)
+    _note(f"The member pays {format_amount(minor, asset.decimals, asset.symbol)} to {who}.")
+    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member)
+
+
+@desk_app.command(name="call")
+def call_for(first: str, /, *further: str, member: int | None = None) -> None:
+    """Do anything else for a member without a phone, all or nothing: members.pay_fee 'shares.buy 1 5'.
+
+    Args:
+        first: Method and arguments, as in a proposal; the member's own account is left out.
+        further: More of them.
+        member: Number, if the letter replaces a lost one.
+    """
+    _serve([split_call(text) for text in (first, *further)], member)
+
+
+def _serve(calls: list[list[str]], member: int | None) -> None:
+    actor, card = open_actor(), open_letter("", member)
+    if actor.address not in card.officers:
+        raise Failure(
+            "Nothing was signed.",
+            "a letter counts together with somebody else who holds the office desk.",
+            "ask one of them to do it",
+            "desk.office",
+        )
+
+    def make_calls(own: int) -> tuple[Value, ...]:
+        return tuple([actor.words.read_call(name, texts, card.account, own) for name, *texts in calls])
+
+    tx = card.build(actor.address, make_calls, COUNTER_GAS, compute_clock(actor.words.now))
+    show_receipt(_countersign(actor, card.sign(tx)), actor.words)
+
+
+def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
+    session.terminal.confirm("Sign and send?")
+    secret = session.home.keyring.load(actor.name, session.passphrase(actor.name))
+    place, signature = half.tx.actors.index(actor.address), crypto.sign(secret, Hash32(half.id))
+    signatures = (*half.signatures, TxSignature(place, secret.public_key, SCHEME_ECDSA, signature))
+    return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
+
+
+def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:
+    """Draw a code, unless who draws it could also use it and the co-op has somebody else for the desk."""
+    if file.exists() or not file.parent.is_dir():
+        raise _not_written(f"{file} exists, or its folder does not.")
+    chain, code = actor.genesis.name, draw_code()
+    key = derive_letter_key(chain, code).public_key
+    officers = actor.client.call("claim_prepare", key=to_hex(key))["officers"]
+    if _name(actor.address) in officers and len(officers) > 1:
+        raise Failure(
+            "No letter was made.",
+            "you hold the office desk: with the code you could act for the member alone.",
+            "ask a colleague without that office, or let the member draw a code on the page",
+            "desk.draws_code",
+        )
+    coop = actor.client.call("page_getSetup")["name"]
+    return PrintedLetter(
+        coop, actor.genesis.compute_hash(), find_page(page), name, format_code(chain, code)
+    ), key
+
+
+def _write(file: Path, printed: PrintedLetter) -> None:
+    try:
+        write_whole(file, printed.render(session.terminal.language).encode())
+    except OSError as error:
+        raise _not_written(f"{file}: {error.strerror}.") from None
+
+
+def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
+    _write(file, printed)
+    session.terminal.show(
+        {"member": printed.member, "address": _name(account), "code": printed.code, "link": printed.link},
+        session.terminal.translate(
+            f"Member {printed.member}, account {_name(account)}. Print {file}, then delete it."
+        ),
+    )
+
+
+def _application(account: Address) -> Value:
+    """No papers are committed to yet: the member can do that later, by `members.update_kyc`."""
+    return make_call("members.apply", PERSON, account, secrets.token_bytes(32), None)
+
+
+def _find_account(actor: Actor, member: int) -> Address:
+    found = actor.client.call("desk_findMember", officer=_name(actor.address), member=member)
+    return session.home.find_address(found["address"])
+
+
+def _describe(item: dict[str, Any]) -> str:
+    who = session.home.name_of(session.home.find_address(item["address"]))
+    if not item["isOpen"]:
+        return session.terminal.translate(f"{who} wants to join: a registrar takes the application first.")
+    return session.terminal.translate(f"Member {item['member']} ({who}) waits with a letter.")
+
+
+def _name(address: Address) -> str:
+    return format_address(address, session.home.chain().hrp)
+
+
+def _note(text: str) -> None:
+    session.terminal.note(session.terminal.translate(text))
+
+
+def _not_written(why: str) -> Failure:
+    return Failure(
+        "No letter was made.",
+        why,
+        "name a file that does not exist, in a folder that does",
+        "desk.file",
+        Exit.USAGE,
+    )
+
+
+def _other_device(check: str) -> Failure:
+    return Failure(
+        "Nothing was signed.",
+        f"no claim with the check number {check[:20]} waits for you at this gateway.",
+        "read it again, and let the member use the same gateway; see: coop desk claim",
+        "desk.no_claim",
+    )

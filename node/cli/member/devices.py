@@ -1,0 +1,114 @@
+"""`coop device`: phones and browsers that sign for an account beside the key of this machine."""
+
+import re
+from typing import Any, Final
+
+from cyclopts import App
+
+from node.cli.member.acting import Actor, act, ask, open_actor, show_receipt
+from node.cli.member.member_session import session
+from node.cli.member.typed import make_call
+from node.cli.terminal import Exit, Failure
+from node.rpc.values import from_hex, to_hex
+from node.wallet.letters import compute_check_number
+from protocol import p256
+from protocol.addresses import format_address
+from protocol.codec import Value
+
+KEY_LEAF: Final = 0
+_KINDS: Final = {
+    0: "the coop program",
+    p256.SCHEME_DEVICE: "key of a browser",
+    p256.SCHEME_PASSKEY: "passkey",
+}
+
+device_app = App(name="device", help="Phones and browsers that sign for you on the members' page.")
+
+
+def find_page(named: str = "") -> str:
+    """Return the address of the members' page; passkeys need a name, so this machine is `localhost`."""
+    url = (named or session.client().url).rstrip("/").removesuffix("/rpc")
+    if "://" not in url:
+        url = f"{'https' if named else 'http'}://{url}"
+    return url.replace("://127.0.0.1", "://localhost") + "/"
+
+
+@device_app.command
+def link() -> None:
+    """Print the address at which a browser makes its key for your account."""
+    url = f"{find_page()}#link/{format_address(session.me()[1], session.home.chain().hrp)}"
+    session.terminal.show({"link": url}, url)
+
+
+@device_app.command(name="ls")
+def list_devices() -> None:
+    """List the keys that sign for you, with their check numbers."""
+    keys = [key for kind, key, *_ in _list_leaves(open_actor()) if kind == KEY_LEAF]
+    rows = [
+        {"check": compute_check_number(key), "kind": _KINDS[p256.SCHEMES.get(key[0], 0)], "key": to_hex(key)}
+        for key in keys
+    ]
+    session.terminal.show(
+        rows, "\n".join([f"{row['check']}  {session.terminal.translate(row['kind'])}" for row in rows])
+    )
+
+
+@device_app.command
+def add(key: str, /) -> None:
+    """Let a phone or browser sign for you, alone.
+
+    Args:
+        key: As the page shows it.
+    """
+    if not re.fullmatch(r"0x[12][23][0-9a-f]{64}", key.strip().lower()):
+        raise _refused("this is not the key of a browser.", "copy all of it from the page: 0x and 66 signs")
+    actor, public_key = open_actor(), from_hex(key.strip())
+    check = compute_check_number(public_key)
+    said = f"The device with the check number {check} will be able to spend all your money."
+    session.terminal.note(session.terminal.translate(said))
+    leaves, new = _list_leaves(actor), (KEY_LEAF, public_key, 1)
+    _set_leaves(actor, leaves if new in leaves else [*leaves, new])
+
+
+@device_app.command
+def remove(check: str, /) -> None:
+    """Let a phone or browser sign for you no longer.
+
+    Args:
+        check: Its check number: see coop device ls.
+    """
+    actor = open_actor()
+    own, leaves = session.home.keyring.entry(actor.name).public_key, _list_leaves(actor)
+    kept = [
+        (kind, key, *rest)
+        for kind, key, *rest in leaves
+        if kind != KEY_LEAF or key == own or compute_check_number(key) != check
+    ]
+    if kept == leaves:
+        raise _refused(f"no other device has the check number {check[:20]}.", "see: coop device ls")
+    _set_leaves(actor, kept)
+
+
+def _list_leaves(actor: Actor) -> list[Any]:
+    address = format_address(actor.address, session.home.chain().hrp)
+    policy = ask(actor.client, "auth_account", address=address)["policy"]
+    if policy is None:
+        return [(KEY_LEAF, session.home.keyring.entry(actor.name).public_key, 1)]
+    threshold, leaves = policy
+    if threshold != 1:
+        raise _refused("several keys sign for this account together.", "see: coop multisig --help")
+    return list(map(_read_value, leaves))
+
+
+def _read_value(given: Any) -> Value:
+    if isinstance(given, list):
+        return tuple(map(_read_value, given))
+    return from_hex(given) if isinstance(given, str) and given.startswith("0x") else given
+
+
+def _set_leaves(actor: Actor, leaves: list[Any]) -> None:
+    show_receipt(act(actor, (make_call("auth.set_policy", actor.address, (1, tuple(leaves))),)), actor.words)
+
+
+def _refused(why: str, do: str) -> Failure:
+    return Failure("Nothing was signed.", why, do, "cli.device", Exit.USAGE)

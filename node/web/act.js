@@ -1,0 +1,131 @@
+// From a wish to a receipt: try it, show the slip, sign, send. The slip is made of the bytes that are signed.
+// A transaction is kept before it is sent, and nothing else is signed until its outcome is known.
+import { formatAddress } from './address.js';
+import { decodeBody, encodeBody, readText, sentence, signedContent } from './calls.js';
+import { encode, hex, unhex } from './codec.js';
+import { button, closeSheet, openSheet, signButton } from './controls.js';
+import { h, reload } from './dom.js';
+import { schemeOf, sign } from './keys.js';
+import { keep, me } from './me.js';
+import { capitals, currency, price, symbol } from './money.js';
+import { facts, hint, icon } from './parts.js';
+import { Refused, ask, call } from './rpc.js';
+import { meet } from './session.js';
+import { sha256 } from './sha256.js';
+import { weave } from './weave.js';
+import { date, t } from './words.js';
+
+const LIFE_SECONDS = 480;
+const GAS_SPARE = 10_000;
+const TRIAL_GAS_BOUGHT = 200_000;
+
+/** Run calls without a signature; returns the receipt that they would get, and the terms of their gas. */
+export async function trial(calls) {
+  const { account, fee, head } = await ask({
+    account: ['auth_account', { address: me.address }],
+    fee: ['auth_fee'],
+    head: ['chain_getHeader'],
+  });
+  const gasPrice = fee?.price ?? 0;
+  const most = Math.max(Math.floor(account.freeGas * 0.9), gasPrice ? TRIAL_GAS_BOUGHT : GAS_SPARE);
+  const until = Math.floor(head.time / 1000) + LIFE_SECONDS;
+  const receipt = await call('tx_simulate', { tx: hex(encodeBody({ calls, until, gas: most, gasPrice })) });
+  const gas = Math.min(most, Math.ceil(receipt.gas * 1.3) + GAS_SPARE);
+  const cost = (BigInt(Math.max(0, gas - account.freeGas)) * BigInt(gasPrice) + 999_999n) / 1_000_000n;
+  return { receipt, gas, gasPrice, fee: cost > 0n && price(cost, fee.asset) };
+}
+
+async function mustSucceed({ ok, raw }) {
+  if (ok) return;
+  const error = await call('tx_explainFailure', { receipt: raw, asset: me.asset });
+  throw new Refused(error.data.slug, error);
+}
+
+/**
+ * Offer calls for signing.
+ * @param {{names?: object, more?: () => Node[], label?: string, done?: () => void}} slip
+ *   what numbers stand for, what else to read, the words of the button, what follows a success
+ */
+export async function act(calls, slip = {}) {
+  await meet();
+  if (me.unsettled) return askAgain();
+  const { receipt, fee, ...gas } = await trial(calls);
+  await mustSucceed(receipt);
+  offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas }), { ...slip, fee });
+}
+
+/** Offer the bytes of a transaction for signing; others may have signed them already. */
+export function offer(body, { names, more, label, done, fee, signatures = [], reveals = [] }) {
+  if (me.unsettled) return askAgain();
+  const { actors, calls, until } = decodeBody(body);
+  const said = calls.map((one) => sentence(one, names));
+  const [{ values }] = calls;
+  const words = readText(values.memo);
+  const isYuan = values.amount && symbol() === '元' && currency().decimals === 2;
+  const confirm = async () => {
+    const content = signedContent(body);
+    const mine = [actors.indexOf(me.address), unhex(me.key), schemeOf(me.key), await sign(content)];
+    const tx = hex(encode([body, [...signatures, mine].sort((a, b) => a[0] - b[0]), reveals]));
+    const id = formatAddress(sha256(content), 'tx');
+    const sent = { tx, id, until, said, inCapitals: isYuan && `人民币${capitals(values.amount)}` };
+    keep({ unsettled: sent });
+    openSheet(t('sending'), () => effects(said));
+    const receipt = await call('tx_submitAndWait', { tx }).catch((refused) => {
+      if (!refused.isFinal) return null;
+      keep({ unsettled: null });
+      throw refused;
+    });
+    if (receipt?.ok !== false) done?.(); // also while it is unknown: a form that stays filled is paid twice
+    await settle(sent, receipt);
+  };
+  openSheet(t('check'), () => [
+    hint(t('signed')),
+    effects(said),
+    words && h('p.said', `“${words}”`),
+    more?.(),
+    fee && facts([t('fee'), fee]),
+    signButton([icon('phone'), label ?? t('sign')], confirm),
+    hint(t('never')),
+  ]);
+}
+
+const effects = (said) => said.map((line) => h('p.effect', line));
+
+async function settle({ id, said, inCapitals }, receipt) {
+  if (!receipt)
+    return openSheet(t('unknown'), () => [effects(said), h('p', t('unknownNote')), button(t('askAgain'), askAgain)]);
+  keep({ unsettled: null });
+  reload();
+  await mustSucceed(receipt);
+  const { time } = me.coop;
+  openSheet(t('done'), () => [
+    weave(1),
+    effects(said),
+    inCapitals && h('p', inCapitals),
+    hint(`${me.coop.name} · ${date(time, 'hour')} · ${t('page', { n: receipt.height })}`),
+    h('p.ref', id),
+    button(t('ok'), closeSheet),
+    h(
+      'div.pair',
+      h('a.button.quiet', { href: `#explorer/${id}` }, t('seeProof')),
+      button(t('print'), () => print(), 'quiet'),
+    ),
+  ]);
+}
+
+/** Find out what became of the kept transaction. Sending the same bytes again cannot pay twice. */
+export async function askAgain() {
+  const sent = me.unsettled;
+  if (!sent) return closeSheet(); // another tab has found out
+  const { tx, id, until } = sent;
+  const { head, again } = await ask({ head: ['chain_getHeader'], 'again?': ['tx_submitAndWait', { tx }] });
+  try {
+    await settle(sent, again ?? (await call('tx_getReceipt', { id })).receipt);
+  } catch (refused) {
+    if (!['tx.unknown', 'rpc.not_yours'].includes(refused.slug)) throw refused;
+    // Only a block that is later than its expiry shows that it will never run.
+    if (head.time < (until + 1) * 1000) return settle(sent, null);
+    keep({ unsettled: null });
+    throw new Refused('tx.expired');
+  }
+}

@@ -1,0 +1,138 @@
+// What a member can do about a proposal now. Yes, No and Neither look alike: the page does not vote.
+import { act, trial } from './act.js';
+import { CHOICES } from './calls.js';
+import { encode, hex, random, unhex } from './codec.js';
+import { askButton, button, draft, numberField, signButton, write } from './controls.js';
+import { download, h } from './dom.js';
+import { keep, me } from './me.js';
+import { card, hint } from './parts.js';
+import { Refused } from './rpc.js';
+import { sha256 } from './sha256.js';
+import { date, t } from './words.js';
+
+export const candidateName = ({ member }) => t('memberNumber', { n: member });
+
+const send = ({ proposal, title }, method, values, names) =>
+  act([[method, { proposal, ...values }]], { names: { proposal: () => title, ...names } });
+
+const choices = (cast, chosen) =>
+  h(
+    'div.ballot',
+    Object.keys(CHOICES).map((name) =>
+      signButton(t(name), () => cast(name), 'second', { 'aria-pressed': String(chosen === name) }),
+    ),
+  );
+
+// One salt a proposal, kept before anything is signed: it opens whichever ballot the chain has.
+function seal(one, name) {
+  keep({ salts: { [one.proposal]: hex(random(16)), ...me.salts } });
+  const commitment = sha256(
+    encode([
+      'ballot',
+      unhex(me.coop.genesisHash),
+      one.proposal,
+      me.member,
+      CHOICES[name],
+      unhex(me.salts[one.proposal]),
+    ]),
+  );
+  return send(one, 'voting.commit', { commitment }, { commitment: () => t(name) });
+}
+
+async function reveal(one, salt) {
+  for (const choice of Object.values(CHOICES)) {
+    const values = { proposal: one.proposal, choice, salt: unhex(salt) };
+    if ((await trial([['voting.reveal', values]])).receipt.ok) return send(one, 'voting.reveal', values);
+  }
+  throw new Refused('salt');
+}
+
+function sealed(one, { isSealed }) {
+  const salt = me.salts[one.proposal];
+  const field = () => [
+    {
+      name: 'salt',
+      label: t('salt'),
+      read: (typed) => typed.match(/0x[0-9a-f]{32,64}/i)?.[0] ?? null,
+      wrong: t('badSalt'),
+    },
+  ];
+  const note = hint(
+    t('sealedNote', { from: date(one.ends, 'hour'), until: date(one.ends + one.policy.quiet, 'hour') }),
+  );
+  if (me.coop.time >= one.ends)
+    return (
+      isSealed && [
+        salt
+          ? signButton(t('reveal'), () => reveal(one, salt))
+          : askButton(t('reveal'), field, (typed) => reveal(one, typed.salt)),
+        note,
+      ]
+    );
+  return [
+    choices((name) => seal(one, name)),
+    isSealed && h('p.tick', t('isSealed')),
+    note,
+    isSealed && salt && button(t('keepSalt'), () => download(`ballot-${one.proposal}.txt`, salt), 'quiet'),
+  ];
+}
+
+function ranking(one, candidates) {
+  const order = draft.ranking ?? [];
+  const names = {
+    ranking: (all) =>
+      all.map((number) => candidateName(candidates.find((who) => who.candidate === number))).join(' › '),
+  };
+  const toggle = (who) => {
+    const place = order.indexOf(who.candidate) + 1;
+    const next = place ? order.filter((other) => other !== who.candidate) : [...order, who.candidate];
+    return button([place > 0 && `${place}. `, candidateName(who)], () => write('ranking', next), 'second', {
+      'aria-pressed': String(place > 0),
+    });
+  };
+  return card(
+    t('rank'),
+    candidates.filter((who) => !who.hasLeft).map(toggle),
+    order.length > 0 && signButton(t('continue'), () => send(one, 'voting.rank', { ranking: order }, names)),
+  );
+}
+
+function spreading(one, options) {
+  const all = [...options].sort((a, b) => a.option - b.option);
+  const fields = all.map(({ option, name }) => numberField(`option${option}`, name));
+  const names = { spread: (pairs) => pairs.map(([option, credits]) => `${all[option].name} ${credits}`).join(' · ') };
+  const submit = (values) => {
+    const spread = Object.values(values)
+      .map((credits, option) => [option, credits])
+      .filter(([, credits]) => credits);
+    if (!spread.length) throw new Refused('points');
+    return send(one, 'voting.spread', { spread }, names);
+  };
+  return askButton(
+    t('spread'),
+    () => [hint(t('spreadNote', one)), ...fields],
+    submit,
+    'main',
+    Object.fromEntries(fields.map(({ name }) => [name, '0'])),
+  );
+}
+
+export function ballot({ one, mine, may, election, candidates, options }) {
+  const { state, policy } = one;
+  const simply = (text, method) => signButton(text, () => send(one, method), 'second');
+  if (state === 'draft') return !one.signers.includes(me.member) && simply(t('sponsor'), 'voting.sponsor');
+  if (state === 'passed') return policy.vetoBp > 0 && simply(t('object'), 'voting.veto');
+  if (state !== 'open') return null;
+  if (me.coop.time < one.starts)
+    return election && !candidates.some((who) => who.member === me.member) && simply(t('stand'), 'voting.stand');
+  if (!may.mayVote) return hint(t('mayNotVote'));
+  if (policy.sealed) return sealed(one, mine);
+  const voted = (mine.choice || mine.hasPaper) && h('p.tick', t('voted'));
+  if (voted && !policy.replace) return voted;
+  const paper = {
+    election: () => ranking(one, candidates),
+    priorities: () => spreading(one, options),
+    program: () => choices((name) => send(one, 'voting.vote', { choice: CHOICES[name] }), mine.choice),
+  };
+  return [paper[one.kind](), voted, hint(policy.replace && `${t('mayChange')} `, t('openVote'))];
+}

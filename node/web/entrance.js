@@ -1,0 +1,60 @@
+// What the screens of getting in share with each other and with Settings.
+import { findAddress } from './address.js';
+import { button, choice, draft, openSheet, textField, write } from './controls.js';
+import { h, reload } from './dom.js';
+import { DEVICE, PASSKEY, checkNumber, makeKey } from './keys.js';
+import { keep, me, name } from './me.js';
+import { hint } from './parts.js';
+import { leave, meet, signIn } from './session.js';
+import { applyTaste, t } from './words.js';
+
+export const taste = (key, options) =>
+  choice(t(key), options, me[key], (value) => {
+    keep({ [key]: value });
+    applyTaste().then(reload);
+  });
+
+export const languages = () =>
+  taste('lang', [
+    ['en', 'English', { lang: 'en' }],
+    ['zh', '中文', { lang: 'zh' }],
+  ]);
+
+export const comeInButton = (kind) => button(t('comeIn'), () => meet().then(signIn).then(reload), kind);
+
+export const leaveButton = (text = t('leave')) =>
+  button(text, () => openSheet(text, () => [h('p', t('leaveNote')), button(t('forget'), leave)]), 'quiet');
+
+export const addressField = (label) => ({
+  name: 'address',
+  label,
+  read: findAddress,
+  wrong: t('badAddress'),
+  autocapitalize: 'off',
+  spellcheck: 'false',
+});
+
+const chosenScheme = (hasPasskeys) => (hasPasskeys ? (draft.scheme ?? PASSKEY) : DEVICE);
+
+/** The part of a form that leads to `keyFor`. */
+export const keyFields = (hasPasskeys) => [
+  textField('called', t('yourName'), 60),
+  hasPasskeys &&
+    choice(
+      t('signWith'),
+      [
+        [PASSKEY, t('passkey')],
+        [DEVICE, t('deviceKey')],
+      ],
+      chosenScheme(true),
+      (scheme) => write('scheme', scheme),
+    ),
+  chosenScheme(hasPasskeys) === DEVICE && hint(t('deviceKeyNote')),
+];
+
+export function keyFor(address, called, hasPasskeys) {
+  name(address, called);
+  return makeKey(chosenScheme(hasPasskeys), address, called || me.coop.name);
+}
+
+export const ownCheckNumber = () => h('div.answer', h('p.label', t('checkNumber')), h('p.big', checkNumber(me.key)));

@@ -1,0 +1,101 @@
+// Keys that the browser holds and this page never sees, both P-256 (docs/signatures.md): a passkey asks for
+// finger, face or code each time; a device key cannot be taken out, and asks for nothing.
+import { parseAddress } from './address.js';
+import { base64url, bytes32, equal, hex, join, number, random, unhex, utf8 } from './codec.js';
+import { me } from './me.js';
+import { Refused } from './rpc.js';
+import { sha256 } from './sha256.js';
+
+const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+export const DEVICE = 1;
+export const PASSKEY = 2;
+
+export const schemeOf = (key) => unhex(key)[0] >> 4;
+
+/** Six digits by which two people see that they speak of the same key. */
+export const checkNumber = (key) => String(number(sha256(unhex(key)).subarray(0, 4)) % 1_000_000n).padStart(6, '0');
+
+/** Use the store of keys that cannot be exported: vault('get', name), vault('put', key, name). */
+export const vault = (verb, ...values) =>
+  new Promise((resolve, reject) => {
+    const opening = indexedDB.open('keys');
+    opening.onupgradeneeded = () => opening.result.createObjectStore('keys');
+    opening.onerror = () => reject(new Refused('storage'));
+    opening.onsuccess = () => {
+      const work = opening.result.transaction('keys', 'readwrite', { durability: 'strict' });
+      const asked = work.objectStore('keys')[verb](...values);
+      work.oncomplete = () => resolve(asked.result);
+      work.onabort = opening.onerror;
+      opening.result.close();
+    };
+  });
+
+// A key as the chain names it: scheme and parity of y in one byte, then x.
+function nameKey(scheme, exported) {
+  const point = new Uint8Array(exported).subarray(-64);
+  return hex(join([(scheme << 4) | 2 | (point[63] & 1)], point.subarray(0, 32)));
+}
+
+// Browsers give either half of s; the chain takes the lower one.
+const lower = (r, s) => join(bytes32(r), bytes32(s > ORDER / 2n ? ORDER - s : s));
+
+const domain = () => me.coop.domain ?? location.hostname;
+
+const authenticator = (verb, publicKey) =>
+  navigator.credentials[verb]({ publicKey }).catch(({ name }) => {
+    throw new Refused(name === 'SecurityError' ? 'domain' : 'touch');
+  });
+
+export const hasPasskeys = async () => globalThis.PublicKeyCredential?.isUserVerifyingPlatformAuthenticatorAvailable();
+
+/** Make a key for an account; returns what `me` keeps of it. */
+export async function makeKey(scheme, address, name) {
+  navigator.storage?.persist?.();
+  if (scheme === DEVICE) {
+    const pair = await crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, false, ['sign']);
+    const key = nameKey(DEVICE, await crypto.subtle.exportKey('raw', pair.publicKey));
+    await vault('put', pair.privateKey, key);
+    return { address, key };
+  }
+  const { rawId, response } = await authenticator('create', {
+    rp: { id: domain(), name: me.coop.name },
+    // The handle says whose key it is. Its random end keeps a new passkey from replacing one that counts.
+    user: { id: join(parseAddress(address), random(8)), name, displayName: name },
+    challenge: random(32),
+    pubKeyCredParams: [{ type: 'public-key', alg: -7 }],
+    authenticatorSelection: { residentKey: 'required', userVerification: 'required' },
+  });
+  return { address, key: nameKey(PASSKEY, response.getPublicKey()), passkey: hex(new Uint8Array(rawId)) };
+}
+
+/** Let a passkey sign a digest; without `passkey`, the one that the person chooses. */
+export async function touch(challenge, passkey) {
+  const allowCredentials = passkey ? [{ type: 'public-key', id: unhex(passkey) }] : [];
+  const { rawId, response } = await authenticator('get', {
+    rpId: domain(),
+    challenge,
+    userVerification: 'required',
+    allowCredentials,
+  });
+  const field = (name) => new Uint8Array(response[name]);
+  const [client, data, der] = ['clientDataJSON', 'authenticatorData', 'signature'].map(field);
+  // The chain writes this beginning itself (WebAuthn 5.8.1.1).
+  const start = utf8(`{"type":"webauthn.get","challenge":"${base64url(challenge)}","origin":"`);
+  if (!equal(client.subarray(0, start.length), start) || data.length !== 37) throw new Refused('browser');
+  const endOfR = 4 + der[3];
+  const signature = lower(number(der.subarray(4, endOfR)), number(der.subarray(endOfR + 2)));
+  return {
+    signature: join(signature, data, client.subarray(start.length)),
+    account: field('userHandle').subarray(0, 20),
+    passkey: hex(new Uint8Array(rawId)),
+  };
+}
+
+/** Sign the SHA-256 of `content`; returns the signature field of a transaction. */
+export async function sign(content, { key, passkey } = me) {
+  if (schemeOf(key) === PASSKEY) return (await touch(sha256(content), passkey)).signature;
+  const secret = await vault('get', key);
+  if (!secret) throw new Refused('storage');
+  const raw = new Uint8Array(await crypto.subtle.sign({ name: 'ECDSA', hash: 'SHA-256' }, secret, content));
+  return lower(number(raw.subarray(0, 32)), number(raw.subarray(32)));
+}

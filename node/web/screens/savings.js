@@ -1,0 +1,138 @@
+// Savings: what there is, how it grew, each line of it, and what else one can save in. #savings/ACCOUNT
+import { act } from '../act.js';
+import { steps } from '../charts.js';
+import { amountField, askButton, signButton } from '../controls.js';
+import { h } from '../dom.js';
+import { inCurrency, me } from '../me.js';
+import { price } from '../money.js';
+import { card, change, columns, facts, figure, heading, hint, icon, row, rows, sum } from '../parts.js';
+import { ask, call } from '../rpc.js';
+import { date, dateOfDay, percent, t } from '../words.js';
+import { exportButton } from './activity.js';
+
+const LINES_MAX = 100;
+const INTEREST_OWED = '/2060/';
+
+async function newestLines(account) {
+  const oldest = await call('savings_getStatement', { account, limit: LINES_MAX });
+  return oldest.next
+    ? call('savings_getStatement', { account, limit: LINES_MAX, first: oldest.rowsTotal - LINES_MAX + 1 })
+    : oldest;
+}
+
+export async function load([number]) {
+  const found = await ask({
+    savings: me.member && ['savings_get', { address: me.address }],
+    products: ['savings_products'],
+  });
+  const accounts = inCurrency(found.savings?.accounts ?? []);
+  const shown = accounts.find((one) => one.account === Number(number)) ?? accounts[0];
+  const withRates = async (one) => ({
+    ...one,
+    rates: (await call('savings_rates', { product: one.product }))[0].rates,
+  });
+  const [statement, ...products] = await Promise.all([
+    shown && newestLines(shown.account),
+    ...inCurrency(found.products).map(withRates),
+  ]);
+  return { accounts, shown, statement, products };
+}
+
+const terms = ({ rates, termDays, noticeDays, monthly }) =>
+  [
+    t('aYear', { rate: [...new Set([rates[0], rates.at(-1)])].map(percent).join(' – ') }),
+    termDays && t('term', { n: termDays }),
+    noticeDays && t('noticeOf', { n: noticeDays }),
+    BigInt(monthly) && t('monthly', { sum: price(monthly) }),
+  ]
+    .filter(Boolean)
+    .join(' · ');
+
+function holding(
+  { account, productName, balance, interest, free, locked, notice, noticeDay, matures },
+  product,
+  lines,
+) {
+  const names = { account: () => productName };
+  const move = (title, method, kind) =>
+    askButton(
+      title,
+      () => [amountField()],
+      ({ amount }) => act([[method, { account, amount }]], { names }),
+      kind,
+    );
+  const more = () => hint(t('breakNote', { day: dateOfDay(matures), part: percent(product.breakBp * 100) }));
+  return card(
+    productName,
+    figure(t('saved'), balance),
+    hint(terms(product)),
+    lines.length > 1 && steps(t('balance'), lines, me.coop.time),
+    facts(
+      [t('earned'), sum(interest)],
+      matures ? [t('matures'), dateOfDay(matures)] : !product.noticeDays && [t('freeAtOnce'), sum(free)],
+      BigInt(locked) > 0n && [t('locked'), sum(locked)],
+      noticeDay && [t('freeFrom', { day: dateOfDay(noticeDay) }), sum(notice)],
+    ),
+    matures
+      ? signButton(t('takeOut'), () => act([['savings.end_term', { account }]], { names, more }), 'second')
+      : h('div.pair', move(t('putIn'), 'savings.deposit'), move(t('takeOut'), 'savings.withdraw', 'second')),
+    product.noticeDays > 0 && move(t('giveNotice'), 'savings.give_notice', 'second'),
+  );
+}
+
+function lines({ account }, statement) {
+  const line = ({ contra, side, time, amount, balance }) => {
+    const [sign, title] = contra.includes(INTEREST_OWED)
+      ? ['%', t('interest')]
+      : side === 'credit'
+        ? ['↓', t('came')]
+        : ['↑', t('went')];
+    return row({
+      sign,
+      title,
+      note: date(time),
+      end: [change(side === 'credit' ? amount : `-${amount}`), h('small', sum(balance))],
+    });
+  };
+  return card(
+    t('statement'),
+    rows(statement.rows.slice(-6).reverse().map(line)),
+    exportButton('savings_export', { account }),
+  );
+}
+
+function offered(one) {
+  const open = ({ amount }) =>
+    act([['savings.open', { product: one.product, amount }]], {
+      names: { product: () => one.name },
+      more: () => hint(terms(one)),
+    });
+  return row({
+    sign: '%',
+    title: one.name,
+    note: terms(one),
+    end: me.member && askButton(t('begin'), () => [h('b', one.name), amountField()], open, 'quiet'),
+  });
+}
+
+export function view({ accounts, shown, statement, products }) {
+  const other = (one) =>
+    one !== shown &&
+    row({ sign: icon('save'), title: one.productName, end: sum(one.balance), href: `#savings/${one.account}` });
+  return [
+    heading('savings'),
+    columns(
+      [
+        shown
+          ? holding(
+              shown,
+              products.find((one) => one.product === shown.product),
+              statement.rows,
+            )
+          : card(null, figure(t('saved'), 0), hint(t('noSavings'))),
+        accounts.length > 1 && card(t('otherSavings'), rows(accounts.map(other))),
+      ],
+      [shown && lines(shown, statement), card(t('waysToSave'), rows(products.map(offered), t('noneOffered')))],
+    ),
+  ];
+}

@@ -6,6 +6,7 @@ test whose program is missing is skipped and says which package brings it; in CI
 
 import os
 import shutil
+from typing import NoReturn
 
 import pytest
 
@@ -14,8 +15,12 @@ def find_tool(program: str, package: str) -> str:
     """Return the path of a program, or leave the test out because its package is not installed."""
     found = shutil.which(program)
     if found is None:
-        why = f"{program} is not installed: apt-get install {package}"
-        if os.environ.get("CI"):
-            pytest.fail(why)
-        pytest.skip(why)
+        leave_out(f"{program} is not installed: apt-get install {package}")
     return found
+
+
+def leave_out(why: str) -> NoReturn:
+    """Skip a test for something that is not installed; in CI it fails."""
+    if os.environ.get("CI"):
+        pytest.fail(why)
+    pytest.skip(why)

@@ -1,0 +1,76 @@
+"""Letters, claims, devices and members without a phone, by the commands of docs/desk.md."""
+
+import json
+import stat
+
+import pytest
+
+from tests.cluster.real_cluster import coop
+from tests.protocol.browser_keys import PASSKEY
+from tests.web.village import Village, at
+
+pytestmark = pytest.mark.cluster
+
+
+@pytest.fixture(scope="module")
+def village(tmp_path_factory):
+    running = Village(tmp_path_factory.mktemp("desk") / "ln", nodes=1)
+    yield running
+    running.net.stop()
+
+
+def refusal(home, *words, typed=""):
+    return json.loads(coop("--yes", "--json", *map(str, words), home=home, check=False, typed=typed).stdout)[
+        "error"
+    ]["label"]
+
+
+def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_path):
+    office, own, file = village.net.member_home, tmp_path / "own", tmp_path / "letter.html"
+    letter = village.coop("ren", "desk", "letter", "Nia <b>", file)
+    assert letter["code"] in file.read_text() and "Nia &lt;b&gt;" in file.read_text()
+    assert stat.S_IMODE(file.stat().st_mode) == 0o600
+    assert refusal(office, "--as", "ren", "desk", "letter", "Nia", file) == "desk.file"
+    assert refusal(office, "--as", "till", "desk", "letter", "Nia", tmp_path / "other") == "desk.draws_code"
+
+    village.coop("till", "cash", "in", letter["address"], 1_000, "R-1")
+    for words in (("call", "members.pay_fee", "shares.buy 1 5"), ("pay", "mei", "25")):
+        coop("--as", "till", "--yes", "desk", *words, home=office, typed=letter["code"])
+    assert refusal(office, "--as", "ada", "desk", "pay", "mei", 1, typed=letter["code"]) == "desk.office"
+
+    def claim(*words):
+        check = json.loads(coop("--json", "claim", "--plain", *words, home=own).stdout)["check"]
+        assert "51 号社员" in coop("--as", "till", "--lang", "zh", "desk", "claim", home=office).stdout
+        village.coop("till", "desk", "claim", check)
+
+    coop("connect", village.page, home=own)
+    assert refusal(own, "claim", letter["code"][1:]) == "claim.code"
+    assert refusal(office, "--as", "till", "desk", "claim", "123456") == "desk.no_claim"
+    claim(letter["code"])
+    coop("--yes", "pay", at("mei"), "5", home=own)
+    assert "450.00 CNY" in coop("me", home=own).stdout
+
+    second = village.coop("dan", "desk", "reissue", 51, "Nia", tmp_path / "second.html")
+    village.coop("eve", "desk", "confirm", 51)
+    village.advance("169h")
+    assert refusal(own, "claim", letter["code"]) == "E1920 claim.dead"
+    claim(second["code"], "--member", "51", "--name", "new", "--no-keep-letter")
+    coop("--as", "new", "--yes", "pay", at("mei"), "5", home=own)
+    assert village.balance("mei") == 203_500
+
+
+def test_a_device_is_added_and_removed(village):
+    assert village.coop("ada", "device", "link") == {"link": f"{village.page}#link/{at('ada')}"}
+    village.coop("ada", "device", "add", "0x" + PASSKEY.public_key.hex())
+    own, added = village.coop("ada", "device", "ls")
+    for words in (("remove", own["check"]), ("add", added["key"][:-2])):
+        assert refusal(village.net.member_home, "--as", "ada", "device", *words) == "cli.device"
+    village.coop("ada", "device", "remove", added["check"])
+    assert village.coop("ada", "device", "ls") == [own]
+
+
+def test_a_proposal_pins_the_version_that_runs_and_is_told_by_name(village):
+    village.coop("ada", "propose", "bylaw", "A fee", "auth.set_fee CNY 5")
+    village.coop("ada", "propose", "products", "More interest", "savings.set_rates 2 [32000]")
+    fee, rates = (village.ask("gov_get", proposal=number)["calls"][0]["arguments"] for number in (1, 2))
+    assert (fee, rates) == ({"asset": 1, "price": 5}, {"product": 2, "rates": [32_000]})

@@ -1,0 +1,77 @@
+"""What can be told of the page without running it: its size, its words, its tables, what it must not hold."""
+
+import gzip
+import re
+
+from node.cli.member.typed import find_method
+from node.rpc.methods.gov import STATES
+from node.rpc.methods.loan import SECURED, STATUSES
+from node.rpc.page_files import FOLDER, load_page
+from node.rpc.values import camel
+
+FIRST_VISIT_BYTES_MAX = 60_000
+ALL_BYTES_MAX = 90_000
+LINES_MAX = 250
+SCRIPTS = {path.name: path.read_text(encoding="utf-8") for path in FOLDER.rglob("*.js")}
+EN, ZH = (
+    dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", SCRIPTS.pop(name), re.M)) for name in ("en.js", "zh.js")
+)
+CODE = "".join(SCRIPTS.values())
+
+
+def list_gaps(text):
+    return set(re.findall(r"\{(\w+)\}", text))
+
+
+def test_the_page_is_small():
+    files = load_page().files
+    sizes = {path: len(gzip.compress(content)) for path, content in files.items()}
+    named = {"/", *["/" + path for path in re.findall(r'"(page/.+?)"', files["/"].decode())]}
+    first = named | {
+        path
+        for path in files
+        if path.endswith(("/zh.js", "/welcome.js", "/entrance.js", "/letter.js", "/curve.js"))
+    }
+    assert sum(sizes[path] for path in first) <= FIRST_VISIT_BYTES_MAX
+    assert sum(sizes.values()) <= ALL_BYTES_MAX
+    assert [name for name, text in SCRIPTS.items() if text.count("\n") > LINES_MAX] == []
+
+
+def test_no_markup_is_made_of_text_and_no_other_host_is_named():
+    whole = b"".join(load_page().files.values()).decode().replace("http://www.w3.org/2000/svg", "")
+    assert re.findall(r"innerHTML|outerHTML|insertAdjacent|\beval\(|style=|\w+://", whole) == []
+
+
+def test_both_languages_have_the_same_words_and_gaps():
+    assert list(EN) == list(ZH) and len(EN) > 400
+    assert [key for key in EN if list_gaps(EN[key]) != list_gaps(ZH[key])] == []
+    assert (
+        re.findall("你|发行|代币|钱包|链|政策|请愿|监护人|签证|隔离|盐|会员|！", "".join(ZH.values())) == []
+    )
+    assert re.findall(r"\b(?:wallet|token|gas|hash|block|transaction)s?\b", " ".join(EN.values())) == []
+
+
+def test_every_word_that_is_used_exists_and_none_is_left_over():
+    used = set(re.findall(r"\bt\('([\w.]+)'", CODE))
+    used |= {f"no.{slug}" for slug in re.findall(r"new Refused\('([\w.]+)'", CODE)}
+    used |= {f"loan.{status}" for status in (*STATUSES, SECURED) if status != "active"}
+    used |= {f"state.{state}" for state in STATES.values() if state != "open"}
+    assert used - EN.keys() == set()
+    assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
+
+
+def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():
+    methods = re.findall(r"'([\w.]+)': \[(\d+), (\d+), '(.*)'\]", SCRIPTS["calls.js"])
+    assert len(methods) > 30
+    for name, *declared in methods:
+        contract, method = find_method(name)
+        assert declared == [
+            str(contract.id),
+            str(method.id),
+            " ".join(camel(one.name) for one in method.arguments),
+        ]
+        assert f"effect.{name}" in EN
+    for key in filter(lambda key: key.startswith("effect."), EN):
+        assert list_gaps(EN[key]) <= {
+            camel(one.name) for one in find_method(key.removeprefix("effect."))[1].arguments
+        }, key

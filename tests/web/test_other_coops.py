@@ -1,0 +1,62 @@
+"""The page outside the demo: on a real chain without cents, just founded; where the board admits."""
+
+import json
+
+import pytest
+
+from node.cluster import village as demo
+from node.cluster.founding import demo_address
+from tests.cluster.real_cluster import coop, coopd, wait_until
+from tests.cluster.test_found_alone import environ_of, running
+from tests.web.test_screens import OF_A_MEMBER
+from tests.web.test_walks import confirm, show_at_the_desk, take_cash
+from tests.web.village import Village
+
+pytestmark = pytest.mark.cluster
+
+
+def open_every_screen(device):
+    for name in OF_A_MEMBER.split():
+        device.go(name)
+        assert not device.run("!!document.querySelector('.refusal')"), device.text()
+
+
+def test_a_founder_serves_the_first_member(phone, laptop, tmp_path, monkeypatch):
+    for name, value in {**environ_of(tmp_path), "COOPD_GATEWAY_OPEN": "true"}.items():
+        monkeypatch.setenv(name, value)
+    home = tmp_path / "coopd"
+    answers = ("--name", "Lakeside <SACCO>", "--currency", "UGX", "--decimals", "0", "--share-price", "5000")
+    coopd("--yes", "found", *answers, "--kind", "sacco", "--who", "wema", "--plain", home=home)
+
+    def founder(*words):
+        return json.loads(coop("--yes", "--json", *words, home=home / "coop").stdout)
+
+    with running(home):
+        wait_until(lambda: not coop("me", home=home / "coop", check=False).returncode, "the gateway answers")
+        wema = laptop().open(founder("device", "link")["link"])
+        wema.click("Use this device")
+        founder(*wema.text(".ref").split()[1:])
+        wema.see("Lakeside <SACCO>", "You can spend 0 UGX")
+        open_every_screen(wema)
+        nia = phone().open(founder("desk", "letter", "Nia", str(tmp_path / "letter.html"))["link"])
+        confirm(wema, show_at_the_desk(nia), nia)
+        open_every_screen(nia)
+        take_cash(wema, 1, "30,000", "R-1", "30,000 UGX")
+        nia.click("Home", "Pay and join")
+        nia.sign("25,000 UGX")
+        nia.see("You can spend 5,000 UGX", "Nothing waits for you")
+
+
+def test_a_board_admits_where_the_rules_do_not(laptop, tmp_path, monkeypatch):
+    founding = demo._village_programs
+    rules = ((), (demo.call("members.set_rules", 1, 0, 0, 0, 0, False),))
+    monkeypatch.setattr(demo, "_village_programs", lambda *terms: [*founding(*terms), rules])
+    dan = laptop()
+    village = Village(tmp_path / "ln", nodes=1)
+    try:
+        member = village.do("ren", "members.apply", 1, demo_address("nia"), bytes(32), None)
+        village.let_in(dan, "dan").click("The desk", "Admit")
+        dan.sign(f"Admit member {member}")
+        dan.see("The counter is free")
+    finally:
+        village.net.stop()

@@ -1,0 +1,142 @@
+"""Every screen in both languages, sizes and shades: no finding of axe-core, no scrolling sideways, no error.
+
+With PAGE_PICTURES=FOLDER a picture of each is saved.
+"""
+
+import itertools
+import os
+import re
+from pathlib import Path
+
+import pytest
+
+from node.cluster.founding import demo_address
+from node.rpc.page_files import FOLDER
+from tests.system_tools import leave_out
+from tests.web.village import at
+
+pytestmark = pytest.mark.cluster
+
+AXE = Path(__file__).with_name("node_modules") / "axe-core" / "axe.min.js"
+FINDINGS = """axe.run({
+  runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
+  resultTypes: ['violations'],
+  preload: false,
+}).then(({ violations }) => violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`))"""
+OVERFLOWS = "[...document.querySelectorAll('html, dialog')].some((one) => one.scrollWidth > one.clientWidth)"
+OF_A_MEMBER = "home pay receive savings shares loan activity decide coop explorer settings"
+
+
+@pytest.fixture(scope="module")
+def lively(village):
+    """The village after some months in which people saved, borrowed, paid and voted."""
+    if not AXE.exists():
+        leave_out("axe-core is not installed: npm ci --prefix tests/web")
+    do, ada = village.do, demo_address("ada")
+    account = do("ada", "savings.open", ..., 1, 900_000)
+    for month in range(4):
+        village.advance("50d")
+        do("ada", "savings.deposit", ..., account, 120_000)
+        do("till", "assets.cash_in", ..., ada, 1, 150_000 + 70_000 * month, b"R%d" % month)
+    village.coop("ada", "loan", "apply", 1, 6000, 12, 48000, "a greenhouse")
+    village.coop("ada", "loan", "accept", 1)
+    village.advance("32d")
+    do("ada", "lending.pay_due", ..., 1, 100_000)
+    do(
+        "till",
+        "assets.confirm_cash",
+        do("cy", "assets.cash_out", ..., demo_address("till"), 1, 210_000, b"C-1"),
+    )
+    village.propose("bo", "budget", "A cold store for the market", "treasury.transfer", 1, 2, 150_000)
+    village.propose("cy", "products", "Thirty days earn 3.2 %", "savings.set_rates", 2, (32_000,))
+    village.advance("25h")
+    for who, choice in (("bo", 1), ("cy", 1), ("dan", 2), ("eve", 1), ("fay", 3), ("ada", 1)):
+        do(who, "voting.vote", ..., 1, choice)
+    for payment in (
+        ("ada", "cy", 1_200, "apricots"),
+        ("mei", "ada", 1_850, "鸡蛋"),
+        ("ada", "bo", 24_000, "help with the harvest"),
+        ("ada", "kai", 3_560, "lamp oil"),
+    ):
+        village.pay(*payment)
+    do("bo", "lending.apply", ..., 1, 900_000, 18, 6_000_000, "a milk cooler")
+    do("fay", "treasury.request", 1, ada, 17_500, bytes(32))
+    do("mei", "assets.cash_out", ..., demo_address("till"), 1, 30_000, b"C-2")
+    return village
+
+
+def taste(device, **wanted):
+    device.call("me words dom", "(m, wanted) => (m.keep(wanted), m.applyTaste().then(m.redraw))", wanted)
+
+
+def look_at(device, name, languages=("zh", "en")):
+    if not device.run("'axe' in globalThis"):
+        device.run(AXE.read_text(encoding="utf-8") + ";0")
+    for language in languages:
+        taste(device, lang=language, size="huge")
+        device.resize(320)
+        device.run("document.documentElement.style.fontSize = '200%'")
+        assert not device.run(OVERFLOWS), (name, language)
+        device.run("document.documentElement.style.fontSize = ''")
+        for width, looks in itertools.product((1280, 390), ("dark", "light")):
+            taste(device, size="small", looks=looks)
+            device.resize(width, 2_400)
+            assert (device.run(FINDINGS), device.run(OVERFLOWS)) == ([], False), (
+                name,
+                language,
+                width,
+                looks,
+            )
+            assert not re.search(r"undefined|NaN|null|false|\[object|\{\w+\}", device.text()), device.text()
+            device.resize(width)
+            if folder := os.environ.get("PAGE_PICTURES"):
+                device.shoot(Path(folder, f"{name}-{language}-{width}-{looks}.png"))
+
+
+def test_no_screen_is_left_out():
+    assert {path.stem for path in (FOLDER / "screens").iterdir()} == {
+        *OF_A_MEMBER.split(),
+        "welcome",
+        "claim",
+        "link",
+        "desk",
+    }
+
+
+def test_the_screens_of_a_member(lively, phone):
+    ada = lively.let_in(phone(), "ada")
+    for who in ("bo", "cy", "kai", "mei", "lin", "rosa"):
+        ada.call("me", "({ name }, ...given) => name(...given)", at(who), who.title())
+    for name in OF_A_MEMBER.split():
+        ada.go(name)
+        assert not ada.run("!!document.querySelector('.refusal')"), ada.text()
+        look_at(ada, name)
+    for language, choose, on, sign, close in (
+        ("zh", "中文", "下一步", "确认付款", "好的"),
+        ("en", "English", "Continue", "Pay with this phone", "OK"),
+    ):
+        ada.go("settings")
+        ada.click(choose)
+        ada.go(f"pay/{at('kai')}/1200")
+        ada.click(on)
+        look_at(ada, "slip", [language])
+        ada.click(sign)
+        ada.see("人民币壹仟贰佰元整" if language == "zh" else "Done")
+        look_at(ada, "receipt", [language])
+        ada.click(close)
+
+
+def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
+    new, other = phone().open(lively.page), phone().open(f"{lively.page}#link/{at('bo')}")
+    look_at(new, "welcome")
+    new.click("I want to join, and have no letter")
+    look_at(new, "claim")
+    new.open(lively.coop("ren", "desk", "letter", "Nia", tmp_path / "letter.html")["link"])
+    for name, device in (("claim-waits", new), ("link", other)):
+        device.click("Use this device")
+        device.see("Check number")
+        look_at(device, name)
+    for who in ("till", "ivo", "eve"):
+        officer = lively.let_in(laptop(), who)
+        officer.click("The desk")
+        look_at(officer, f"desk-{who}")

@@ -1,0 +1,101 @@
+"""The demo village on three real nodes, and what people without a browser do in it."""
+
+import json
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+
+from node.cli.member.typed import make_call
+from node.cli.payments import build_transaction, read_clock, send, sign_transaction
+from node.cli.rpc_client import RpcClient
+from node.cluster.founding import demo_address, demo_key
+from node.cluster.local import LocalNet
+from node.cluster.village import COOP, call
+from protocol import codec
+from protocol.addresses import HRP_TEST, format_address
+from tests.cluster.real_cluster import coop, coopd, own_port
+from tests.web.browser import INSECURE_HOST
+
+FOUNDED_MS = 2_840_745_600_000
+"""8 January 2060, 08:00 there: the same calendar on every day of a run."""
+
+
+def at(who):
+    return format_address(demo_address(who), HRP_TEST)
+
+
+class Village:
+    def __init__(self, home: Path, nodes=3):
+        settings = {"gateway_open": True, "gateway_names": (INSECURE_HOST,)}
+        LocalNet.create(home, nodes, own_port(30_000), 0, settings, scenario="village", founded_ms=FOUNDED_MS)
+        self.home = home
+        self.coopd("localnet", "up", "--detach")
+        self.page = self.net.node("n1").page
+
+    @property
+    def net(self):
+        return LocalNet.open(self.home)
+
+    def coopd(self, *words):
+        return coopd(*words, home=self.home)
+
+    def coop(self, who, *words):
+        return json.loads(
+            coop("--as", who, "--yes", "--json", *map(str, words), home=self.net.member_home).stdout
+        )
+
+    def ask(self, method, **params):
+        with closing(RpcClient(self.page)) as client:
+            answer = client.call(method, **params)
+        return answer.get("value", answer)
+
+    def balance(self, who):
+        return int(self.ask("assets_balance", address=at(who), asset=1)["posted"])
+
+    def do(self, who, method, *arguments, memo=""):
+        """Call a method with somebody's demo key; `...` stands for the own account. Returns its result."""
+        genesis, own = self.net.genesis, demo_address(who)
+        made = make_call(method, *[own if one is ... else one for one in arguments])
+        with closing(RpcClient(self.page)) as client:
+            tx = build_transaction(genesis, own, (made,), 100_000, read_clock(client, genesis))
+            receipt = send(
+                client, sign_transaction(genesis, replace(tx, memo=memo.encode()), demo_key(who)), 30_000
+            )
+        assert receipt["ok"], receipt["reason"]
+        return receipt["results"][0]
+
+    def pay(self, payer, payee, amount, words=""):
+        self.do(payer, "assets.transfer", ..., demo_address(payee), 1, amount, words.encode() or None)
+
+    def propose(self, who, kind, title, *what, memo=""):
+        return self.do(
+            who,
+            "voting.propose",
+            ...,
+            COOP.votes[kind],
+            title,
+            bytes(32),
+            program(*what) if what else b"",
+            memo=memo,
+        )
+
+    def advance(self, span):
+        self.coopd("localnet", "advance", span, "--steps", "2")
+
+    def let_in(self, device, who, page=""):
+        """Add a browser to the account of somebody who has a key of the command line."""
+        device.open(f"{page or self.page}#link/{at(who)}")
+        device.fill("Your name (it stays on this device)", who.title())
+        device.click("Use this device")
+        device.see("coop device add")
+        key = bytes.fromhex(device.text(".ref").rpartition("0x")[2])
+        self.do(who, "auth.set_policy", ..., (1, ((0, demo_key(who).public_key, 1), (0, key, 1))))
+        if hasattr(device, "finger"):
+            device.click("Come in")
+        device.see(f"Good day, {who.title()}")
+        return device
+
+
+def program(method, *arguments):
+    made = call(method, *arguments)
+    return codec.encode((((made[0], 1),), (made,)))

@@ -6,11 +6,11 @@ import { encode, hex, unhex } from './codec.js';
 import { button, closeSheet, openSheet, signButton } from './controls.js';
 import { h, reload } from './dom.js';
 import { schemeOf, sign } from './keys.js';
-import { keep, me } from './me.js';
+import { keep, me, visit } from './me.js';
 import { capitals, currency, price, symbol } from './money.js';
 import { facts, hint, icon } from './parts.js';
 import { Refused, ask, call } from './rpc.js';
-import { meet } from './session.js';
+import { meet, signIn } from './session.js';
 import { sha256 } from './sha256.js';
 import { weave } from './weave.js';
 import { date, t } from './words.js';
@@ -118,9 +118,11 @@ export async function askAgain() {
   const sent = me.unsettled;
   if (!sent) return closeSheet(); // another tab has found out
   const { tx, id, until } = sent;
+  if (!visit.proof) await meet().then(signIn); // a stranger is shown no receipt, which would look like none
+  const { proof } = visit;
   const { head, again } = await ask({ head: ['chain_getHeader'], 'again?': ['tx_submitAndWait', { tx }] });
   try {
-    await settle(sent, again ?? (await call('tx_getReceipt', { id })).receipt);
+    await settle(sent, again ?? (await ask({ found: ['tx_getReceipt', { id }] }, proof)).found.receipt);
   } catch (refused) {
     if (!['tx.unknown', 'rpc.not_yours'].includes(refused.slug)) throw refused;
     // Only a block that is later than its expiry shows that it will never run.

@@ -54,8 +54,9 @@ export async function attempt(task) {
   redraw();
 }
 
+/** The second half of a double click does nothing: a slip may have come under the finger. */
 export const button = (text, task, kind = 'main', props = {}) =>
-  h(`button.${kind}`, { type: 'button', onclick: () => attempt(task), ...props }, text);
+  h(`button.${kind}`, { type: 'button', onclick: ({ detail }) => void (detail < 2 && attempt(task)), ...props }, text);
 
 /** A button that leads to a signature: off without a connection. */
 export const signButton = (text, task, kind, props) => button(text, task, kind, { ...props, disabled: visit.isAway });

@@ -115,6 +115,17 @@ def test_a_lost_answer_never_pays_twice(village, laptop, who, how, later, said, 
     assert village.balance(who) == left
 
 
+def test_an_ended_sign_in_is_not_taken_for_a_missing_receipt(village, phone):
+    tao = village.let_in(phone(), "tao")
+    meddle(tao, "tx_submitAndWait", "fetch = realFetch; await send(); throw 0")
+    pay(tao, "bo", "10")
+    tao.click("Pay with this phone")
+    tao.go("settings")
+    village.advance("1h")
+    tao.call("act me", "(m) => (m.visit.proof = null, m.askAgain())")
+    tao.see("Done", "Pay 10.00 CNY")
+
+
 def test_a_job_is_proven_behind_a_change_of_validators_and_a_lie_is_not(village, laptop):
     village.coopd("validator", "ready")
     village.coopd("--yes", "validator", "rotate", "--node", "n3")

@@ -58,6 +58,26 @@ def ask_for_a_loan(device, amount, purpose, kind="small loan"):
     device.click("Continue")
 
 
+def save_and_borrow(village, nia, letter):
+    nia.click("My money")
+    enter(nia, "Begin", "3000", near="savings book")
+    nia.sign("Begin savings “savings book” with 3,000.00 CNY")
+    ask_for_a_loan(nia, "600", "a goat")
+    nia.see("It asks for 6 months as a member; you have 0.")
+    nia.click("Close")
+    village.advance("190d")
+    ask_for_a_loan(nia, "600", "a goat")
+    nia.sign("Ask for 600.00 CNY for a goat")
+    nia.click("See the exact terms")
+    nia.sign("Accept the terms", "All in, a year")
+    nia.see("Still to pay 600.00", "0 of 12 paid")
+    nia.click("Pay now", "Continue")
+    nia.sign("Pay 53.31 CNY on loan")
+    nia.click("Pay all of it")
+    nia.sign("Pay 546.69 CNY on loan")
+    assert village.ask("loan_list", address=letter["address"])["items"] == []
+
+
 def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, laptop, tmp_path):
     till, ren, bo = (village.let_in(laptop(), who) for who in ("till", "ren", "bo"))
     letter = village.coop("ren", "desk", "letter", "Nia", tmp_path / "letter.html")
@@ -88,23 +108,7 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
     nia.see("Nia paid Member 2 25.50 CNY.", "It stands on this page, unchanged", "did the sums itself")
     assert village.coop("bo", "verify", "receipt", nia.download("Keep the proof", "receipt.json"))
 
-    nia.click("My money")
-    enter(nia, "Begin", "3000", near="savings book")
-    nia.sign("Begin savings “savings book” with 3,000.00 CNY")
-    ask_for_a_loan(nia, "600", "a goat")
-    nia.see("It asks for 6 months as a member; you have 0.")
-    nia.click("Close")
-    village.advance("190d")
-    ask_for_a_loan(nia, "600", "a goat")
-    nia.sign("Ask for 600.00 CNY for a goat")
-    nia.click("See the exact terms")
-    nia.sign("Accept the terms", "All in, a year")
-    nia.see("Still to pay 600.00", "0 of 12 paid")
-    nia.click("Pay now", "Continue")
-    nia.sign("Pay 53.31 CNY on loan")
-    nia.click("Pay all of it")
-    nia.sign("Pay 546.69 CNY on loan")
-    assert village.ask("loan_list", address=letter["address"])["items"] == []
+    save_and_borrow(village, nia, letter)
 
     number = village.propose(
         "ada", "budget", "More courses", "treasury.transfer", 1, 2, 50_000, memo="For the young"

@@ -208,7 +208,7 @@ AROUND = (
     Mutant(
         "lost-vote-cast-again",
         VIGIL,
-        "        if promised > known and not self._signer.is_mute:",
+        "        if promised > known and promised[0] >= store.head().epoch and not self._signer.is_mute:",
         "        if False:",
         T_VIGIL + "test_a_vote_whose_record_is_lost_is_not_cast_again",
     ),

@@ -24,12 +24,12 @@ def test_a_cluster_in_the_foreground_ends_with_an_interrupt(tmp_path: Path) -> N
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, start_new_session=True) as shown:
         assert shown.stdout is not None
         first = shown.stdout.readline()
-        assert "3 nodes on Raft" in first
         processes = LocalNet.open(home).processes
-        assert len(processes) == 6
         os.kill(shown.pid, signal.SIGINT)
         rest = shown.stdout.read()
         assert shown.wait(PATIENCE_SECONDS) == 0
+    assert first == f"The members' page: {LocalNet.open(home).node('n1').page}\n"
+    assert "3 nodes on Raft" in rest and len(processes) == 6
     assert f"coop --home {home}/coop --as ada pay bo 25" in rest and "Ctrl-C" in rest
     assert not any(is_alive(process) for process in processes)
 

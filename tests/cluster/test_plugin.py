@@ -69,7 +69,7 @@ def versions(net: LocalNet) -> list[list[int]]:
     client = RpcClient(net.node("n1").url)
     found = client.call("registry_versions")["value"]
     client.close()
-    return [[one["contract"], one["version"]] for one in found]
+    return [[one["contract"], one["version"]] for one in found if one["contract"] == ROSCA]
 
 
 def decided(net: LocalNet) -> list[tuple[str, Any, Any]]:

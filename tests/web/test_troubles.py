@@ -117,11 +117,13 @@ def test_a_lost_answer_never_pays_twice(village, laptop, who, how, later, said, 
 
 def test_an_ended_sign_in_is_not_taken_for_a_missing_receipt(village, phone):
     tao = village.let_in(phone(), "tao")
-    meddle(tao, "tx_submitAndWait", "fetch = realFetch; await send(); throw 0")
+    meddle(tao, "tx_submitAndWait", "await send(); throw 0")
     pay(tao, "bo", "10")
     tao.click("Pay with this phone")
     tao.go("settings")
     village.advance("1h")
+    # Sent again it is refused, as by a node that no longer remembers it.
+    meddle(tao, "tx_submitAndWait", "options.body = options.body.replace('0x', '0x00'); return send()")
     tao.call("act me", "(m) => (m.visit.proof = null, m.askAgain())")
     tao.see("Done", "Pay 10.00 CNY")
 

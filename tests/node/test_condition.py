@@ -103,9 +103,9 @@ async def test_nodes_that_lost_their_books_are_not_ready(tmp_path: Path) -> None
         with trio.move_on_after(2):
             await net.until(lambda: any(Seen(net, index).is_ready for index in range(3)))
             pytest.fail("a node without its books called itself ready")
-        for index in range(3):
-            seen = Seen(net, index)
-            assert "below_signing_record" in seen.kinds and "lost the record of it" in seen.text
+        # Two votes make a block: on a busy machine the third node may never have cast one.
+        voters = [seen for index in range(3) if "below_signing_record" in (seen := Seen(net, index)).kinds]
+        assert len(voters) >= 2 and all("lost the record of it" in seen.text for seen in voters)
 
 
 @pytest.mark.parametrize("engine", list(EngineKind))

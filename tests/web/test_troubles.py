@@ -13,6 +13,7 @@ from node.cli.terminal import Failure
 from node.cluster.processes import stop_all
 from node.rpc.page_files import FOLDER, load_page
 from tests.cluster.real_cluster import coop, wait_until
+from tests.patience import PATIENCE_SECONDS
 from tests.web.browser import INSECURE_HOST
 from tests.web.test_walks import pay
 
@@ -131,7 +132,7 @@ def test_an_ended_sign_in_is_not_taken_for_a_missing_receipt(village, phone):
 def test_a_job_is_proven_behind_a_change_of_validators_and_a_lie_is_not(village, laptop):
     village.coopd("validator", "ready")
     village.coopd("--yes", "validator", "rotate", "--node", "n3")
-    wait_until(lambda: village.ask("chain_getValidators")["number"] == 1, "the next epoch")
+    wait_until(lambda: village.net.node("n1").status(PATIENCE_SECONDS).epoch == 1, "the next epoch")
     first = datetime.fromtimestamp(village.ask("page_getSetup")["time"] + 86_400, UTC)
     village.coop(
         "ada", "order", "create", "qiu", 7, f"{first:%Y-%m-%dT%H:%M}", "--every", "once", "--memo", "rent"

@@ -7,7 +7,7 @@ import pytest
 import trio
 
 from node.net import links as links_module
-from node.net.connection import Connection, Pipe
+from node.net.connection import Connection, Keepalive, Pipe
 from node.net.frames import FRAME_BYTES_MAX, LENGTH
 from node.net.host import DialFailed, Host, peer_id_from_secret
 from node.net.links import FRAME_COST_BYTES, INBOX_BYTES_MAX, PROTOCOLS, READ_BYTES, Links
@@ -23,8 +23,10 @@ HOSTILE_PEER = peer_id_from_secret(HOSTILE)
 @asynccontextmanager
 async def attacked() -> AsyncIterator[tuple[Links, Host, Connection]]:
     entries = (PeerEntry(peer_id_from_secret(OURS), ANY_PORT), PeerEntry(HOSTILE_PEER, ()))
-    ours = Links(OURS, ANY_PORT, entries)
-    hostile = Host(HOSTILE, lambda _: True)
+    # Both run in this process: when it pauses on a busy machine, neither is silent by its fault.
+    patient = Keepalive(silence_s=PATIENCE_SECONDS)
+    ours = Links(OURS, ANY_PORT, entries, keepalive=patient)
+    hostile = Host(HOSTILE, lambda _: True, keepalive=patient)
     async with trio.open_nursery() as nursery:
         (address,) = await nursery.start(ours.run)
         await nursery.start(hostile.run, ANY_PORT)

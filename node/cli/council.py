@@ -13,21 +13,19 @@ from typing import Any, Final, NoReturn
 import msgspec
 
 from node.catalog import fill
-from node.cli.payments import build_transaction, read_clock, send, sign_transaction
+from node.cli.payments import build_transaction, make_signature, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.rpc.failure import failure_of_receipt
 from node.wallet.keyring import Keyring
-from protocol import codec, crypto
+from protocol import codec
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import (
-    SCHEME_ECDSA,
     SignedTransaction,
     Transaction,
-    TxSignature,
     assemble,
     compute_tx_id,
 )
@@ -143,11 +141,7 @@ def send_as_council(
     def sign(tx: Transaction) -> SignedTransaction:
         genesis_hash = genesis.compute_hash()
         digest = Hash32(compute_tx_id(tx.encode(), genesis_hash))
-        signatures = []
-        for name in council.names:
-            secret = _open_key(council, name)
-            signature = crypto.sign(secret, digest)
-            signatures.append(TxSignature(0, secret.public_key, SCHEME_ECDSA, signature))
+        signatures = [make_signature(_open_key(council, name), digest) for name in council.names]
         reveals = () if is_revealed else ((0, council.policy),)
         return assemble(tx, genesis_hash, tuple(signatures), reveals)
 

@@ -25,7 +25,7 @@ from protocol.chain.transaction import (
 )
 from protocol.codec import Value
 from protocol.contracts.assets import contract as assets
-from protocol.crypto import SecretKey, public_key_of
+from protocol.crypto import SecretKey
 from protocol.params import HEARTBEAT_BLOCK_SECONDS, SEQUENCE_BITS
 from protocol.types import Address, Gas, Hash32, Seconds
 
@@ -142,13 +142,17 @@ def build_transaction(
     )
 
 
+def make_signature(secret: SecretKey, tx_id: bytes, actor: int = 0) -> TxSignature:
+    """Sign a transaction's id for the actor at that place."""
+    return TxSignature(actor, secret.public_key, SCHEME_ECDSA, crypto.sign(secret, Hash32(tx_id)))
+
+
 def sign_transaction(genesis: Genesis, tx: Transaction, secret: SecretKey) -> SignedTransaction:
     """Sign with the key of its only actor."""
-    public_key = public_key_of(secret)
     assert len(tx.actors) == 1, "one key signs for one actor"
     genesis_hash = genesis.compute_hash()
     digest = compute_tx_id(tx.encode(), genesis_hash)
-    signature = TxSignature(0, public_key, SCHEME_ECDSA, crypto.sign(secret, Hash32(digest)))
+    signature = make_signature(secret, digest)
     return assemble(tx, genesis_hash, (signature,))
 
 

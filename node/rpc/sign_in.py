@@ -116,8 +116,7 @@ def check_now(proof: Proof, view: View, now: int) -> None:
     if policy is None:
         is_own = address_of_key(key) == proof.address
     else:
-        is_own = key in list_keys(policy) and key not in list_letter_keys(
-            policy
-        )  # a stolen letter reads nothing
+        # A stolen letter reads nothing.
+        is_own = key in list_keys(policy) and key not in list_letter_keys(policy)
     if not is_own:
         raise RpcFailure("signin.wrong_key")

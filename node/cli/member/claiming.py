@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from node.cli.member.member_session import session
 from node.cli.member.papers import read_secret
-from node.cli.payments import build_transaction, read_time
+from node.cli.payments import build_transaction, make_signature, read_time
 from node.cli.terminal import Exit, Failure
 from node.rpc.values import to_hex
 from node.wallet.letters import (
@@ -17,12 +17,9 @@ from node.wallet.letters import (
     letter_policy,
     read_code,
 )
-from protocol import crypto
 from protocol.chain.transaction import (
-    SCHEME_ECDSA,
     SignedTransaction,
     Transaction,
-    TxSignature,
     assemble,
     compute_tx_id,
 )
@@ -48,7 +45,7 @@ class Letter(NamedTuple):
         """Sign the half that is the member's."""
         genesis_hash, actor = session.home.chain().genesis.compute_hash(), tx.actors.index(self.account)
         key, digest = self.secret.public_key, Hash32(compute_tx_id(tx.encode(), genesis_hash))
-        signature = TxSignature(actor, key, SCHEME_ECDSA, crypto.sign(self.secret, digest))
+        signature = make_signature(self.secret, digest, actor)
         return assemble(
             tx, genesis_hash, (signature,), ((actor, letter_policy(key)),) if self.reveals else ()
         )

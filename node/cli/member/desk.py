@@ -13,7 +13,7 @@ from node.cli.member.devices import find_page
 from node.cli.member.member_session import session
 from node.cli.member.printed_letter import PrintedLetter
 from node.cli.member.typed import NOTHING, make_call, split_call
-from node.cli.payments import compute_clock, read_typed_amount
+from node.cli.payments import compute_clock, make_signature, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
 from node.rpc.amounts import format_amount
@@ -26,14 +26,13 @@ from node.wallet.letters import (
     letter_policy,
     read_claim,
 )
-from protocol import crypto
 from protocol.addresses import format_address
-from protocol.chain.transaction import SCHEME_ECDSA, SignedTransaction, TxSignature, assemble, decode_signed
+from protocol.chain.transaction import SignedTransaction, assemble, decode_signed
 from protocol.codec import Value
+from protocol.contracts.members.records import PERSON
 from protocol.contracts.policies import compute_address
-from protocol.types import Address, Hash32, PublicKey
+from protocol.types import Address, PublicKey
 
-PERSON: Final = 1
 COUNTER_GAS: Final = 100_000
 """For what a member does at the counter; the officer cannot try it first, since the rows are not his."""
 
@@ -171,8 +170,7 @@ def _serve(calls: list[list[str]], member: int | None) -> None:
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
     session.terminal.confirm("Sign and send?")
     secret = session.home.keyring.load(actor.name, session.passphrase(actor.name))
-    place, signature = half.tx.actors.index(actor.address), crypto.sign(secret, Hash32(half.id))
-    signatures = (*half.signatures, TxSignature(place, secret.public_key, SCHEME_ECDSA, signature))
+    signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
     return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
 
 

@@ -7,6 +7,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
@@ -89,6 +90,19 @@ def wait_ready(net: LocalNet, name: str) -> None:
         return not found & {"behind", "no_quorum", "disk_full"}
 
     wait_until(look, f"{name} is ready")
+
+
+def wait_served(node: LocalNode, height: int = 0) -> None:
+    """Wait for the gateway of a node, which starts and learns of blocks in its own time."""
+
+    def look() -> bool:
+        with suppress(Failure), closing(RpcClient(node.url)) as client:
+            return (
+                client.call("page_getSetup")["isLive"] and client.call("chain_getHeader")["height"] >= height
+            )
+        return False
+
+    wait_until(look, f"the gateway of {node.name} serves height {height}")
 
 
 class Payers:
@@ -189,6 +203,7 @@ def assert_same_chain(net: LocalNet, acknowledged: dict[str, tuple[int, int]]) -
     height = wait_equal(net)[0].height  # Blocks go on while the nodes are asked in turn.
     answers = []
     for node in net.state.nodes:
+        wait_served(node, height)
         client = RpcClient(node.url)
         header = client.call("chain_getHeader", block=height)
         places = {}

@@ -4,15 +4,14 @@ import os
 import shutil
 import subprocess
 import sys
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from datetime import UTC, datetime
 
 import pytest
 
-from node.cli.terminal import Failure
 from node.cluster.processes import stop_all
 from node.rpc.page_files import FOLDER, load_page
-from tests.cluster.real_cluster import coop, wait_until
+from tests.cluster.real_cluster import coop, wait_served, wait_until
 from tests.patience import PATIENCE_SECONDS
 from tests.web.browser import INSECURE_HOST
 from tests.web.test_walks import pay
@@ -28,15 +27,7 @@ def gateway_stopped(village):
         yield net.node("n1")
     finally:
         net.restart(net.node("n1"))
-        wait_served(village)
-
-
-def wait_served(village):
-    def is_served():
-        with suppress(Failure):
-            return village.ask("page_getSetup")["isLive"]
-
-    wait_until(is_served, "the gateway answers")
+        wait_served(village.net.node("n1"))
 
 
 @contextmanager
@@ -56,7 +47,7 @@ def other_gateway(village, folder=FOLDER, **environ):
         ]
         with subprocess.Popen(command, env=os.environ | environ) as process:
             try:
-                wait_served(village)
+                wait_served(village.net.node("n1"))
                 yield
             finally:
                 process.terminate()

@@ -365,7 +365,7 @@ def _await_first_block(net: "LocalNet") -> None:
     from protocol.params import HEARTBEAT_BLOCK_SECONDS
 
     def has_ended() -> bool:
-        return not all(is_alive(node.daemon) for node in net.state.nodes)
+        return not all(is_alive(node.daemon) and is_alive(node.gateway) for node in net.state.nodes)
 
     def has_begun(found: "list[Status | None]") -> bool:
         return all(status is not None and status.height > 0 for status in found) and not any(
@@ -384,8 +384,7 @@ def _await_first_block(net: "LocalNet") -> None:
 
 def _not_started(net: "LocalNet") -> Failure:
     said = ""
-    for node in net.state.nodes:
-        log = Path(node.home) / "node.log"
+    for log in [Path(node.home, name) for name in ("gateway.log", "node.log") for node in net.state.nodes]:
         lines = log.read_text(errors="replace").splitlines() if log.exists() else []
         said = next((line.strip(" |") for line in reversed(lines) if "Error" in line), said)
     return Failure(

@@ -19,6 +19,7 @@ from protocol.p256 import ORDER, PASSKEY_BYTES_MAX, PASSKEY_BYTES_MIN
 from protocol.transition import BlockContext, apply_genesis, execute_block, rules_of
 from tests.node.small_chain import SmallChain, make_operators
 from tests.protocol.browser_keys import DEVICE, PASSKEY
+from tests.protocol.test_crypto import wycheproof
 
 DIGEST = sha256(b"sample").digest()
 RECORDED = json.loads((Path(__file__).parents[1] / "vectors/browsers/chromium.json").read_text())
@@ -138,3 +139,10 @@ def test_no_chain_is_founded_on_a_version_that_is_not_here(tmp_path, monkeypatch
     monkeypatch.setattr(founding, "NEWEST", ((2, 99),))
     with pytest.raises(Rejected, match="founding program 0"):
         apply_genesis(founding.make_genesis(make_operators(1), 1_700_000_000_000))
+
+
+def test_wycheproof_with_high_s_refused():
+    cases = wycheproof("ecdsa_secp256r1_sha256_p1363_test.json")
+    verdicts = crypto.verify_many([(bytes([key[0] | 0x10]) + key[1:], *signed) for key, *signed, _ in cases])
+    assert verdicts == [valid and int.from_bytes(pair[32:]) <= ORDER // 2 for _, _, pair, valid in cases]
+    assert min(verdicts.count(True), verdicts.count(False)) > 90

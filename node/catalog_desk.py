@@ -15,6 +15,17 @@ DESK_SENTENCES: Final = (
         "Tell the desk the check number {}. Once it has confirmed: {}",
         "请把核对号 {} 告诉柜台。柜台确认后：{}",
     ),
+    (
+        "The claim waits at this gateway, but its file was not written",
+        "开通申请已交到这个网关，但文件没有写成",
+    ),
+    ("{}: it holds no claim", "{}：里面没有开通申请"),
+    (
+        "ask the member for the file of: coop claim --out FILE",
+        "请向社员索取 coop claim --out FILE 生成的文件",
+    ),
+    ("Member {} acts only beside {}; times: {}", "{} 号社员只经 {} 办理，共 {} 次"),
+    ("Nobody acts at one desk alone", "没有只经一名柜台人员办理的社员"),
     ("No letter was made", "没有生成开户信"),
     ("{} exists, or its folder does not", "{} 已存在，或它的文件夹不存在"),
     (

@@ -2,10 +2,11 @@
 
 import json
 import stat
+import textwrap
 
 import pytest
 
-from tests.cluster.real_cluster import coop
+from tests.cluster.real_cluster import coop, wait_served
 from tests.protocol.browser_keys import PASSKEY
 from tests.web.village import Village, at
 
@@ -37,6 +38,12 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     for words in (("call", "members.pay_fee", "shares.buy 1 5"), ("pay", "mei", "25")):
         coop("--as", "till", "--yes", "desk", *words, home=office, typed=letter["code"])
     assert refusal(office, "--as", "ada", "desk", "pay", "mei", 1, typed=letter["code"]) == "desk.office"
+    served = {"member": 51, "address": letter["address"], "officer": at("till"), "times": 2}
+    assert village.coop("dan", "desk", "audit") == [served]
+    assert (
+        "51 号社员只经 till 办理" in coop("--as", "dan", "--lang", "zh", "desk", "audit", home=office).stdout
+    )
+    assert refusal(office, "--as", "till", "desk", "audit").endswith("rpc.not_yours")
 
     def claim(*words):
         check = json.loads(coop("--json", "claim", "--plain", *words, home=own).stdout)["check"]
@@ -46,9 +53,20 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     coop("connect", village.page, home=own)
     assert refusal(own, "claim", letter["code"][1:]) == "claim.code"
     assert refusal(office, "--as", "till", "desk", "claim", "123456") == "desk.no_claim"
-    claim(letter["code"])
+    sent = tmp_path / "claim.txt"
+    check = json.loads(
+        coop("--json", "claim", "--plain", letter["code"], "--out", str(sent), home=own).stdout
+    )["check"]
+    assert refusal(own, "claim", letter["code"], "--out", sent) == "claim.file"
+    village.coopd("localnet", "restart", "n1", "--gateway")  # which forgets the claim
+    wait_served(village.net.node("n1"))
+    assert refusal(office, "--as", "till", "desk", "claim", check) == "desk.no_claim"
+    assert refusal(office, "--as", "till", "desk", "claim", check, "--file", file) == "claim.file"
+    sent.write_text(textwrap.fill(sent.read_text()), encoding="utf-16", newline="\r\n")
+    village.coop("till", "desk", "claim", check, "--file", sent)
     coop("--yes", "pay", at("mei"), "5", home=own)
     assert "450.00 CNY" in coop("me", home=own).stdout
+    assert village.coop("dan", "desk", "audit") == []
 
     second = village.coop("dan", "desk", "reissue", 51, "Nia", tmp_path / "second.html")
     village.coop("eve", "desk", "confirm", 51)

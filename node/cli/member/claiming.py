@@ -1,13 +1,16 @@
 """`coop claim`: a letter opens its account to a key of this machine, together with somebody at the desk."""
 
+import re
 from collections.abc import Callable
 from dataclasses import replace
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.cli.member.member_session import session
 from node.cli.member.papers import read_secret
 from node.cli.payments import build_transaction, make_signature, read_time
 from node.cli.terminal import Exit, Failure
+from node.files import decode_saved, write_new
 from node.rpc.values import to_hex
 from node.wallet.letters import (
     CLAIM_LANE,
@@ -91,6 +94,7 @@ def claim_account(
     member: int | None = None,
     keep_letter: bool = True,
     plain: bool = False,
+    out: Path | None = None,
 ) -> None:
     """Open your account with the code of your letter; somebody at the desk confirms it within a day.
 
@@ -100,6 +104,7 @@ def claim_account(
         member: Your number, if the letter replaces a lost one.
         keep_letter: Letter and desk can give you another key when this one is lost.
         plain: Keep the key unsealed: whoever reads the file can sign. For tests only.
+        out: Also write the half-signed claim, for a desk that uses another gateway.
     """
     home, terminal, client = session.home, session.terminal, session.client()
     letter = open_letter(code, member)
@@ -113,9 +118,38 @@ def claim_account(
         tx = replace(tx, lane=CLAIM_LANE, sequence=letter.sequence, valid_until=Seconds(now + CLAIM_SECONDS))
         txs.append(to_hex(letter.sign(tx).raw))
     address, check = client.call("claim_offer", txs=txs)["address"], compute_check_number(claim.new_key)
+    if out is not None:
+        try:
+            write_new(out, "".join([tx + "\n" for tx in txs]).encode())
+        except OSError as error:
+            raise Failure(
+                "The claim waits at this gateway, but its file was not written.",
+                f"{out}: {error.strerror}.",
+                "name a file that does not exist, in a folder that does",
+                "claim.file",
+                Exit.USAGE,
+            ) from None
     terminal.show(
         {"name": name, "address": address, "check": check},
         terminal.translate(
             f"Tell the desk the check number {check}. Once it has confirmed: coop --as {name} me"
         ),
     )
+
+
+def offer_file(file: Path) -> None:
+    """Hand to the gateway what `coop claim --out` has written, however a mail has wrapped its lines."""
+    try:
+        txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(decode_saved(file.read_bytes()).split()))
+        why = "it holds no claim"
+    except (OSError, UnicodeError) as error:
+        txs, why = [], getattr(error, "strerror", "it holds no claim")
+    if not txs:
+        raise Failure(
+            "Nothing was signed.",
+            f"{file}: {why}.",
+            "ask the member for the file of: coop claim --out FILE",
+            "claim.file",
+            Exit.USAGE,
+        )
+    session.client().call("claim_offer", txs=txs)

@@ -8,7 +8,7 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.acting import Actor, act, act_and_show, deliver, open_actor, show_receipt
-from node.cli.member.claiming import open_letter
+from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
 from node.cli.member.member_session import session
 from node.cli.member.printed_letter import PrintedLetter
@@ -52,7 +52,9 @@ def letter(name: str, file: Path, /, *, page: str = "") -> None:
     printed, key = _draw(actor, name, file, page)
     account = compute_address(letter_policy(key))
     receipt = act(actor, (_application(account),), keep=lambda: _write(file, printed))
-    _hand_out(file, printed._replace(member=receipt["results"][0]), account)
+    printed = printed._replace(member=receipt["results"][0])
+    _write(file, printed)
+    _hand_out(file, printed, account)
 
 
 @desk_app.command
@@ -85,12 +87,15 @@ def confirm(member: int, /) -> None:
 
 
 @desk_app.command
-def claim(check: str = "", /) -> None:
+def claim(check: str = "", /, *, file: Path | None = None) -> None:
     """List the claims that wait; with the check number that a member shows you, let that device in.
 
     Args:
         check: Six digits, read on the member's own screen.
+        file: A claim that came from afar, as `coop claim --out` writes it.
     """
+    if file is not None:
+        offer_file(file)
     actor, terminal = open_actor(), session.terminal
     items = actor.client.call("claim_list", officer=_name(actor.address))["items"]
     if not check:
@@ -150,6 +155,23 @@ def call_for(first: str, /, *further: str, member: int | None = None) -> None:
     _serve([split_call(text) for text in (first, *further)], member)
 
 
+@desk_app.command
+def audit() -> None:
+    """List the members who act at one desk alone, as an auditor or one of the board: ask them if they did."""
+    actor, terminal, items, after = open_actor(), session.terminal, [], 0
+    while True:
+        page = actor.client.call("desk_listServed", officer=_name(actor.address), after=after)
+        items += page["items"]
+        if page["next"] is None:
+            break
+        after = page["next"]
+    lines = [
+        f"Member {one['member']} acts only beside {_contact(one['officer'])}; times: {one['times']}."
+        for one in items
+    ]
+    terminal.show(items, "\n".join(map(terminal.translate, lines or ["Nobody acts at one desk alone."])))
+
+
 def _serve(calls: list[list[str]], member: int | None) -> None:
     actor, card = open_actor(), open_letter("", member)
     if actor.address not in card.officers:
@@ -202,7 +224,6 @@ def _write(file: Path, printed: PrintedLetter) -> None:
 
 
 def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
-    _write(file, printed)
     session.terminal.show(
         {"member": printed.member, "address": _name(account), "code": printed.code, "link": printed.link},
         session.terminal.translate(
@@ -222,7 +243,7 @@ def _find_account(actor: Actor, member: int) -> Address:
 
 
 def _describe(item: dict[str, Any]) -> str:
-    who = session.home.name_of(session.home.find_address(item["address"]))
+    who = _contact(item["address"])
     if not item["isOpen"]:
         return session.terminal.translate(f"{who} wants to join: a registrar takes the application first.")
     return session.terminal.translate(f"Member {item['member']} ({who}) waits with a letter.")
@@ -230,6 +251,10 @@ def _describe(item: dict[str, Any]) -> str:
 
 def _name(address: Address) -> str:
     return format_address(address, session.home.chain().hrp)
+
+
+def _contact(address: str) -> str:
+    return session.home.name_of(session.home.find_address(address))
 
 
 def _note(text: str) -> None:

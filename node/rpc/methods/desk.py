@@ -1,8 +1,12 @@
 """desk_*, and cash that waits: what an officer may see of other members is what waits for that office."""
 
+import asyncio
+from collections import Counter
 from collections.abc import Iterator
 from itertools import islice
-from typing import Any, Final
+from typing import Annotated, Any, Final
+
+import msgspec
 
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
@@ -13,9 +17,10 @@ from node.rpc.methods.params import AddressParam, HeightParam, Number, Params
 from node.rpc.service import Call
 from node.rpc.values import read_address, to_hex
 from node.wallet.letters import DESK
+from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth, recovery
 from protocol.contracts.assets import cash
-from protocol.contracts.assets.records import CASHIERS
+from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, read_account_key
 from protocol.contracts.ledger.holds import get_hold
@@ -38,6 +43,8 @@ from protocol.vm.view import StateReader, View
 
 TASKS_MAX: Final = 50
 """Items of one list in an answer."""
+AUDITED_TXS_MAX: Final = 50
+"""Newest transactions of an account in which an audit looks who stood beside it."""
 
 
 class AssetParams(Params):
@@ -58,6 +65,13 @@ class MemberNumberParams(Params):
 
     officer: AddressParam
     member: Number
+
+
+class AuditParams(Params):
+    """An auditor or one of the board, and the last member of the page before."""
+
+    officer: AddressParam
+    after: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
 
 
 class CashParams(Params):
@@ -99,6 +113,20 @@ class Person(Form):
 
     member: int | None
     address: str
+
+
+class Served(Person):
+    """A member who has acted so many `times`, always beside one `officer`."""
+
+    officer: str
+    times: int
+
+
+class ServedPage(Form):
+    """Ask again after `next`, also when there are no items."""
+
+    items: list[Served]
+    next: int | None
 
 
 class Applicant(Person):
@@ -194,6 +222,22 @@ async def get_person(call: Call, params: MemberNumberParams) -> Person:
     return Person(params.member, call.name(found.account))
 
 
+async def list_served(call: Call, params: AuditParams) -> ServedPage:
+    """List who acts at one desk alone: that officer has seen their codes, and could act without them."""
+    auditor, items = read_address(params.officer, call.facts.hrp), []
+    numbers = range(params.after + 1, params.after + TASKS_MAX + 1)
+    with call.view() as view:
+        if not any(auth.holds_role(view, auditor, role) for role in (AUDITOR, BOARD)):
+            raise RpcFailure("rpc.not_yours", method="desk_listServed")
+        accounts = {number: found.account for number in numbers if (found := find_member(view, number))}
+    for number, account in accounts.items():
+        match list(Counter(_list_companions(call, account)).items()):
+            case [((officer,), times)]:
+                items.append(Served(number, call.name(account), call.name(officer), times))
+        await asyncio.sleep(0)
+    return ServedPage(items, numbers[-1] if numbers[-1] in accounts else None)
+
+
 async def get_waiting(call: Call, params: CashParams) -> CashPage:
     """List the cash that waits at a cashier's counter, or for a member."""
     address = call.name(read_address(params.address, call.facts.hrp))
@@ -210,6 +254,16 @@ async def get_cashiers(call: Call, params: AssetParams) -> Cashiers:
     """List who gives cash."""
     with call.view() as view:
         return Cashiers([call.name(one) for one, asset in _list_cashiers(view) if asset == params.asset])
+
+
+def _list_companions(call: Call, account: Address) -> Iterator[tuple[Address, ...]]:
+    """Yield who else acted, for each of the newest transactions in which an account did."""
+    for place in call.store.account_transactions(account, (call.height + 1, 0), AUDITED_TXS_MAX):
+        if found := call.store.transaction(place.tx_id):
+            *_, raw = found
+            actors = decode_signed(raw, call.facts.genesis_hash).tx.actors
+            if account in actors:
+                yield tuple([one for one in actors if one != account])
 
 
 def _list_cashiers(view: View) -> list[tuple[Address, int]]:
@@ -305,6 +359,9 @@ METHODS: tuple[Method[Any], ...] = (
         "The account of a member, for officers.",
         get_person,
         ("members.unknown_member",),
+    ),
+    Method(
+        "desk_listServed", AuditParams, ServedPage, "Who acts at one desk alone, for auditors.", list_served
     ),
     Method("assets_waiting", CashParams, CashPage, "Cash that waits, of a cashier or a member.", get_waiting),
     Method("assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers),

@@ -10,7 +10,7 @@ from node.cluster.founding import demo_address, demo_key
 from node.rpc import waiting_room
 from node.rpc.failure import RpcFailure
 from node.rpc.methods.claims import CLAIM_BYTES_MAX, OFFICERS_MAX
-from node.rpc.methods.desk import TASKS_MAX
+from node.rpc.methods.desk import AUDITED_TXS_MAX, TASKS_MAX
 from node.rpc.values import to_hex
 from node.rpc.waiting_room import CLAIMS_MAX, NEWCOMERS_MAX, Offer, WaitingRoom
 from node.wallet.letters import Claim, derive_letter_key, format_code, letter_policy, read_code
@@ -209,3 +209,24 @@ def test_a_key_is_told_to_who_has_signed_with_it(hall):
     asked = {"digest": to_hex(bytes(32)), "signature": to_hex(PASSKEY.sign(bytes(32)))}
     assert ask(hall, "member_findKey", address=ADDRESS, **asked) == {"key": to_hex(PASSKEY.public_key)}
     assert ask(hall, "member_findKey", address=at("ada"), **asked) == "signin.wrong_key"
+
+
+def test_an_audit_looks_at_the_newest_transactions_of_each_member(hall):
+    def find():
+        first = as_officer(hall, "dan", "desk_listServed")
+        assert first == {"items": [], "next": TASKS_MAX}
+        last = as_officer(hall, "dan", "desk_listServed", after=first["next"])
+        assert last["next"] is None
+        return [(one["address"], one["officer"], one["times"]) for one in last["items"]]
+
+    def pay(times):
+        call = make_call("assets.transfer", demo_address("ada"), ACCOUNT, 1, 1, None)
+        for _ in range(times):
+            hall.chain.commit(hall.chain.act("ada", call))
+
+    hall.chain.commit(whole(hall, half(hall)))
+    pay(AUDITED_TXS_MAX - 1)
+    assert find() == [(ADDRESS, at("till"), 1)]
+    pay(1)
+    assert find() == []
+    assert as_officer(hall, "till", "desk_listServed") == "rpc.not_yours"

@@ -2,9 +2,12 @@
 
 import gzip
 import json
+from functools import cache
 from pathlib import PurePosixPath
+from threading import Lock
 from typing import Final
 
+import brotli
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -36,14 +39,17 @@ class Pages:
     def __init__(self, site: Site) -> None:
         self._site = site
         self._page = load_page()
-        self._packed = {path: gzip.compress(data, mtime=0) for path, data in self._page.files.items()}
+        self._packing = Lock()
 
     def answer(self, request: Request) -> Response:
-        """Return a file, or that it has not changed, or that there is none."""
+        """Return a file, or that it has not changed, or that there is none.
+
+        Cost: half a second when the script is first packed; call it beside the loop.
+        """
         path = request.scope["path"]
         if path == RELATED_ORIGINS:
             return Response(json.dumps({"origins": self._site.origins}), media_type="application/json")
-        if path not in self._packed or not self._site.is_served:
+        if path not in self._page.files or not self._site.is_served:
             return Response(status_code=404)
         tag = f'"{self._page.digest}"'
         kept = "public, max-age=31536000, immutable" if path.startswith("/page/") else "no-cache"
@@ -51,12 +57,21 @@ class Pages:
         if tag in request.headers.get("if-none-match", ""):
             return Response(status_code=304, headers=headers)
         media_type = MEDIA_TYPES[PurePosixPath(path).suffix or ".html"]
-        if takes_gzip(request):
-            return Response(self._packed[path], 200, {**headers, "Content-Encoding": "gzip"}, media_type)
+        for coding in ("br", "gzip"):
+            if takes(request, coding):
+                with self._packing:
+                    packed = pack(self._page.files[path], coding)
+                return Response(packed, 200, {**headers, "Content-Encoding": coding}, media_type)
         return Response(self._page.files[path], 200, headers, media_type)
 
 
-def takes_gzip(request: Request) -> bool:
-    """Return whether a caller has asked for packed answers."""
+@cache
+def pack(content: bytes, coding: str) -> bytes:
+    """Pack a file of the page as tightly as a coding can."""
+    return bytes(brotli.compress(content)) if coding == "br" else gzip.compress(content, mtime=0)
+
+
+def takes(request: Request, coding: str) -> bool:
+    """Return whether a caller has asked for answers in a coding."""
     codings = request.headers.get("accept-encoding", "").lower().replace(" ", "").split(",")
-    return any(one.partition(";")[0] == "gzip" and one.rstrip("0.") != "gzip;q=" for one in codings)
+    return any(one.partition(";")[0] == coding and one.rstrip("0.") != f"{coding};q=" for one in codings)

@@ -31,7 +31,7 @@ from node.rpc.events import EventFilter, parse_cursor, parse_topic
 from node.rpc.exposition import Exposition
 from node.rpc.failure import RpcFailure, error_object, failure_of
 from node.rpc.page_files import load_page
-from node.rpc.pages import PATHS, Pages, takes_gzip
+from node.rpc.pages import PATHS, Pages, takes
 from node.rpc.readers import check_topic
 from node.rpc.service import Call, Service
 from node.rpc.sign_in import SCHEME, check_now, check_place, read_proof
@@ -135,7 +135,7 @@ class Web:
             self._numbers.observe_body(time.perf_counter() - began)
         if answer is None:
             return Response(status_code=204)
-        if PACKED_BYTES_MIN <= len(answer) <= PACKED_BYTES_MAX and takes_gzip(request):
+        if PACKED_BYTES_MIN <= len(answer) <= PACKED_BYTES_MAX and takes(request, "gzip"):
             return Response(gzip.compress(answer, 1), 200, {"Content-Encoding": "gzip"}, "application/json")
         return Response(answer, media_type="application/json")
 
@@ -143,7 +143,7 @@ class Web:
         """Serve the page also where calls are refused: it then says which setting opens the gateway."""
         if name_of(request.headers.get("host", "")) not in self._door.names:
             return _denied(OTHER_NAME, _language_of(request))
-        return self._pages.answer(request)
+        return await asyncio.to_thread(self._pages.answer, request)
 
     async def _ws(self, socket: WebSocket) -> None:
         language = _language_of(socket)

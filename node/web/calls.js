@@ -48,7 +48,10 @@ export const METHODS = {
   'lending.repay': [31, 10, 'from loan amount'],
   'security.offer_guarantee': [33, 3, 'owner loan account amount'],
 };
-export const [KEY, ROLE, TREE] = [0, 2, 3]; // leaves of a key policy
+// Leaves of a key policy.
+export const KEY = 0;
+export const ROLE = 2;
+export const TREE = 3;
 export const CHOICES = { yes: 1, no: 2, abstain: 3 };
 /** As an argument: what the first call of the transaction returns. */
 export const FIRST_RESULT = [1, 0];

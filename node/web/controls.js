@@ -6,13 +6,15 @@ import { Refused } from './rpc.js';
 import { t } from './words.js';
 
 /** What was typed or chosen on this screen, by the name of its field: no renewal loses it. */
-export let draft = {};
-export let sheet = null;
-export let isBusy = false;
+export const draft = {};
+let sheet = null;
+let isBusy = false;
 let mistakes = {};
 
+export const currentTask = () => ({ sheet, isBusy });
+
 export function clearDraft() {
-  draft = {};
+  for (const name in draft) delete draft[name];
   mistakes = {};
 }
 

@@ -1,6 +1,5 @@
 """What members wait for on the page, in Chromium against three nodes on this machine: medians, in ms."""
 
-import gzip
 import re
 import tempfile
 import time
@@ -9,6 +8,7 @@ from pathlib import Path
 from statistics import median
 
 from node.rpc.page_files import load_page
+from node.rpc.pages import pack
 from tests.web.browser import Chromium, Device
 from tests.web.village import Village
 
@@ -46,6 +46,7 @@ def measure(village, browser):
 
     def visit():
         ada.send("Page.navigate", url="about:blank")
+        time.sleep(1)  # the end of the last visit is no part of this one
         ada.send("Page.navigate", url=village.page)
         time.sleep(2.5)  # asking meanwhile would take the processor that is measured
         return ada.wait("globalThis.shown")
@@ -72,11 +73,9 @@ def measure(village, browser):
     ada.send("Network.setBypassServiceWorker", bypass=True)
     ada.send("Network.setCacheDisabled", cacheDisabled=True)
     show("slowed 6 times: Home with figures, first visit", visit)
-    first = ada.run(
-        "performance.getEntries().map((one) => !one.name.endsWith('/rpc') && one.encodedBodySize || 0)"
-    )
-    whole = sum(len(gzip.compress(content)) for content in load_page().files.values())
-    print(f"packed: {sum(first):,} bytes for Home, {whole:,} in all {len(load_page().files)} files")
+    for coding in ("br", "gzip"):
+        size = sum(len(pack(one, coding)) for one in load_page().files.values())
+        print(f"all files, {coding}: {size:,} bytes")
     ada.close()
 
 

@@ -141,8 +141,8 @@ class Device(Line):
 
     def call(self, modules, function, *arguments):
         """Call a function with the exports of some modules of the page, and with arguments."""
-        base = "document.querySelector('script').src"
-        loaded = f"Promise.all({modules.split()}.map((name) => import(new URL(name + '.js', {base}))))"
+        script = "import(document.querySelector('script').src)"
+        loaded = f"{script}.then(({{ use }}) => {modules.split()}.map((name) => use(`./${{name}}.js`)))"
         return self.run(
             f"{loaded}.then((all) => ({function})(Object.assign({{}}, ...all), ...{json.dumps(arguments)}))"
         )

@@ -1,16 +1,15 @@
 """What can be told of the page without running it: its size, its words, its tables, what it must not hold."""
 
-import gzip
 import re
 
 from node.cli.member.typed import find_method
 from node.rpc.methods.gov import STATES
 from node.rpc.methods.loan import SECURED, STATUSES
 from node.rpc.page_files import FOLDER, load_page
+from node.rpc.pages import pack
 from node.rpc.values import camel
 
-FIRST_VISIT_BYTES_MAX = 60_000
-ALL_BYTES_MAX = 90_000
+PACKED_BYTES_MAX = 60_000
 LINES_MAX = 250
 SCRIPTS = {path.name: path.read_text(encoding="utf-8") for path in FOLDER.rglob("*.js")}
 EN, ZH = (
@@ -24,16 +23,7 @@ def list_gaps(text):
 
 
 def test_the_page_is_small():
-    files = load_page().files
-    sizes = {path: len(gzip.compress(content)) for path, content in files.items()}
-    named = {"/", *["/" + path for path in re.findall(r'"(page/.+?)"', files["/"].decode())]}
-    first = named | {
-        path
-        for path in files
-        if path.endswith(("/zh.js", "/welcome.js", "/entrance.js", "/letter.js", "/curve.js"))
-    }
-    assert sum(sizes[path] for path in first) <= FIRST_VISIT_BYTES_MAX
-    assert sum(sizes.values()) <= ALL_BYTES_MAX
+    assert sum(len(pack(content, "br")) for content in load_page().files.values()) <= PACKED_BYTES_MAX
     assert [name for name, text in SCRIPTS.items() if text.count("\n") > LINES_MAX] == []
 
 

@@ -7,22 +7,24 @@ from starlette.requests import Request
 
 from node.rpc import server
 from node.rpc.page_files import FOLDER, Site, load_page
+from node.rpc.page_script import join_modules, strip_layout
 from node.rpc.pages import POLICY, RELATED_ORIGINS, Pages
 
 PAGE = load_page()
 
 
-def test_a_closed_gateway_serves_every_file_under_the_policy(real_gateway):
+@pytest.mark.parametrize(("taken", "chosen"), [("gzip, br", "br"), ("gzip, br;q=0", "gzip")])
+def test_a_closed_gateway_serves_every_file_under_the_policy(real_gateway, taken, chosen):
     for path, content in PAGE.files.items():
-        answer = real_gateway.request("GET", path, client="192.0.2.7")
-        assert (answer.content, answer.headers["content-encoding"]) == (content, "gzip")
+        answer = real_gateway.request("GET", path, client="192.0.2.7", headers={"accept-encoding": taken})
+        assert (answer.content, answer.headers["content-encoding"]) == (content, chosen)
         assert answer.headers["content-security-policy"] == POLICY
         assert ("immutable" in answer.headers["cache-control"]) == (PAGE.digest in path)
     assert (
         real_gateway.request("GET", "/", headers={"if-none-match": answer.headers["etag"]}).status_code == 304
     )
     assert real_gateway.request("GET", "/version").json()["page"] == PAGE.digest
-    for coding in ("identity", "gzip;q=0", "br, gzip; q=0.0"):
+    for coding in ("identity", "gzip;q=0", "zstd, gzip; q=0.0"):
         assert (
             "content-encoding"
             not in real_gateway.request("GET", "/", headers={"accept-encoding": coding}).headers
@@ -55,3 +57,23 @@ def test_answers_are_packed_between_two_sizes(gateway, monkeypatch, least, most,
     monkeypatch.setattr(server, "PACKED_BYTES_MAX", len(plain) + most)
     answer = gateway.request("POST", "/", json=body)
     assert (answer.content, "content-encoding" in answer.headers) == (plain, is_packed)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "export let a;",
+        "export default 1;",
+        "import { a as b } from './c.js';",
+        "f(`a\n  b`);",
+        "import('./a.js');",
+    ],
+)
+def test_what_would_mean_something_else_once_joined_is_refused(text):
+    with pytest.raises(AssertionError, match=r"screens/one\.js"):
+        join_modules({"screens/one.js": text + "\n"})
+
+
+def test_only_layout_is_stripped():
+    kept = "/* a */ f('  // b');\ng(); /* c */\n"
+    assert strip_layout(f"// one\n  /**\n   * two\n   */\n\n  {kept}") == kept

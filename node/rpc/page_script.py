@@ -1,0 +1,48 @@
+"""Join the modules of the members' page into one script: one request, and a third less to fetch.
+
+Each module keeps a scope of its own and runs when it is first used. Names and lines stay as they are written;
+indentation and lines of comment go. Modules keep to what `_UNJOINABLE` leaves of the language, and import no
+module that imports them.
+"""
+
+import posixpath
+import re
+from typing import Final
+
+_IMPORT: Final = re.compile(
+    r"^import (?:\* as )?(\w+|\{\s*\w+(?:,\s*\w+)*,?\s*\}) from '(.+?)';", re.MULTILINE
+)
+_EXPORT: Final = re.compile(r"^export (?=(?:const|class|function|async function) (\w+))", re.MULTILINE)
+_LAYOUT: Final = re.compile(r"^ *(?://.*|/\*(?:(?!\*/)[\s\S])*\*/)?\n|^ +", re.MULTILINE)
+_UNJOINABLE: Final = re.compile(r"^(?:import|export) .*|^[^`\n]*`(?:[^`\n]*`[^`\n]*`)*[^`\n]*$", re.MULTILINE)
+"""Other imports and exports (`export let` would be copied, not shared), and texts of several lines."""
+
+_SCRIPT: Final = """\
+const MODULES = {{
+{modules}}};
+const used = {{}};
+export const use = (name) => (used[name] ??= MODULES[name]());
+const useLater = async (name) => use(name);
+use('./main.js');
+"""
+
+
+def join_modules(modules: dict[str, str]) -> str:
+    """Return the script that runs `main.js`; the keys are paths below its folder."""
+    return _SCRIPT.format(modules="".join([_wrap(name, text) for name, text in modules.items()]))
+
+
+def strip_layout(text: str) -> str:
+    """Drop indentation, empty lines and lines of comment from JavaScript or CSS."""
+    return _LAYOUT.sub("", text)
+
+
+def _wrap(name: str, text: str) -> str:
+    def use(found: re.Match[str]) -> str:
+        return f"const {found[1]} = use('./{posixpath.normpath(posixpath.join(name, '..', found[2]))}');"
+
+    body = strip_layout(_EXPORT.sub("", _IMPORT.sub(use, text)))
+    assert not _UNJOINABLE.search(body), f"{name} cannot be joined: {_UNJOINABLE.findall(body)}"
+    assert "/" not in name or "import(" not in body, f"{name}: import() is for modules beside main.js"
+    body = body.replace("import(", "useLater(")
+    return f"'./{name}'() {{\n{body}return {{ {', '.join(_EXPORT.findall(text))} }};\n}},\n"

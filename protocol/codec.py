@@ -58,27 +58,29 @@ def decode(data: bytes, size_bytes_max: int) -> Value:
 
     Cost: about 2 us for a transaction of 240 bytes.
     """
+    value = decode_unchecked(data, size_bytes_max)
+    check_items((value,), 0)
+    return value
+
+
+def decode_unchecked(data: bytes, size_bytes_max: int) -> Value:
+    """Decode as `decode` does, without the walk that finds floats and too much depth.
+
+    For a caller that checks the type of every field itself, and gives those of any type to `check_items`.
+    """
     size = len(data)
     if size > size_bytes_max:
         raise Rejected(Code.TOO_LARGE, f"{size} bytes, limit {size_bytes_max}")
     try:
         value = msgpack.unpackb(
             data,
-            raw=False,
             use_list=False,
-            strict_map_key=False,
             object_pairs_hook=_refuse_map,
             ext_hook=_refuse_ext,
-            max_str_len=size,
-            max_bin_len=size,
             max_array_len=DECODE_LIST_ITEMS_MAX,
             max_map_len=0,
             max_ext_len=0,
         )
-        if type(value) is tuple:
-            _check_items(value, 1)
-        elif type(value) is float:
-            raise Rejected(Code.MALFORMED, "floating point number")
         # Comparing with the canonical spelling refuses long integers, long headers and trailing bytes.
         canonical = _pack(value)
     except Rejected:
@@ -86,6 +88,7 @@ def decode(data: bytes, size_bytes_max: int) -> Value:
     except Exception as failure:  # msgpack raises many kinds; none of them may leave this function
         raise Rejected(Code.MALFORMED, f"not canonical MessagePack: {type(failure).__name__}") from None
     if canonical != data:
+        check_items((value,), 0)  # a short float is malformed, not misspelt
         raise Rejected(Code.NOT_CANONICAL, "bytes differ from the canonical spelling of their value")
     return value  # type: ignore[no-any-return]
 
@@ -215,13 +218,14 @@ class Reader:
         raise Rejected(Code.MALFORMED, f"{self._name} field {self._at}: {why}")
 
 
-def _check_items(items: tuple[object, ...], depth: int) -> None:
+def check_items(items: tuple[object, ...], depth: int) -> None:
+    """Refuse floats and too much depth among values that lie inside so many arrays."""
     for item in items:
         kind = type(item)
         if kind is tuple:
             if depth >= DECODE_DEPTH_MAX:
                 raise Rejected(Code.MALFORMED, f"deeper than {DECODE_DEPTH_MAX}")
-            _check_items(item, depth + 1)  # type: ignore[arg-type]
+            check_items(item, depth + 1)  # type: ignore[arg-type]
         elif kind is float:
             raise Rejected(Code.MALFORMED, "floating point number")
 

@@ -201,11 +201,11 @@ def test_ill_typed_program(world: World) -> None:
 
 def test_typed_programs_are_kept_up_to_a_limit(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(admission, "PROGRAMS_TYPED_MAX", 2)
-    monkeypatch.setattr(transition.REGISTRY, "typed", typed := {})
+    monkeypatch.setattr(transition.REGISTRY, "typed", {})
     first, *rest = [world.pay(ALICE, BOB, 1) for _ in range(3)]
-    for tx, kept in ((first, 1), (first, 1), (rest[0], 2), (rest[1], 1)):
+    for tx, kept in ((first, [first]), (first, [first]), (rest[0], [first, rest[0]]), (rest[1], rest)):
         check_admission(world.state, world.rules, world.time, tx)
-        assert len(typed) == kept
+        assert list(transition.REGISTRY.typed) == [one.id for one in kept]
 
 
 def test_gas_limit_below_the_envelope(world: World) -> None:
@@ -289,6 +289,15 @@ def test_gas_above_the_quota_is_paid() -> None:
     income = ledger.account_key(auth.CONTRACT.address, ledger.FEE_INCOME, COOP)
     assert world.journal[income][0].sequence == 1
     assert execution.touched[0] == (ALICE.address, auth.CONTRACT.address, BOB.address)
+
+
+def test_each_of_a_batch_is_admitted_as_if_it_came_alone() -> None:
+    world = fee_world()
+    call = (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None))
+    batch = [world.tx(call, gas=150_000, price=price) for price in (5_000_000, 0, 5_000_000)]
+    first, refusal, last = transition.check_admissions(world.state, world.rules, world.time, batch)
+    assert first == last == check_admission(world.state, world.rules, world.time, batch[0])
+    assert refusal.code == Code.NO_QUOTA
 
 
 def test_fee_is_rounded_up() -> None:

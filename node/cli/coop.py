@@ -4,7 +4,9 @@ It never loads the database or the network, and it never believes a node about m
 against the chain that was pinned at `coop connect`.
 """
 
+import gc
 import os
+import sys
 import time
 from pathlib import Path
 from typing import Annotated, Any
@@ -13,39 +15,12 @@ from cyclopts import App, Parameter
 
 from node.catalog import fill
 from node.cli.member.acting import ask_all_at, find_gas_terms, open_actor, say_fee
-from node.cli.member.board import multisig_app, treasury_app
-from node.cli.member.calls import call_contract, query_contract
-from node.cli.member.cash import cash_app, escrow_app, order_app, show_statement
-from node.cli.member.claiming import claim_account
-from node.cli.member.connecting import connect, show_nodes
-from node.cli.member.credit import credit_app
-from node.cli.member.desk import desk_app
-from node.cli.member.devices import device_app
 from node.cli.member.epoch_chain import Fork
-from node.cli.member.explain import explain_transaction
-from node.cli.member.found import found_app
-from node.cli.member.loan import loan_app
 from node.cli.member.member_home import MemberHome
 from node.cli.member.member_session import known_contracts, session
-from node.cli.member.membership import (
-    apply_for_membership,
-    attest_member,
-    join_co_op,
-    shares_app,
-    show_member,
-)
-from node.cli.member.memos import memo_app, seal_for
-from node.cli.member.names import contacts_app, key_app
-from node.cli.member.papers import papers_app
-from node.cli.member.product import product_app
+from node.cli.member.memos import seal_for
 from node.cli.member.proving import prove
 from node.cli.member.receipts import load_bundle
-from node.cli.member.savings import savings_app
-from node.cli.member.served_page import verify_page
-from node.cli.member.sponsors import sponsor_app
-from node.cli.member.statements import export_statement
-from node.cli.member.verifying import verify_app
-from node.cli.member.votes import docs_app, vote_commands
 from node.cli.payments import (
     GAS_LIMIT,
     Asset,
@@ -68,33 +43,54 @@ from protocol.contracts.members.records import APPLICANT
 PLUGINS = "COOP_PLUGINS"
 """In the environment: distributions of the co-op's own contracts, NAME==VERSION, separated by commas."""
 
+COMMANDS = {
+    "apply": "membership:apply_for_membership",
+    "attest": "membership:attest_member",
+    "call": "calls:call_contract",
+    "call-election": "votes:call_election",
+    "call-priorities": "votes:call_priorities",
+    "cash": "cash:cash_app",
+    "claim": "claiming:claim_account",
+    "connect": "connecting:connect",
+    "contacts": "names:contacts_app",
+    "credit": "credit:credit_app",
+    "delegate": "votes:delegate",
+    "desk": "desk:desk_app",
+    "device": "devices:device_app",
+    "docs": "votes:docs_app",
+    "escrow": "cash:escrow_app",
+    "explain": "explain:explain_transaction",
+    "export": "statements:export_statement",
+    "found": "found:found_app",
+    "join": "membership:join_co_op",
+    "key": "names:key_app",
+    "loan": "loan:loan_app",
+    "member": "membership:show_member",
+    "memo": "memos:memo_app",
+    "multisig": "board:multisig_app",
+    "nodes": "connecting:show_nodes",
+    "order": "cash:order_app",
+    "papers": "papers:papers_app",
+    "petition": "votes:petition_app",
+    "product": "product:product_app",
+    "propose": "votes:propose",
+    "query": "calls:query_contract",
+    "savings": "savings:savings_app",
+    "shares": "membership:shares_app",
+    "sponsor": "sponsors:sponsor_app",
+    "statement": "cash:show_statement",
+    "treasury": "board:treasury_app",
+    "undelegate": "votes:undelegate",
+    "verify": "verifying:verify_app",
+    "vote": "votes:vote_app",
+}
+"""Where each command stands below `member/`; it is loaded when it is typed."""
+
 app = App(name="coop", help="Your account in a financial co-operative.", version=VERSION)
 tx_app = App(name="tx", help="Transactions.")
-for group in (key_app, tx_app, verify_app, contacts_app, savings_app, credit_app, loan_app):
-    app.command(group)
-for group in (shares_app, cash_app, escrow_app, order_app, treasury_app, multisig_app, docs_app, memo_app):
-    app.command(group)
-app.command(papers_app)
-app.command(product_app)
-app.command(sponsor_app)
-app.command(found_app)
-app.command(desk_app)
-app.command(device_app)
-app.command(claim_account, name="claim")
-verify_app.command(verify_page, name="page")
-app.command(connect)
-app.command(show_nodes, name="nodes")
-app.command(call_contract, name="call")
-app.command(query_contract, name="query")
-app.command(apply_for_membership, name="apply")
-app.command(join_co_op, name="join")
-app.command(attest_member, name="attest")
-app.command(show_member, name="member")
-app.command(show_statement, name="statement")
-app.command(export_statement, name="export")
-app.command(explain_transaction, name="explain")
-for command_name, command in vote_commands.items():
-    app.command(command, name=command_name)
+app.command(tx_app)
+for command_name, place in COMMANDS.items():
+    app.command(f"node.cli.member.{place}", name=command_name)
 
 
 @app.command
@@ -302,6 +298,10 @@ def launch(
 
 def main() -> None:
     """Run `coop`."""
+    gc.freeze()  # else the end of the process walks over all modules once more
+    if not any(word in app for word in sys.argv[1:] if not word.startswith("-")):
+        for name in COMMANDS:
+            app[name]  # loads it: the help says what each does
     run_command(lambda: session.terminal, lambda: app.meta(**QUIET))
 
 

@@ -12,6 +12,7 @@ from node.cli.member.epoch_chain import EpochChain, Seal
 from node.cli.member.member_session import session
 from node.cli.member.proving import prove, verify
 from node.cli.member.receipts import explain, load_bundle
+from node.cli.member.served_page import verify_page
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
 from protocol.addresses import format_tx_id, parse_tx_id
@@ -20,6 +21,7 @@ from protocol.types import TxId
 EPOCHS_PAGE = 30
 
 verify_app = App(name="verify", help="Check on this machine, trusting no node.")
+verify_app.command(verify_page, name="page")
 
 
 @verify_app.command(name="chain")

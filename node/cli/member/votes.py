@@ -539,13 +539,6 @@ def _ballot_file(actor: Actor, proposal: int) -> Path:
     return session.home.path / f"ballot-{actor.address.hex()[:16]}-{proposal}"
 
 
-vote_commands: Final[dict[str, Any]] = {
-    "propose": propose, "call-election": call_election, "call-priorities": call_priorities,
-    "petition": petition_app, "vote": vote_app,
-    "delegate": delegate, "undelegate": undelegate,
-}  # fmt: skip
-
-
 @docs_app.command
 def register(file: Path, kind: str, /, *, keep_until: str = "0", plain: bool = False) -> None:
     """Put a document on record: a digest of a salt and its content. The salt is saved beside your keys.

@@ -42,7 +42,7 @@ class Pace:
     """Bound blocks in time and size.
 
     Args:
-        window_ms: how long the first waiting transaction waits for company.
+        window_ms: how long the first waiting transaction waits for company, unless the chain has rested.
         interval_ms_min: least time between two blocks.
         idle_seconds: an idle chain makes an empty block after this time.
         txs_max: most transactions of one block.
@@ -116,7 +116,8 @@ class Builder:
             since_last = now - self._last_built
             window_ms = self._pace.window_ms - (now - self._window_began) * 1_000
             wait_ms = max(window_ms, self._pace.interval_ms_min - since_last * 1_000)
-            if len(self._evidence) or len(self._mempool) - taken >= self._affordable_txs():
+            is_full = len(self._mempool) - taken >= self._affordable_txs()
+            if len(self._evidence) or is_full or (parent is None and self._has_rested()):
                 wait_ms = self._pace.interval_ms_min - since_last * 1_000
             await trio.sleep(max(wait_ms, 0) / 1_000)
         return self._idle.cancelled_caught
@@ -164,6 +165,11 @@ class Builder:
         size_bytes = sum(len(signed.raw) for signed in taken)
         found = self._mempool.take(txs_max + len(taken), bytes_max + size_bytes, 2 * BLOCK_GAS_MAX)
         return [signed for signed in found if signed.id not in ids][:txs_max]
+
+    def _has_rested(self) -> bool:
+        """Tell whether the head is older than steady work would let it become."""
+        age_ms = self._clock.wall_ms() - self._executor.head.time_ms
+        return age_ms > self._pace.interval_ms_min + self._pace.window_ms
 
     def _idle_seconds(self) -> float:
         """Return how long members may be waited for."""

@@ -20,6 +20,7 @@ from node.clock import Clock, SystemClock
 from node.cluster.founding import LOAD_MEMBERS_MAX, Operator, demo_phrase
 from node.cluster.processes import Started, fork_into, is_alive, reap, spawn, stop_all
 from node.cluster.scenarios import PLAIN, SCENARIOS, Scenario
+from node.collector import calm_collector
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, load, render
 from node.errors import OperationError
 from node.files import write_whole
@@ -221,6 +222,7 @@ class LocalNet:
 
     def start(self) -> None:
         """Fork all processes that do not run; the imports happen once, before."""
+        calm_collector()
         from node.rpc.gateway import run_gateway
 
         configs = [load(Path(node.home), environ={}) for node in self.state.nodes]
@@ -230,6 +232,7 @@ class LocalNet:
         # The gateways do without what comes now: libp2p, a second and 50 MiB.
         from node.daemon import run_node
 
+        calm_collector()  # once, and not in each child, where the walk would also copy every page
         for node, config in zip(self.state.nodes, configs, strict=True):
             if not is_alive(node.daemon):
                 node.daemon = fork_into(

@@ -24,7 +24,7 @@ from node.errors import OperationError
 from node.load.connection import Connection
 from node.load.transfers import Transfers
 
-FASTEST_TPS: Final = 4_000
+FASTEST_TPS: Final = 10_000
 """What is signed beforehand for each second when as much as possible is offered."""
 CONNECTIONS_PER_GATEWAY: Final = 4
 DRAIN_SECONDS: Final = 20.0

@@ -16,6 +16,7 @@ from typing import Any, Final
 import uvicorn
 import uvloop
 
+from node.collector import calm_collector
 from node.config import Config, is_loopback, read_token
 from node.errors import OperationError
 from node.ipc.client import DaemonClient
@@ -123,6 +124,7 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
         token_file=None if door.trusts_machine else str(config.token_path),
         pid=os.getpid(),
     )
+    calm_collector()
     try:
         await server.serve()
     finally:

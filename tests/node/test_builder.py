@@ -238,3 +238,11 @@ async def test_a_clock_that_was_moved_is_shown_by_a_block_at_once(
     assert await seconds_of(stage.builder.wait_for_work) == (True, 0), "until a block was built"
     assert stage.build(even_empty=True) is not None
     assert await seconds_of(stage.builder.wait_for_work) == (True, PACE.idle_seconds - 1)
+
+
+@pytest.mark.parametrize(("above_ms", "seconds"), [(0, 0.05), (1, 0.0)])
+async def test_on_a_chain_at_rest_nobody_waits_for_company(tmp_path, autojump_clock, above_ms, seconds):
+    stage = Stage(tmp_path)
+    stage.head_age(PACE.interval_ms_min + PACE.window_ms + above_ms)
+    stage.add(stage.pay())
+    assert await seconds_of(stage.builder.wait_for_work) == (False, seconds)

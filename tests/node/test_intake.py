@@ -9,7 +9,8 @@ import trio
 from trio.testing import MockClock
 
 from node import intake as intake_module
-from node.intake import REPEAT_SECONDS, Intake
+from node.backpressure import HOLD_SECONDS_EACH
+from node.intake import REPEAT_SECONDS, REPEAT_SECONDS_MAX, TURN_TXS_MAX, Intake
 from node.mempool import Mempool, MempoolLimits
 from node.net.transport import Channel
 from node.wire import BATCH_FLUSH_BYTES, BATCH_TXS_MAX, decode_batch, split
@@ -171,7 +172,7 @@ async def test_members_transactions_are_sent_once_and_others_never(
     await stage.submit(own[1], stage.forge())
     await stage.intake.accept([others.raw])
     await trio.sleep(0.1)
-    assert stage.wire.batches == [tuple(signed.raw for signed in own)]
+    assert stage.wire.sent() == [signed.raw for signed in own]
 
 
 async def test_what_still_waits_is_sent_again_and_counts_from_its_first_day(
@@ -213,3 +214,44 @@ async def test_what_a_commit_took_while_signatures_were_checked_does_not_come_ba
     monkeypatch.setattr("node.intake.crypto.verify_many", commit_meanwhile)
     assert await stage.submit(signed) == [Code.EXISTS]
     assert len(stage.pool) == 0
+
+
+async def test_repeats_grow_rare_until_a_peer_comes(stage, autojump_clock, nursery):
+    nursery.start_soon(stage.intake.run)
+    await stage.submit(stage.pay())
+    await trio.sleep(10 * REPEAT_SECONDS_MAX)
+    before = len(stage.wire.sent())
+    assert 10 <= before <= 13
+    for more in (1, 2):
+        stage.intake.offer_again()
+        await trio.sleep(1.1)
+        assert len(stage.wire.sent()) == before + more
+
+
+@pytest.mark.parametrize("above", [0, 1])
+async def test_a_long_submission_is_taken_in_turns(stage, above):
+    count = TURN_TXS_MAX + above
+    assert await stage.submit(*[stage.pay() for _ in range(count)]) == [0] * count
+    assert stage.woken == 1 + above
+
+
+async def test_an_answer_is_held_until_a_block_makes_room(stage, autojump_clock, monkeypatch):
+    monkeypatch.setattr("node.backpressure.BACKLOG_TXS_MAX", 0)
+    first, second = stage.pay(), stage.pay()
+    await stage.submit(first)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(stage.submit, second)
+        await trio.testing.wait_all_tasks_blocked()
+        assert stage.pool.ids() == [first.id, second.id]
+        stage.intake.forget([first, second])
+    assert trio.current_time() == HOLD_SECONDS_EACH
+
+
+async def test_what_a_block_has_brought_is_not_worked_on_again(stage, nursery):
+    committed, proposed = stage.pay(), stage.pay()
+    stage.intake.batches.put(None, (committed.raw, proposed.raw))
+    await stage.intake.check_signatures([committed, proposed])
+    stage.intake.forget([committed])
+    nursery.start_soon(stage.intake.accept_waiting)
+    await trio.testing.wait_all_tasks_blocked()
+    assert stage.pool.ids() == [proposed.id] and stage.intake.signatures_checked == 2

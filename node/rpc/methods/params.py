@@ -1,6 +1,6 @@
 """Types that params of several methods share: each says its bounds, so the OpenRPC document does as well."""
 
-from typing import Annotated, Any, TypeAlias
+from typing import Annotated, Any, Final, TypeAlias
 
 import msgspec
 
@@ -13,9 +13,9 @@ BlockRef: TypeAlias = (
 """A height, the 0x-hex id of a block, `latest` or `earliest`."""
 
 HeightParam: TypeAlias = Annotated[int, msgspec.Meta(ge=0, le=(1 << 53) - 1)]
-Hex: TypeAlias = Annotated[
-    str, msgspec.Meta(pattern="^0x([0-9a-fA-F]{2})*$", max_length=200_000, description="bytes as 0x-hex")
-]
+_HEX: Final = "^0x([0-9a-fA-F]{32})*([0-9a-fA-F]{2}){0,15}$"
+"""Pairs of digits; matched pair by pair they would be a third of a gateway's work for a transfer."""
+Hex: TypeAlias = Annotated[str, msgspec.Meta(pattern=_HEX, max_length=200_000, description="bytes as 0x-hex")]
 TxIdParam: TypeAlias = Annotated[
     str, msgspec.Meta(max_length=90, description="transaction id: 0x-hex of 32 bytes, or tx1...")
 ]

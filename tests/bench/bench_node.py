@@ -1,20 +1,22 @@
 """Where each microsecond of a committed transfer goes on one node, stage by stage, without network.
 
-CPU time of this process, medians over blocks; beside each stage stands its budget from performance.md 6. The
-last line gives the sum in units of one signature check of the same run, so that machines can be compared.
-
-    .venv/bin/python -m tests.bench.bench_node [accounts] [transactions a block]
+CPU time of this process, medians over blocks of 1,000 transfers from 200 payers to anybody.
 """
 
-import statistics
-import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections import defaultdict
+from contextlib import closing
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from typing import Any
+from statistics import median
 
+from node.cli.member.typed import make_call
+from node.cli.payments import build_transaction, make_signature
+from node.collector import calm_collector
 from node.executor import Executor
+from node.founding.making import choose_tree_bits
 from node.mempool import Mempool
 from node.store.store import Store
 from node.wire import decode_batch, encode_batch, split
@@ -22,188 +24,132 @@ from protocol import crypto
 from protocol.chain.block import decode_block
 from protocol.chain.certificate import Vote, VoteKind, certify
 from protocol.chain.genesis import Genesis
-from protocol.chain.transaction import (
-    SCHEME_ECDSA,
-    UNORDERED,
-    SignedTransaction,
-    Transaction,
-    TxSignature,
-    assemble,
-    decode_signed,
-)
+from protocol.chain.transaction import assemble, compute_tx_id, decode_signed
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
+from protocol.contracts import REGISTRY, auth
+from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.policies import address_of_key
-from protocol.crypto import SecretKey
 from protocol.merkle.tree import StateTree
-from protocol.transition import apply_genesis, check_admission
-from protocol.types import EpochNumber, Gas, Height, Seconds, TimeMs, View
+from protocol.transition import apply_genesis, check_admissions
+from protocol.vm.view import MemoryState, View
 
-START_MS = 1_750_000_000_000
-BLOCKS = 5
-SENDERS = 200
-
-BUDGET_US = {
-    "receive and decode": 3.0,
-    "signature": 55.0,
-    "admission": 0.0,
-    "mempool": 3.0,
-    "execute and pack (leader)": 11.0,
-    "roots, header (leader)": 11.5,
-    "encode proposal": 1.0,
-    "decode proposal (follower)": 1.0,
-    "check (follower)": 0.0,
-    "write": 7.0,
-}
+BLOCKS = 9
+TRANSFERS = 1_000
+KEYS = [crypto.SecretKey(number.to_bytes(32)) for number in range(1, 201)]
+PAYERS = [address_of_key(key.public_key) for key in KEYS]
+FOLLOWER = ("decode", "signature", "admission", "mempool", "check: execution and roots", "write")
+REPLAY = "replay: decode, type, check"
 
 
-def _key(number: int) -> SecretKey:
-    return SecretKey(number.to_bytes(32, "big"))
+class Node:
+    """The parts of one node, on books with many accounts."""
 
-
-class Bench:
-    """One node with a genesis of many accounts, and signed transfers between them."""
-
-    def __init__(self, folder: Path, accounts: int, count: int) -> None:
-        self.count = count
-        self.seconds: dict[str, list[float]] = {stage: [] for stage in BUDGET_US}
-        self.keys = [_key(i + 1) for i in range(min(SENDERS, accounts))]
-        self.senders = [address_of_key(crypto.public_key_of(key)) for key in self.keys]
-        others = [crypto.sha256(i.to_bytes(4, "big"))[:20] for i in range(accounts - len(self.senders))]
-        self.people = [*self.senders, *others]
-        public = crypto.public_key_of(self.keys[0])
-        record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (Validator("n0", public, public),))
-        opened = [
-            ((), tuple((2, 1, 255, (address,)) for address in self.people[at : at + 64]))
-            for at in range(0, len(self.people), 64)
-        ]
-        assets = ((), ((16, 1, 255, ("CNY", "renminbi", 2, 2, 10**17)),))
-        cashier = ((), ((16, 3, 255, (self.senders[0], 1, 10**16, 10**16, 10**16)),))
-        self.genesis = Genesis("bench-1", TimeMs(START_MS), record, 12, 0, True, (*opened, assets, cashier))
-        self.hash = self.genesis.compute_hash()
-        execution = apply_genesis(self.genesis)
-        items = ((key, value) for key, value in execution.writes.items() if value is not None)
-        Store.create(
-            folder / "store",
-            self.genesis,
-            execution.writes,
-            StateTree.build(self.genesis.tree_bits, items).root,
+    def __init__(self, folder: Path, accounts: int):
+        self.payees = [crypto.sha256(number.to_bytes(4))[:20] for number in range(accounts - len(PAYERS))]
+        self.me = KEYS[0].public_key
+        record = EpochRecord(0, EngineKind.RAFT, 1, (Validator("n1", self.me, self.me),))
+        founding = (
+            *[(2, 1, 255, (payer,)) for payer in PAYERS],
+            (16, 1, 255, ("CNY", "renminbi", 2, 2, 10**17)),
+            (16, 3, 255, (PAYERS[0], 1, 10**16, 10**16, 10**16)),
         )
-        self.store = Store.open(folder / "store")
-        self.executor = Executor(self.store)
-        self.mempool = Mempool()
-        self.sequence = 0
-
-    def sign(self, sender: int, program: Any) -> SignedTransaction:
-        """Sign one transaction of a sender."""
-        self.sequence += 1
-        tx = Transaction(
-            "bench-1",
-            (self.senders[sender],),
-            0,
-            UNORDERED,
-            self.sequence,
-            Seconds(START_MS // 1_000 + 300),
-            Gas(20_000),
-            0,
-            ((), (program,)),
+        self.genesis = Genesis(
+            "bench-1", 1_750_000_000_000, record, choose_tree_bits(accounts), 0, True, (((), founding),)
         )
-        blank = assemble(tx, self.hash, ())
-        key = self.keys[sender]
-        signature = TxSignature(0, crypto.public_key_of(key), SCHEME_ECDSA, crypto.sign(key, blank.id))
-        return assemble(tx, self.hash, (signature,))
+        self.hash, rows = self.genesis.compute_hash(), dict(apply_genesis(self.genesis).writes)
+        view = View(MemoryState(rows))  # no founding document holds a million accounts
+        for payee in self.payees:
+            auth.open_account(view, payee)
+            open_account(view, account_key(payee, MEMBER_FREE, 1))
+        rows |= view.collect_writes()
+        Store.create(folder, self.genesis, rows, StateTree.build(self.genesis.tree_bits, rows.items()).root)
+        self.store = Store.open(folder)
+        self.executor, self.paid = Executor(self.store), 0
+        cash = [make_call("assets.cash_in", PAYERS[0], one, 1, 10**9, one[:8]) for one in PAYERS]
+        self.commit(self.build([self.sign(0, call) for call in cash]))
 
-    def time(self, stage: str, work: Callable[[], Any]) -> Any:
-        """Run a stage and note its CPU time."""
-        began = time.process_time()
-        result = work()
-        self.seconds[stage].append(time.process_time() - began)
-        return result
+    def close(self):
+        self.store.close()
 
-    def fund(self) -> None:
-        """Give every sender money, in one block that is not measured."""
-        program = [(16, 4, 0, (self.senders[0], s, 1, 10**9, b"%d" % i)) for i, s in enumerate(self.senders)]
-        self._commit([self.sign(0, call) for call in program])
-        for stage in self.seconds.values():
-            stage.clear()
-
-    def measured_block(self, number: int) -> None:
-        """Take one block of transfers through every stage."""
-        transfers = []
-        for i in range(self.count):
-            payer = i % len(self.senders)
-            payee = self.people[(i * 7_919 + number * 31 + 1) % len(self.people)]
-            if payee != self.senders[payer]:
-                transfers.append(self.sign(payer, (16, 7, 0, (self.senders[payer], payee, 1, 5, None))))
-        self._commit(transfers)
-
-    def _commit(self, transactions: list[SignedTransaction]) -> None:
-        executor, store = self.executor, self.store
-        frame = encode_batch(t.raw for t in transactions)
-        signed = self.time(
-            "receive and decode", lambda: [decode_signed(r, self.hash) for r in decode_batch(split(frame)[1])]
+    def sign(self, payer, call):
+        tx = build_transaction(
+            self.genesis, PAYERS[payer], (call,), 20_000, self.executor.head.time_ms // 1_000
         )
-        checks = [check for t in signed for check in t.signature_checks()]
-        assert all(self.time("signature", lambda: crypto.verify_many(checks)))
+        return assemble(
+            tx, self.hash, (make_signature(KEYS[payer], compute_tx_id(tx.encode(), self.hash), 0),)
+        )
 
-        def admit() -> list[Any]:
-            found = []
-            for one in signed:
-                with store.view() as state:
-                    found.append(check_admission(state, executor.rules, Seconds(START_MS // 1_000), one))
-            return found
+    def pay(self):
+        self.paid += 1
+        payer, payee = self.paid % len(PAYERS), self.payees[self.paid * 7_919 % len(self.payees)]
+        return self.sign(payer, make_call("assets.transfer", PAYERS[payer], payee, 1, 5, None))
 
-        admitted = self.time("admission", admit)
-
-        def pool() -> list[SignedTransaction]:
-            for one, admission in zip(signed, admitted, strict=True):
-                self.mempool.add(one, admission.payer, admission.gas)
-            return self.mempool.take(5_000, 1 << 22, 10**9)
-
-        candidates = self.time("mempool", pool)
-        certificate = store.certificate(executor.head.height) if executor.head.height else None
-        me = self.genesis.epoch.validators[0].consensus_key
-        time_ms = TimeMs(executor.head.time_ms + 1)
-        block, dropped = self.time(
-            "execute and pack (leader)",
-            lambda: executor.build(View(1), me, time_ms, certificate, candidates, (), 5_000),
+    def build(self, transactions, later_ms=100):
+        head = self.executor.head
+        certificate = self.store.certificate(head.height) if head.height else None
+        block, dropped = self.executor.build(
+            1, self.me, head.time_ms + later_ms, certificate, transactions, (), 5_000
         )
         assert not dropped, dropped[0]
-        self.seconds["roots, header (leader)"].append(0.0)
-        data = self.time("encode proposal", block.encode)
-        known = {t.raw: t for t in signed}
-        self.time("decode proposal (follower)", lambda: decode_block(data, known.__getitem__))
-        prepared = executor.prepared(block.id)
-        assert prepared is not None
-        executor.forget_proposals()
-        self.time("check (follower)", lambda: executor.check(block))
-        vote = Vote(EpochNumber(0), VoteKind.ACK, block.height, View(1), block.id, None, 0)
-        signature = crypto.sign(self.keys[0], vote.compute_digest(self.hash))
-        proof = certify(
-            (Vote(EpochNumber(0), VoteKind.ACK, block.height, View(1), block.id, None, 0, signature),)
+        return block
+
+    def commit(self, block):
+        prepared, vote = (
+            self.executor.prepared(block.id),
+            Vote(0, VoteKind.ACK, block.height, 1, block.id, None, 0),
         )
-        self.time("write", lambda: executor.write([(prepared, proof)]))
-        executor.advance(prepared)
-        self.mempool.remove_committed([t.id for t in block.transactions])
+        assert not any(receipt.code for receipt in prepared.execution.receipts)
+        vote = replace(vote, signature=crypto.sign(KEYS[0], vote.compute_digest(self.hash)))
+        self.executor.write([(prepared, certify((vote,)))])
+        self.executor.advance(prepared)
+
+    def measure(self):
+        """Return the microseconds of a transfer by stage."""
+        calm_collector()
+        spent = defaultdict(list)
+
+        def stage(name, work):
+            began = time.process_time()
+            result = work()
+            spent[name].append((time.process_time() - began) / TRANSFERS * 1e6)
+            return result
+
+        for _ in range(BLOCKS):
+            self._pass_block(stage)
+        return {name: median(times) for name, times in spent.items()}
+
+    def _pass_block(self, stage):
+        executor, mempool, decode = self.executor, Mempool(), partial(decode_signed, genesis_hash=self.hash)
+        _, batch = split(encode_batch(self.pay().raw for _ in range(TRANSFERS)))
+        signed = stage("decode", lambda: list(map(decode, decode_batch(batch))))
+        checks = [check for one in signed for check in one.signature_checks()]
+        assert all(stage("signature", lambda: crypto.verify_many(checks)))
+        with self.store.view() as state:
+            now = executor.head.time_ms // 1_000
+            admitted = stage("admission", lambda: check_admissions(state, executor.rules, now, signed))
+
+        def pool():
+            for one, admission in zip(signed, admitted, strict=True):
+                mempool.add(one, admission.payer, admission.gas)
+            mempool.remove_committed([one.id for one in mempool.take(5_000, 1 << 22, 10**9)])
+
+        stage("mempool", pool)
+        block = stage("build, at the leader", lambda: self.build(signed))
+        executor.forget_proposals()
+        stage("check: execution and roots", lambda: executor.check(block))
+        executor.forget_proposals()
+        REGISTRY.typed.clear()
+        stage(REPLAY, lambda: executor.check(decode_block(block.encode(), decode)))
+        stage("write", lambda: self.commit(block))
 
 
-def main() -> None:
-    """Measure and print."""
-    accounts, count = (int(a) for a in (sys.argv[1:] + ["20000", "1000"][len(sys.argv) - 1 :]))
-    with tempfile.TemporaryDirectory() as folder:
-        bench = Bench(Path(folder), accounts, count)
-        bench.fund()
-        for number in range(BLOCKS):
-            bench.measured_block(number)
-        bench.store.close()
-    print(f"{accounts} accounts, blocks of {count} transfers; CPU us a transfer, median of {BLOCKS} blocks")
-    total = 0.0
-    found = {stage: statistics.median(times) / count * 1e6 for stage, times in bench.seconds.items()}
-    for stage, us in found.items():
-        total += us
-        print(f"  {stage:<28} {us:7.1f}   budget {BUDGET_US[stage]:5.1f}")
-    print(
-        f"  {'sum of leader and follower':<28} {total:7.1f}   = {total / found['signature']:.2f} signatures"
-    )
+def main():
+    with tempfile.TemporaryDirectory() as folder, closing(Node(Path(folder, "store"), 20_000)) as node:
+        found = node.measure()
+    print("20,000 accounts; CPU us a transfer")
+    for name, us in {**found, "a follower in all": sum(found[name] for name in FOLLOWER)}.items():
+        print(f"  {name:<30}{us:7.1f} = {us / found['signature']:.2f} signatures")
+    print(f"replay without signatures: {1e6 / found[REPLAY]:,.0f} transfers a second and core")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,79 @@
+"""What operators and members meet on three nodes: rest, a warm start, one payment, far too many payments.
+
+./scripts/bench running
+"""
+
+import time
+from pathlib import Path
+from statistics import median
+
+from node.cluster.local import LocalNet
+from node.cluster.processes import cpu_seconds, resident_bytes
+from node.load.run import run_load
+from tests.bench.bench_peers import BATCH, OUTSTANDING
+from tests.bench.measure import LOW_RATE, SECONDS, local_cluster
+from tests.cluster.real_cluster import coop, coopd, leader_of
+
+REST_SECONDS = 20
+TOO_MUCH = 5
+
+
+def time_it(work):
+    began = time.perf_counter()
+    work()
+    return time.perf_counter() - began
+
+
+def show_rest(net, timers):
+    time.sleep(5)
+    processes = [(node.daemon, node.gateway) for node in net.state.nodes]
+    before = {process: cpu_seconds(process) for pair in processes for process in pair}
+    time.sleep(REST_SECONDS)
+    for node, pair in zip(net.state.nodes, processes, strict=True):
+        daemon, gateway = (
+            f"{(cpu_seconds(one) - before[one]) / REST_SECONDS:.1%}, {resident_bytes(one) / 1e6:.0f} MB"
+            for one in pair
+        )
+        print(f"idle, {timers} timers, {node.status().role}: {daemon}; its gateway {gateway}")
+
+
+def show_calm():
+    with local_cluster() as net:
+        show_rest(net, "local")
+        print(f"a payment on an idle chain: {run_load(net, SECONDS, LOW_RATE, 1, 1, len).p50_ms:.0f} ms")
+
+        def pay():
+            coop("--as", "ada", "--yes", "pay", "bo", "1", home=net.member_home)
+
+        def start():
+            coopd("localnet", "up", "--detach", home=net.home)
+            run_load(LocalNet.open(net.home), 1, 1, 1, 1, len)
+
+        print(f"coop pay as a whole: {median(time_it(pay) for _ in range(9)):.2f} s")
+        net.stop()
+        print(f"warm start to the first new block: {time_it(start):.1f} s")
+        LocalNet.open(net.home).stop()
+        for node in net.state.nodes:
+            file = Path(node.home, "coopd.toml")
+            others = [line for line in file.read_text().splitlines() if not line.startswith("timers")]
+            file.write_text("\n".join(['timers = "wan"', *others]))
+        start()
+        show_rest(LocalNet.open(net.home), "wan")
+
+
+def show_overload():
+    with local_cluster() as net:
+        best = run_load(net, 2 * SECONDS, 0, OUTSTANDING, BATCH, len).tps
+    with local_cluster() as net:
+        term = leader_of(net).status().view
+        run = run_load(net, 2 * SECONDS, round(TOO_MUCH * best), 10**9, BATCH, len)
+        print(
+            f"wanting {TOO_MUCH} times its {best:,.0f} a second: {run.tps / best:.0%} of it committed, "
+            f"{run.sent / (2 * SECONDS):,.0f} a second read, {run.refused:,} refused, {run.lost:,} lost, "
+            f"p99 {run.p99_ms:,.0f} ms, elections {leader_of(net).status().view - term}"
+        )
+
+
+if __name__ == "__main__":
+    show_calm()
+    show_overload()

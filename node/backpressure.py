@@ -1,7 +1,7 @@
 """Slows senders down to the pace of blocks: while too much waits, the answer to a submission is held back.
 
 What was submitted is in the mempool by then, where it gets its fair turn. A refusal would cost the node a
-third of what a commit does, and bring the sender back at once.
+signature check for nothing, and bring the sender back at once.
 """
 
 from typing import Final

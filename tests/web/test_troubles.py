@@ -201,3 +201,10 @@ def test_a_changed_page_runs_only_when_it_is_taken(village, phone, tmp_path):
             device.see("Money that we keep together", f"Its number is {load_page(words.parent).digest}")
         device.click("Take the new page")
         device.see("Money that is new")
+
+
+def test_the_page_goes_dark_when_the_phone_does(village, phone):
+    device = phone().open(village.page)
+    for looks in ("dark", "light"):
+        device.send("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": looks}])
+        assert device.wait(f"getComputedStyle(document.documentElement).colorScheme === {looks!r}")

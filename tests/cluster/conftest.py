@@ -12,7 +12,7 @@ from tests.cluster.real_cluster import coopd, own_port
 @pytest.fixture
 def net(tmp_path: Path) -> Iterator[LocalNet]:
     home = tmp_path / "ln"
-    coopd("localnet", "up", "--detach", "--port", str(own_port(21_000)), "--load-members", "200", home=home)
+    coopd("localnet", "up", "--detach", "--port", str(own_port()), "--load-members", "200", home=home)
     try:
         yield LocalNet.open(home)
     finally:
@@ -28,7 +28,7 @@ def spare_net(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[LocalN
     """
     home = tmp_path / "ln"
     scenario = getattr(request, "param", "village")
-    ports = ("--port", str(own_port(25_000)), "--load-members", "200", "--scenario", scenario)
+    ports = ("--port", str(own_port()), "--load-members", "200", "--scenario", scenario)
     coopd("localnet", "up", "--detach", "--nodes", "3", "--spare", "1", *ports, home=home)
     try:
         coopd("validator", "ready", home=home)

@@ -15,15 +15,19 @@ from node.cli.payments import build_transfer, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.cluster.founding import CURRENCY_NUMBER, load_key
-from node.cluster.local import LocalNet, LocalNode
+from node.cluster.local import NODES_MAX, LocalNet, LocalNode, find_ports
 from node.ipc.messages import Status
 from protocol.contracts.policies import address_of_key
 from tests.patience import PATIENCE_SECONDS
 
 
-def own_port(first: int) -> int:
-    """Return where a cluster's ports begin: elsewhere for each process that runs tests beside others."""
-    return first + 400 * int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+def own_port() -> int:
+    """Return where a cluster's ports begin, in the thousand that this worker has to itself.
+
+    All lie below 32,768: from there on the kernel gives ports to outgoing connections, at any moment.
+    """
+    worker = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+    return find_ports(10_000 + worker % 22 * 1_000, NODES_MAX)
 
 
 def coopd(*arguments: str, home: Path, check: bool = True) -> subprocess.CompletedProcess[str]:

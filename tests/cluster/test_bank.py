@@ -23,7 +23,7 @@ PAGES = (ROOT / "docs" / "bank-walkthrough.md", ROOT / "docs" / "bank-walkthroug
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
     home = tmp_path / "ln"
-    start_village(PAGES[0], home, 17_000)
+    start_village(PAGES[0], home)
     try:
         yield LocalNet.open(home)
     finally:

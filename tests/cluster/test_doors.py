@@ -19,7 +19,7 @@ pytestmark = pytest.mark.cluster
 
 def test_a_cluster_in_the_foreground_ends_with_an_interrupt(tmp_path: Path) -> None:
     home = tmp_path / "ln"
-    command = [sys.executable, "-m", "node", "localnet", "up", "--port", str(own_port(22_000))]
+    command = [sys.executable, "-m", "node", "localnet", "up", "--port", str(own_port())]
     command += ["--home", str(home)]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, start_new_session=True) as shown:
         assert shown.stdout is not None

@@ -13,7 +13,6 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.local import find_ports
 from node.errors import OperationError
 from node.ipc.ask import ask
 from node.ipc.messages import AskStatus, Status
@@ -59,7 +58,7 @@ def running(home: Path, *, is_alone: bool = True) -> Iterator[None]:
 
 def environ_of(tmp_path: Path) -> dict[str, str]:
     """Return what the machine of a founder says: its folder, time zone, language and free ports."""
-    base = find_ports(own_port(33_000), 1)
+    base = own_port()
     ports = {"COOPD_LISTEN_PORT": str(base + 1), "COOPD_GATEWAY_PORT": str(base + 51)}
     return {"COOPD_HOME": str(tmp_path / "coopd"), "TZ": "Africa/Nairobi", "LANG": "C.UTF-8", **ports}
 

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.local import find_ports
 from tests.cluster.real_cluster import coop, coopd, own_port, wait_until
 from tests.cluster.test_found_alone import read_status, running
 
@@ -26,7 +25,7 @@ def test_three_machines_found_a_chain_and_begin_with_a_quorum(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("COOPD_HOME", raising=False)
-    secretary, base = tmp_path / "secretary", find_ports(own_port(34_000), 3)
+    secretary, base = tmp_path / "secretary", own_port()
     named = [word for name in OPERATORS for word in ("--operators", name)]
     coopd(
         "found", "new", str(secretary), *CO_OP, *named, "--board", "wema", "--board", "omari", home=tmp_path

@@ -32,7 +32,7 @@ def plugin_net(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Loca
     subprocess.run([sys.executable, "-m", "pip", "install", *options, str(SAMPLE)], check=True)
     monkeypatch.setenv("PYTHONPATH", str(site))
     home = tmp_path / "ln"
-    net = LocalNet.create(home, 3, own_port(13_000), 10, {"plugins": PLUGIN}, spare=1)
+    net = LocalNet.create(home, 3, own_port(), 10, {"plugins": PLUGIN}, spare=1)
     spare = Path(net.node("n4").home) / "coopd.toml"
     spare.write_text(spare.read_text().replace('"coop-rosca==2.0.0"', ""))
     coopd("localnet", "up", "--detach", home=home)

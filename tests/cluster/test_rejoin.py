@@ -37,9 +37,7 @@ LAG = 15
 def net(tmp_path: Path) -> Iterator[LocalNet]:
     """Three validators that make a snapshot every few blocks."""
     home = tmp_path / "ln"
-    LocalNet.create(
-        home, 3, own_port(26_000), 100, {"snapshot_every_blocks": EVERY, "snapshot_lag_blocks": LAG}
-    )
+    LocalNet.create(home, 3, own_port(), 100, {"snapshot_every_blocks": EVERY, "snapshot_lag_blocks": LAG})
     coopd("localnet", "up", "--detach", home=home)
     try:
         yield LocalNet.open(home)

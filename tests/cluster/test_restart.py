@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from node.cluster import faults
-from node.cluster.local import LocalNet, LocalNode
+from node.cluster.local import LocalNet, LocalNode, is_free
 from node.cluster.processes import spawn, stop_all
 from node.config import CONFIG_FILE
 from tests.cluster.real_cluster import (
@@ -69,6 +69,7 @@ def come_back(net: LocalNet, back: LocalNode, left: LocalNode, end: int) -> tupl
     wait_until(lambda: height_of(back) == end, "the old epoch's last block")
     status = back.status()
     assert status is not None and (status.epoch, status.height) == (0, end)
+    wait_until(lambda: not is_free(back.gateway_port), "its gateway")
     coop("connect", back.url, home=net.member_home)
     refused = coop("verify", "chain", home=net.member_home, check=False)
     assert refused.returncode and "old state" in refused.stderr

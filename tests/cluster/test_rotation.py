@@ -26,7 +26,7 @@ pytestmark = pytest.mark.cluster
 @pytest.fixture
 def bft_net(tmp_path: Path) -> Iterator[LocalNet]:
     home = tmp_path / "ln"
-    ports = ("--port", str(own_port(15_000)), "--load-members", "200")
+    ports = ("--port", str(own_port()), "--load-members", "200")
     coopd("localnet", "up", "--detach", "--bft", *ports, home=home)
     try:
         yield LocalNet.open(home)

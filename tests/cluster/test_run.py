@@ -28,7 +28,7 @@ pytestmark = pytest.mark.cluster
 
 @pytest.fixture
 def node(tmp_path: Path) -> Iterator[RunningNode]:
-    node = RunningNode(tmp_path / "ln", own_port(23_000))
+    node = RunningNode(tmp_path / "ln", own_port())
     yield node
     node.end()
 
@@ -105,7 +105,7 @@ def test_a_closed_terminal_ends_node_and_gateway_in_order(node: RunningNode) -> 
 
 def test_prometheus_reads_the_node_and_calls_when_it_is_gone(tmp_path: Path) -> None:
     program = find_tool("prometheus", "prometheus")
-    port = own_port(23_500)
+    port = own_port()
     node = RunningNode(tmp_path / "ln", port, metrics_port=port + 90)
     node.start()
     (tmp_path / "coopd.rules.yml").write_text(read_rules())

@@ -21,7 +21,7 @@ def test_https_with_a_certificate_that_is_renewed(tmp_path):
         "gateway_tls_key": str(certificate.with_suffix(".key")),
     }
     node = RunningNode(
-        tmp_path / "ln", own_port(23_000), gateway_with_node=True, gateway_tls_host="127.0.0.1", **files
+        tmp_path / "ln", own_port(), gateway_with_node=True, gateway_tls_host="127.0.0.1", **files
     )
     port = find_ports(node.node.listen_port + 99, 1) + 1
 

@@ -33,7 +33,7 @@ SETTINGS = {"snapshot_every_blocks": 50, "snapshot_lag_blocks": 15}
 
 @pytest.fixture
 def net(tmp_path: Path) -> Iterator[LocalNet]:
-    LocalNet.create(tmp_path / "ln", 3, own_port(28_000), 50, SETTINGS)
+    LocalNet.create(tmp_path / "ln", 3, own_port(), 50, SETTINGS)
     coopd("localnet", "up", "--detach", home=tmp_path / "ln")
     try:
         yield LocalNet.open(tmp_path / "ln")

@@ -20,7 +20,7 @@ DAY_MS = 86_400_000
 @pytest.fixture(params=["--raft", "--bft"])
 def village(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[LocalNet]:
     home = tmp_path / "ln"
-    coopd("localnet", "up", "--detach", "--port", str(own_port(24_000)), request.param, home=home)
+    coopd("localnet", "up", "--detach", "--port", str(own_port()), request.param, home=home)
     try:
         yield LocalNet.open(home)
     finally:

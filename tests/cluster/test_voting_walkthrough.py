@@ -33,7 +33,7 @@ LOAD_FROM = "for node in n1 n2 n3 n4; do coopd validator ready --node $node; don
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
     home = tmp_path / "ln"
-    start_village(DOCUMENT, home, 14_000, "--load-members", "50")
+    start_village(DOCUMENT, home, "--load-members", "50")
     try:
         yield LocalNet.open(home)
     finally:

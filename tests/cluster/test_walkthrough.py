@@ -27,7 +27,7 @@ PAGES: tuple[tuple[Path, dict[str, str]], ...] = (
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
     home = tmp_path / "ln"
-    start_village(PAGES[0][0], home, 16_000)
+    start_village(PAGES[0][0], home)
     try:
         yield LocalNet.open(home)
     finally:

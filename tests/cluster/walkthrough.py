@@ -42,11 +42,11 @@ class Step:
     line: int
 
 
-def start_village(page: Path, home: Path, first_port: int, *more: str) -> None:
+def start_village(page: Path, home: Path, *more: str) -> None:
     """Start the cluster with the options that the page names, in a folder and on ports of its own."""
     found = _START.search(page.read_text(encoding="utf-8"))
     assert found is not None, f"{page.name} does not say how its village is started"
-    port = ("--port", str(own_port(first_port)))
+    port = ("--port", str(own_port()))
     coopd("localnet", "up", "--detach", *port, *found[1].split(), *more, home=home)
 
 

@@ -11,7 +11,6 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.local import find_ports
 from node.config import VERSION
 from node.rpc.page_files import load_page
 from tests.cluster.real_cluster import own_port, wait_until
@@ -89,7 +88,7 @@ def test_the_commands_of_the_readme_install_it_and_make_blocks(machine: Machine)
 
 
 def test_it_founds_a_chain_and_runs_its_node(machine: Machine) -> None:
-    base = find_ports(own_port(43_000), 1)
+    base = own_port()
     command = f"export COOPD_LISTEN_PORT={base + 1} COOPD_GATEWAY_PORT={base + 51}; exec .local/bin/coopd"
     founded = machine.run(f"{command} found --name Lakeside --currency KES --who wema --plain --yes")
     assert founded.returncode == 0, founded.stderr

@@ -34,7 +34,7 @@ pytestmark = pytest.mark.parametrize("archive", ARCHIVES, ids=lambda archive: ar
 
 @pytest.fixture
 def net(archive: Path, tmp_path: Path) -> Iterator[LocalNet]:
-    found = unpack_books(archive, tmp_path / "ln", own_port(27_000))
+    found = unpack_books(archive, tmp_path / "ln", own_port())
     try:
         yield found
     finally:

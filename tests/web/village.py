@@ -27,7 +27,7 @@ def at(who):
 class Village:
     def __init__(self, home: Path, nodes=3):
         settings = {"gateway_open": True, "gateway_names": (INSECURE_HOST,)}
-        LocalNet.create(home, nodes, own_port(30_000), 0, settings, scenario="village", founded_ms=FOUNDED_MS)
+        LocalNet.create(home, nodes, own_port(), 0, settings, scenario="village", founded_ms=FOUNDED_MS)
         self.home = home
         self.coopd("localnet", "up", "--detach")
         self.page = self.net.node("n1").page

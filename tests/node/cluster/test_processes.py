@@ -22,6 +22,7 @@ from node.cluster.processes import (
     wait_gone,
 )
 from node.errors import OperationError
+from tests.cluster.real_cluster import own_port
 from tests.patience import PATIENCE_SECONDS
 
 
@@ -62,7 +63,7 @@ def test_a_paused_process_can_be_ended(sleeper: Started) -> None:
 
 
 def test_a_busy_port_moves_the_whole_block() -> None:
-    base = find_ports(23_000, 3)
+    base = own_port()
     with socket.socket() as busy:
         busy.bind(("127.0.0.1", base + 53))
         busy.listen()

@@ -10,13 +10,13 @@ import uvicorn
 import websockets
 
 from node.cluster.founding import demo_address
-from node.cluster.local import find_ports
 from node.rpc import http_protocol
 from node.rpc import server as server_module
 from node.rpc.events import SUBSCRIPTIONS_MAX
 from node.rpc.gateway import SOCKET_BYTES_MAX, configure_server
 from node.rpc.http_protocol import HEAD_BYTES_MAX, BoundedHttp
 from protocol.addresses import HRP_TEST, format_address
+from tests.cluster.real_cluster import own_port
 from tests.patience import PATIENCE_SECONDS
 
 CY = format_address(demo_address("cy"), HRP_TEST)
@@ -34,7 +34,7 @@ def live(
     """Serve the gateway on a free port while `use` talks to it."""
 
     async def go() -> None:
-        port = find_ports(24_000, 1) + 1
+        port = own_port() + 1
         server = uvicorn.Server(configure_server(gateway.app, "127.0.0.1", port, http))
         task = asyncio.create_task(server.serve())
         while not server.started:

@@ -17,7 +17,7 @@ equivocation map use those ids whatever ids we give, and its queues hold 32 mess
 """
 
 import logging
-from collections import deque
+from collections import defaultdict, deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
@@ -123,10 +123,14 @@ class _Pubsub(Pubsub):
             allowed_topics=frozenset(net.topics),
         )
         self._read_streams: set[INetStream] = set()
+        self._opening: defaultdict[ID, trio.Lock] = defaultdict(trio.Lock)
 
     async def stream_handler(self, stream: INetStream) -> None:
-        """Read a stream of a neighbour. If it began anew, ours to it may be dead without our notice."""
-        self._drop_dead_stream(stream.muxed_conn.peer_id)
+        """Read a stream of a neighbour. If it began anew or after us, ours to it is dead or was refused."""
+        peer_id = stream.muxed_conn.peer_id
+        self._drop_dead_stream(peer_id)
+        if self.manager.is_running:
+            self.manager.run_task(self.ensure_peer_stream, peer_id)
         self._read_streams.add(stream)
         try:
             await super().stream_handler(stream)
@@ -134,8 +138,9 @@ class _Pubsub(Pubsub):
             self._read_streams.discard(stream)
 
     async def _handle_new_peer(self, peer_id: ID) -> None:
-        self._drop_dead_stream(peer_id)
-        await super()._handle_new_peer(peer_id)
+        async with self._opening[peer_id]:  # or two callers would open a stream each
+            self._drop_dead_stream(peer_id)
+            await super()._handle_new_peer(peer_id)
 
     def _drop_dead_stream(self, peer_id: ID) -> None:
         stream = self.peers.get(peer_id)

@@ -17,7 +17,7 @@ from node.wire import BATCH_FLUSH_BYTES, BATCH_TXS_MAX, decode_batch, split
 from protocol import crypto
 from protocol.chain.transaction import SignedTransaction, assemble
 from protocol.errors import Code, Rejected
-from protocol.transition import Admission, check_admission
+from protocol.transition import check_admissions
 from protocol.types import Seconds
 from tests.node.small_chain import SmallChain
 
@@ -51,15 +51,8 @@ class Stage:
         )
 
     def admit(self, transactions):  # type: ignore[no-untyped-def]
-        found: list[Admission | Rejected] = []
         with self.chain.store.view() as state:
-            for signed in transactions:
-                try:
-                    now = Seconds(int(time.time()))
-                    found.append(check_admission(state, self.chain.executor.rules, now, signed))
-                except Rejected as refusal:
-                    found.append(refusal)
-        return found
+            return check_admissions(state, self.chain.executor.rules, Seconds(int(time.time())), transactions)
 
     def wake(self) -> None:
         self.woken += 1
@@ -168,11 +161,13 @@ async def test_members_transactions_are_sent_once_and_others_never(
 ) -> None:
     nursery.start_soon(stage.intake.run)
     own, others = [stage.pay(), stage.pay()], stage.pay()
+    await stage.submit(lone := stage.pay())
+    await trio.testing.wait_all_tasks_blocked()
     await stage.submit(own[0])
     await stage.submit(own[1], stage.forge())
     await stage.intake.accept([others.raw])
     await trio.sleep(0.1)
-    assert stage.wire.sent() == [signed.raw for signed in own]
+    assert stage.wire.batches == [(lone.raw,), tuple(signed.raw for signed in own)]
 
 
 async def test_what_still_waits_is_sent_again_and_counts_from_its_first_day(

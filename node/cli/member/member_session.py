@@ -109,3 +109,8 @@ session = Session()
 def known_contracts() -> Registry:
     """Return the contracts that this run can type and show."""
     return session.contracts()
+
+
+def say(english: str, chinese: str, /, **values: object) -> str:
+    """Return a sentence in the member's language; the values, such as names and memos, stay as they are."""
+    return (chinese if session.terminal.language == "zh" else english).format(**values)

@@ -106,6 +106,7 @@ def main() -> None:
     bench_tree(100_000, 12, 10_000, unit)
     if "--large" in sys.argv:
         bench_tree(1_000_000, 16, 1_000, unit)
+        bench_tree(1_000_000, 12, 1_000, unit)  # Outgrown: buckets are at their fullest, and some split.
     bench_list(1_000, unit)
 
 

@@ -51,7 +51,7 @@ STORE_SENTENCES: Final = (
     ),
     (
         "Nothing was written: the folder has the backup of another chain",
-        "没有写入：该文件夹中是另一条链的备份",
+        "没有写入：该文件夹中是另一本账的备份",
     ),
     ("its founding document is another one", "创立文件不同"),
     ("its block {} is another one", "区块 {} 不同"),

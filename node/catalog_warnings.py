@@ -35,7 +35,7 @@ WARNING_SENTENCES: Final = (
         "它在高度 {} 投过票，但记录已丢失：只在更高处签名",
     ),
     ("it listens whether its key is in use elsewhere", "正在确认密钥没有在别处使用"),
-    ("no peer has said yet how far the chain is", "还没有节点告知链的高度"),
+    ("no peer has said yet how far the chain is", "还没有节点告知账本的高度"),
     ("fetching a snapshot: {} of {} chunks", "正在获取快照：{} / {} 块"),
     (
         "no peer has block {}, which is next here: run `coopd rejoin`",
@@ -55,7 +55,7 @@ WARNING_SENTENCES: Final = (
     ("it runs {}, this node {}: upgrade this node", "它运行 {}，本节点运行 {}：请升级本节点"),
     (
         "peers say that people restarted the chain above block {}; not accepted here: {}",
-        "其他节点称：链已在区块 {} 之上人工重启；本机尚未接受：{}",
+        "其他节点称：账本已在区块 {} 之上人工重启；本机尚未接受：{}",
     ),
     (
         "contract {} runs in version {} from block {} on, and this node does not have just that: install it, "

@@ -10,7 +10,7 @@ WORDS: Final[dict[str, tuple[str, str]]] = {
     "ask_name": ("Name of the co-operative", "合作社名称"),
     "ask_kind": (
         "Kind  1 village group  2 SACCO  3 credit union  4 mutual  5 producers' co-op",
-        "类型  1 村互助组  2 储蓄信贷合作社  3 信用社  4 互助社  5 生产者合作社",
+        "类型  1 村互助组  2 存贷合作社  3 信用社  4 互助社  5 生产者合作社",
     ),
     "ask_currency": ("Currency (three letters)", "币种（三个字母）"),
     "ask_decimals": ("Digits after the point", "小数位数"),
@@ -129,7 +129,7 @@ WORDS: Final[dict[str, tuple[str, str]]] = {
 }
 KINDS: Final = {
     "village": ("village group", "村互助组"),
-    "sacco": ("SACCO", "储蓄信贷合作社"),
+    "sacco": ("SACCO", "存贷合作社"),
     "credit-union": ("credit union", "信用社"),
     "mutual": ("mutual", "互助社"),
     "producers": ("producers' co-op", "生产者合作社"),

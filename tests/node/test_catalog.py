@@ -67,7 +67,7 @@ def test_what_a_contract_refuses_names_rule_limit_and_value() -> None:
     params: dict[str, object] = {"rule": "assets.daily_limit", "limit": "5", "actual": "7"}
     english, chinese = (fill(by_code(1606), language, params) for language in ("en", "zh"))
     assert english.why == "Rule assets.daily_limit: the limit is 5, here it is 7."
-    assert chinese.why == "规则 assets.daily_limit：限值 5，实际 7。"
+    assert chinese.why == "规定为 5，本次为 7（assets.daily_limit）。"
 
 
 def test_every_entry_is_raised_somewhere() -> None:
@@ -141,6 +141,6 @@ def test_a_rule_without_a_limit_names_none() -> None:
     only = fill(entry, "en", {"rule": "assets.second_cashier", "limit": "-", "actual": "till"})
     assert only.why == "Rule assets.second_cashier: here it is till."
     chinese = fill(entry, "zh", {"rule": "assets.second_cashier", "limit": None, "actual": None})
-    assert chinese.why == "规则 assets.second_cashier。"
+    assert chinese.why == "不符合本社规则（assets.second_cashier）。"
     both = fill(entry, "en", {"rule": "r", "limit": "0", "actual": "1"})
     assert both.why == "Rule r: the limit is 0, here it is 1."

@@ -89,7 +89,7 @@ def test_both_languages_hold_the_same_values_and_no_sentence_is_twice() -> None:
         ("the closest: bo, bos.", "相近的有：bo, bos。"),
         ("3 of 5 keys decide; none of them is in /keys.", "5 个密钥中须 3 个；/keys 中一个也没有。"),
         ("it has signed something else there: signing could prove that this operator cheats.",
-         "它在该处已签署别的内容：签名会证明此运营者作弊。"),
+         "它在那里已签署别的内容：签名会证明这家运营方作弊。"),
         ("/keys holds: none.", "/keys 中有：无。"),
         ("sent      tx1abc  waiting", "已提交    tx1abc  等待入账"),
         ("Done in block 1,200; the receipt is proven and saved.", "已入账（区块 1,200），回执已核对并保存。"),

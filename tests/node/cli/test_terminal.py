@@ -39,7 +39,7 @@ def test_three_lines_of_a_refusal_in_both_languages() -> None:
     chinese = failure_of_rpc(rpc_error("ledger.funds", "zh", limit="12.00 元", actual="15.00 元"), "zh")
     assert render_failure(chinese, "zh") == (
         "余额不足。\n"
-        "  原因：账户可用 12.00 元，您要 15.00 元。\n"
+        "  原因：可用余额 12.00 元，本次需要 15.00 元。\n"
         "  办法：请减少金额或先存入。查看：coop me\n"
         "  E1210 ledger.funds   账目没有任何变动\n"
     )
@@ -155,7 +155,7 @@ def test_what_cannot_be_read_as_a_command_is_said_as_every_refusal_is(
 ) -> None:
     for terminal, what, why in (
         (Terminal(language="en"), "The command cannot be read.", english),
-        (Terminal(language="zh"), "无法识别该命令。", chinese),
+        (Terminal(language="zh"), "无法识别这个命令。", chinese),
     ):
         with pytest.raises(SystemExit) as ended:
             run_command(lambda said=terminal: said, lambda: app.meta(typed.split(), **QUIET))  # type: ignore[misc]

@@ -300,7 +300,7 @@ def test_only_notifications_have_no_answer(gateway: Any) -> None:
 
 def test_messages_follow_the_language_of_the_caller(gateway: Any) -> None:
     body = {"jsonrpc": "2.0", "method": "nothing", "id": 1}
-    assert gateway.post(body, headers={"accept-language": "zh-CN"})["error"]["message"] == "没有此方法"
+    assert gateway.post(body, headers={"accept-language": "zh-CN"})["error"]["message"] == "没有这个方法"
     assert gateway.post(body, headers={"accept-language": "en"})["error"]["message"] == "Method not found"
 
 

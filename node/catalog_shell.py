@@ -14,6 +14,7 @@ from typing import Final
 from node.catalog_cli import COMMAND_SENTENCES
 from node.catalog_desk import DESK_SENTENCES
 from node.catalog_founding import FOUNDING_SENTENCES
+from node.catalog_input import INPUT_SENTENCES
 from node.catalog_operation import OPERATION_SENTENCES
 from node.catalog_store import STORE_SENTENCES
 from node.catalog_terms import TERMS_SENTENCES
@@ -58,6 +59,7 @@ SENTENCES: Final = (
     ("Nothing was sent", "没有发送"),
     ("No key was saved", "没有保存密钥"),
     *COMMAND_SENTENCES,
+    *INPUT_SENTENCES,
     *DESK_SENTENCES,
     *OPERATION_SENTENCES,
     *FOUNDING_SENTENCES,

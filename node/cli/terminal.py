@@ -17,6 +17,7 @@ from node.catalog import Outcome, by_code, by_slug, fill, label_of
 from node.catalog_shell import say_in_chinese
 from node.catalog_terms import TERMS_WORDS
 from node.errors import OperationError
+from node.typed_input import BadInput
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:
@@ -207,6 +208,8 @@ def render_failure(failure: Failure, language: str, *, is_coloured: bool = False
 def failure_of_error(error: OperationError) -> Failure:
     """Return the failure for something that our machine could not do."""
     code = Exit.UNREACHABLE if error.slug in UNREACHABLE_SLUGS else Exit.REFUSED
+    if isinstance(error, BadInput):
+        code = Exit.USAGE
     return Failure(error.what, error.why, error.do, label_of(error.slug), code)
 
 

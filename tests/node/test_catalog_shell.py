@@ -12,7 +12,7 @@ from node.catalog_shell import SENTENCES, say_in_chinese
 from node.cli.terminal import Failure, Terminal, render_failure
 
 NODE = Path(__file__).parents[2] / "node"
-RAISERS = {"OperationError", "Failure", "Fault", "Unclear"}
+RAISERS = {"OperationError", "Failure", "Fault", "Unclear", "BadInput"}
 FINDERS = {"fine", "warn", "refuse"}
 """What makes the findings of `coopd check`."""
 HAN = re.compile(r"[\u4e00-\u9fff]")

@@ -1,0 +1,38 @@
+"""What `typed_input.py` and the statements say when they refuse, in Chinese: read by `catalog_shell.py`."""
+
+from typing import Final
+
+INPUT_SENTENCES: Final = (
+    ("The date cannot be read", "无法识别这个日期"),
+    ("type year, month and day, as in 2040-04-01", "请按年月日输入，例如：2040-04-01"),
+    ("{} lacks a year of four digits", "{} 缺少四位数的年份"),
+    ("{} is not a date", "{} 不是日期"),
+    ("{} can mean {} or {}", "{} 可能指 {}，也可能指 {}"),
+    ("{}: a year has no month {}", "{}：没有 {} 这个月份"),
+    ("{}: that month has no day {}", "{}：那个月没有 {} 日"),
+    ("{} is not a time between 00:00 and 23:59", "{} 不是 00:00 到 23:59 之间的时间"),
+    ("{} can be read in two ways; is {} meant?", "{} 有两种读法，您是指 {} 吗？"),
+    ("{} is not an amount such as 25 or 25.50", "{} 不是 25 或 25.50 这样的金额"),
+    ("{} names another currency than {}", "{} 的币种不是 {}"),
+    ("{} has {} decimals, the currency has {}", "{} 有 {} 位小数，这个币种只有 {} 位"),
+    ("{} is not an amount: it is more than the books can hold", "{} 超出了账本能记的最大金额"),
+    ("an amount must be above zero", "金额须大于零"),
+    ("The number cannot be used", "这个数字不能用"),
+    ("{} is not a whole number from {} to {}", "{} 不是 {} 到 {} 之间的整数"),
+    ("type a number in that range", "请输入这个范围内的数字"),
+    ("The name cannot be used", "这个名字不能用"),
+    ("a name cannot be empty", "名字不能为空"),
+    ("{} has a sign that cannot be shown", "{} 含有无法显示的字符"),
+    ("check the name and type it again", "请核对名字后重新输入"),
+    ("check the name of the file and its owner", "请核对文件名和文件的所有者"),
+    ("No such file or directory", "没有这个文件或文件夹"),
+    ("Is a directory", "这是文件夹，不是文件"),
+    ("Not a directory", "路径中有一段不是文件夹"),
+    ("Permission denied", "没有权限"),
+    ("it has more than {} bytes", "文件超过 {} 字节"),
+    ("{} stands in it twice", "{} 出现了两次"),
+    ("keep one of the two", "请只保留一个"),
+    ("line {} has a comma too many", "第 {} 行多了一个逗号"),
+    ("it is not JSON at line {}, column {}", "第 {} 行第 {} 列不符合 JSON 格式"),
+    ("it holds something else ({})", "文件的内容不对（{}）"),
+)

@@ -57,6 +57,12 @@ DESK_SENTENCES: Final = (
     ),
     ("ask one of them to do it", "请交给他们办理"),
     ("a call is empty, or a quote in it is not closed", "有一项是空的，或引号没有配对"),
+    ("{} shall sign, and {} different key holders are named", "须有 {} 人签名，而列出了 {} 位不同的签名人"),
+    ("name each key holder once; at least two sign together", "请把每位签名人列一次，至少两人共同签名"),
+    ("The copy of the register cannot be opened", "名册副本打不开"),
+    ("it was changed, or is sealed for somebody else", "它被改动过，或是给别人的"),
+    ("ask the registrar for a new one: {}", "请登记员重新生成：{}"),
+    ("ask the officer to type: {}", "请这位柜台人员执行：{}"),
     # Devices
     ("the coop program", "coop 程序"),
     ("key of a browser", "浏览器密钥"),

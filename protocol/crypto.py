@@ -76,6 +76,7 @@ class Domain(Enum):
     VIEW_KEY = "coopd/view_key/1"
     MEMO_WRAP = "coopd/memo_wrap/1"
     PAPERS = "coopd/papers/1"
+    REGISTER_COPY = "coopd/register_copy/1"
     SIGN_IN = "coopd/sign_in/1"
     FOUNDING_CARD = "coopd/founding_card/1"
     FOUNDING_SLIP = "coopd/founding_slip/1"

@@ -26,9 +26,30 @@ def refusal(home, *words, typed=""):
     ]["label"]
 
 
+def check_register(village, folder):
+    """While member 51 waits: the desk learns the name from a copy, and forgets it with the next."""
+    office, copy = village.net.member_home, folder / "register"
+
+    def shown():
+        return coop("--as", "till", "desk", "claim", home=office).stdout
+
+    assert "has no name" in shown()
+    assert refusal(office, "--as", "ren", "papers", "share", "till", copy) == "papers.no_view_key"
+    village.coop("till", "memo", "publish")
+    assert village.coop("ren", "papers", "share", "till", copy)["entries"] == 1
+    assert refusal(office, "--as", "ada", "papers", "take", copy) == "papers.copy"
+    village.coop("till", "papers", "take", copy)
+    assert "name: Nia <b>   papers: ID card 2345678" in shown()
+    assert not [file for file in office.rglob("*") if file.is_file() and b"ID card" in file.read_bytes()]
+    coop("--as", "ren", "--yes", "papers", "erase", "51", home=office)
+    village.coop("ren", "papers", "share", "till", folder / "later")
+    village.coop("till", "papers", "take", folder / "later")
+    assert "has no name" in shown()
+
+
 def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_path):
     office, own, file = village.net.member_home, tmp_path / "own", tmp_path / "letter.html"
-    letter = village.coop("ren", "desk", "letter", "Nia <b>", file)
+    letter = village.coop("ren", "desk", "letter", "Nia <b>", file, "--papers", "ID card 2345678")
     assert letter["code"] in file.read_text() and "Nia &lt;b&gt;" in file.read_text()
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert refusal(office, "--as", "ren", "desk", "letter", "Nia", file) == "desk.file"
@@ -58,6 +79,7 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
         coop("--json", "claim", "--plain", letter["code"], "--out", str(sent), home=own).stdout
     )["check"]
     assert refusal(own, "claim", letter["code"], "--out", sent) == "claim.file"
+    check_register(village, tmp_path)
     village.coopd("localnet", "restart", "n1", "--gateway")  # which forgets the claim
     wait_served(village.net.node("n1"))
     assert refusal(office, "--as", "till", "desk", "claim", check) == "desk.no_claim"
@@ -75,6 +97,28 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     claim(second["code"], "--member", "51", "--name", "new", "--no-keep-letter")
     coop("--as", "new", "--yes", "pay", at("mei"), "5", home=own)
     assert village.balance("mei") == 203_500
+
+
+def test_a_group_joins_with_the_cards_of_its_key_holders_and_two_of_three_sign(village, tmp_path):
+    office = village.net.member_home
+    coop("key", "new", "wema", "--plain", home=office)
+    for name in ("wema", "bo"):
+        village.coop(name, "found", "card", "--for", "officer", "--out", tmp_path)
+    holders = [
+        *tmp_path.glob("*.toml"),
+        village.ask("members_byAccount", account=at("ada"))["member"],
+    ]
+    for wrong in (holders[:1], [*holders, holders[0]]):
+        assert refusal(office, "--as", "ren", "desk", "group", "Weavers", *wrong) == "desk.holders"
+    group = village.coop("ren", "desk", "group", "Weavers", *holders)["address"]
+    village.coop("till", "cash", "in", group, 100, "R-2")
+    before = village.balance("cy")
+    ((pending, *_),) = village.coop("wema", "multisig", "propose", group, "assets.transfer cy CNY 7 -")[
+        "results"
+    ]
+    assert village.balance("cy") == before
+    village.coop("ada", "multisig", "approve", pending)
+    assert village.balance("cy") == before + 700
 
 
 def test_a_device_is_added_and_removed(village):

@@ -1,7 +1,8 @@
 """`coop desk`: what officers do for members at the counter: letters, claims, and members without a phone."""
 
-import secrets
 import unicodedata
+from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final
 
@@ -10,7 +11,8 @@ from cyclopts import App
 from node.cli.member.acting import Actor, act, act_and_show, deliver, open_actor, show_receipt
 from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
+from node.cli.member.papers import find_entries, open_vault
 from node.cli.member.printed_letter import PrintedLetter
 from node.cli.member.typed import NOTHING, make_call, split_call
 from node.cli.payments import compute_clock, make_signature, read_typed_amount
@@ -26,11 +28,12 @@ from node.wallet.letters import (
     letter_policy,
     read_claim,
 )
+from node.wallet.register import Entry
 from protocol.addresses import format_address
 from protocol.chain.transaction import SignedTransaction, assemble, decode_signed
 from protocol.codec import Value
-from protocol.contracts.members.records import PERSON
-from protocol.contracts.policies import compute_address
+from protocol.contracts.members.records import GROUP, PERSON
+from protocol.contracts.policies import address_of_key, compute_address, read_policy
 from protocol.types import Address, PublicKey
 
 COUNTER_GAS: Final = 100_000
@@ -40,21 +43,62 @@ desk_app = App(name="desk", help="At the counter: letters, new phones, members w
 
 
 @desk_app.command
-def letter(name: str, file: Path, /, *, page: str = "") -> None:
+def letter(name: str, file: Path, /, *, papers: str = "", page: str = "") -> None:
     """Take somebody's application as a registrar, and write the letter whose code opens the account.
 
     Args:
-        name: For the letter alone; it is sent nowhere.
+        name: For the letter and your sealed register; it is sent nowhere.
         file: HTML to print, and then to delete.
+        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
         page: Address of the members' page; that of your gateway without it.
     """
     actor = open_actor()
     printed, key = _draw(actor, name, file, page)
     account = compute_address(letter_policy(key))
-    receipt = act(actor, (_application(account),), keep=lambda: _write(file, printed))
+    receipt = _apply(actor, PERSON, account, Entry(name, papers), keep=lambda: _write(file, printed))
     printed = printed._replace(member=receipt["results"][0])
     _write(file, printed)
     _hand_out(file, printed, account)
+
+
+@desk_app.command
+def group(name: str, /, *holders: str, needed: int = 2, papers: str = "") -> None:
+    """Take the application of a group as a registrar: two of its three key holders sign for it.
+
+    Args:
+        name: For your sealed register; it is sent nowhere.
+        holders: Each by member number, or by the file of: coop found card --for officer
+        needed: So many of them sign together.
+        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
+    """
+    actor = open_actor()
+    accounts = [_find_holder(actor, holder) for holder in holders]
+    if not 2 <= needed <= len(set(accounts)) == len(accounts):
+        raise Failure(
+            "Nothing was signed.",
+            f"{needed} shall sign, and {len(set(accounts))} different key holders are named.",
+            "name each key holder once; at least two sign together",
+            "desk.holders",
+            Exit.USAGE,
+        )
+    # Accounts, not keys: a holder who gets a new phone still signs for the group.
+    policy = (needed, tuple([(1, holder, 1) for holder in accounts]))
+    read_policy(policy)
+    account = compute_address(policy)
+    calls = [
+        make_call("multisig.reveal", account, policy),
+        *[make_call("auth.open", one) for one in accounts],
+    ]
+    member = _apply(actor, GROUP, account, Entry(name, papers), *calls)["results"][0]
+    shown = {"member": member, "address": _name(account), "needed": needed, "holders": len(accounts)}
+    session.terminal.show(
+        shown,
+        say(
+            "Member {member}: {needed} of {holders} sign. They begin with: coop multisig propose {address}",
+            "{member} 号社员：{holders} 人中须有 {needed} 人签名。办理业务：coop multisig propose {address}",
+            **shown,
+        ),
+    )
 
 
 @desk_app.command
@@ -87,17 +131,19 @@ def confirm(member: int, /) -> None:
 
 
 @desk_app.command
-def claim(check: str = "", /, *, file: Path | None = None) -> None:
+def claim(check: str = "", /, *, file: Path | None = None, name: str = "", papers: str = "") -> None:
     """List the claims that wait; with the check number that a member shows you, let that device in.
 
     Args:
         check: Six digits, read on the member's own screen.
         file: A claim that came from afar, as `coop claim --out` writes it.
+        name: Of somebody who joins now, for your sealed register.
+        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
     """
     if file is not None:
         offer_file(file)
     actor, terminal = open_actor(), session.terminal
-    items = actor.client.call("claim_list", officer=_name(actor.address))["items"]
+    items = _list_claims(actor)
     if not check:
         return terminal.show(items, "\n".join(map(_describe, items)) or terminal.translate("No claim waits."))
     check = "".join(unicodedata.normalize("NFKC", check).split())
@@ -108,7 +154,7 @@ def claim(check: str = "", /, *, file: Path | None = None) -> None:
     terminal.note(_describe(item))
     account = session.home.find_address(item["address"])
     if not item["isOpen"]:
-        receipt = act(actor, (_application(account),))
+        receipt = _apply(actor, PERSON, account, Entry(name, papers))
     if item["tx"] is not None:
         signed = decode_signed(from_hex(item["tx"]), actor.genesis.compute_hash())
         found, officer = read_claim(signed) or (None, None)
@@ -232,9 +278,44 @@ def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
     )
 
 
-def _application(account: Address) -> Value:
-    """No papers are committed to yet: the member can do that later, by `members.update_kyc`."""
-    return make_call("members.apply", PERSON, account, secrets.token_bytes(32), None)
+def _apply(
+    actor: Actor,
+    kind: int,
+    account: Address,
+    entry: Entry,
+    *further: Value,
+    keep: Callable[[], None] = lambda: None,
+) -> dict[str, Any]:
+    """Take an application that commits to an entry of the register, sealed before anything is sent."""
+    vault, record = open_vault(), entry.make_record()
+
+    def keep_both() -> None:
+        keep()
+        vault.keep(record)
+
+    application = make_call("members.apply", kind, account, record.compute_commitment(), None)
+    receipt = act(actor, (application, *further), keep=keep_both)
+    vault.keep(replace(record, member=receipt["results"][0]))
+    return receipt
+
+
+def _list_claims(actor: Actor) -> list[dict[str, Any]]:
+    """List the claims that wait, with name and papers where the register on this machine has them."""
+    items = actor.client.call("claim_list", officer=_name(actor.address))["items"]
+    commitments = [from_hex(item["kycCommit"] or "0x") for item in items]
+    entries = find_entries(commitments)
+    return [
+        item | entries.get(one, Entry("", ""))._asdict() for item, one in zip(items, commitments, strict=True)
+    ]
+
+
+def _find_holder(actor: Actor, holder: str) -> Address:
+    from node.founding.cards import read_card
+    from node.terms.toml_file import read_toml_file
+
+    if holder.isdecimal():
+        return _find_account(actor, actor.words.member(holder))
+    return address_of_key(read_card(read_toml_file(Path(holder))).key)
 
 
 def _find_account(actor: Actor, member: int) -> Address:
@@ -246,7 +327,22 @@ def _describe(item: dict[str, Any]) -> str:
     who = _contact(item["address"])
     if not item["isOpen"]:
         return session.terminal.translate(f"{who} wants to join: a registrar takes the application first.")
-    return session.terminal.translate(f"Member {item['member']} ({who}) waits with a letter.")
+    entry = (
+        say(
+            "name: {name}   papers: {papers}",
+            "姓名：{name}   证件：{papers}",
+            name=item["name"],
+            papers=item["papers"] or "-",
+        )
+        if item["name"]
+        else say(
+            "The register here has no name. Ask the registrar: coop papers share",
+            "这里的名册中没有姓名。请登记员执行：coop papers share",
+        )
+    )
+    return (
+        session.terminal.translate(f"Member {item['member']} ({who}) waits with a letter.") + f"\n  {entry}"
+    )
 
 
 def _name(address: Address) -> str:

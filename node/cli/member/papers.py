@@ -1,7 +1,7 @@
 """A registrar's vault of members' papers: keep, show, list, erase; and the tags by which nobody joins twice.
 
 The chain has commitments, tags and how long papers must be kept; the papers themselves never leave this
-machine (`node/wallet/vault.py`).
+machine (`node/wallet/vault.py`). A desk gets a sealed copy of the register's entries (`register.py`).
 """
 
 import json
@@ -13,14 +13,20 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.acting import act_and_show, ask, number_of_member, open_words
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
 from node.cli.member.typed import Words
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.errors import disk_errors
+from node.files import write_new, write_over
 from node.rpc.values import from_hex
+from node.wallet.memo import derive_view_key
+from node.wallet.register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
 from node.wallet.vault import Papers, Vault, shape_name
+from protocol.addresses import format_address
+from protocol.crypto import SecretKey
 from protocol.errors import Rejected
-from protocol.types import Hash32
+from protocol.types import Hash32, PublicKey
 
 KIND = "papers"
 
@@ -33,9 +39,21 @@ def open_vault() -> Vault:
     Raises:
         Failure: no key, or one must be named.
     """
-    name, address = session.me()
-    secret = session.home.keyring.load(name, session.passphrase(name))
-    return Vault(session.home.path / f"papers-{address.hex()[:16]}", secret)
+    return Vault(_find_folder(), _load_secret())
+
+
+def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
+    """Find name and papers behind commitments, in the own vault and in the copies that registrars sent."""
+    folder, found = _find_folder(), dict[bytes, Entry]()
+    if commitments and folder.exists():
+        secret = _load_secret()
+        for copy in folder.glob("*.copy"):
+            found |= open_copy(copy.read_bytes(), derive_view_key(secret))[1]
+        vault = Vault(folder, secret)
+        for record in map(vault.open, filter(vault.has, commitments)):
+            if record.name == ENTRY_FILE:
+                found[record.compute_commitment()] = read_entry(record.content)
+    return {one: found[one] for one in commitments if one in found}
 
 
 def read_secret(prompt: str) -> str:
@@ -97,7 +115,9 @@ def show(member: str, file: Path, /) -> None:
             "papers.file",
         ) from None
     shown = {"member": papers.member, "name": papers.name, "bytes": len(papers.content), "file": str(file)}
-    session.terminal.show(shown, f"{papers.name}, {len(papers.content):,} bytes, is in {file}")
+    session.terminal.show(
+        shown, say("{name}, {bytes:,} bytes, is in {file}", "{name}（{bytes:,} 字节）已写入 {file}", **shown)
+    )
 
 
 @papers_app.command(name="list")
@@ -110,11 +130,16 @@ def list_papers() -> None:
         papers, document = vault.open(commitment), _find_document(client, commitment)
         until = 0 if document is None else int(document["keepUntil"])
         rows.append({"member": papers.member, "name": papers.name, "keepUntil": until})
-        lines.append(
-            f"member {papers.member}   {papers.name}, {len(papers.content):,} bytes"
-            + (f", kept until {words.show_time(until)}" if until else "")
+        line = say(
+            "member {member}   {name}, {size:,} bytes",
+            "{member} 号社员   {name}，{size:,} 字节",
+            **rows[-1],
+            size=len(papers.content),
         )
-    session.terminal.show(rows, "\n".join(lines) or "the vault is empty")
+        lines.append(
+            line + (say(", kept until {day}", "，保存到 {day}", day=words.show_time(until)) if until else "")
+        )
+    session.terminal.show(rows, "\n".join(lines) or say("the vault is empty", "还没有保存证件"))
 
 
 @papers_app.command
@@ -127,7 +152,11 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
     """
     _, found = _find_member(member)
     client, vault = session.client(), open_vault()
-    mine = [one for one in vault.commitments() if vault.open(one).member == found["member"]]
+    mine = [
+        one
+        for one in vault.commitments()
+        if vault.open(one).member == found["member"] or one == from_hex(found["kycCommit"])
+    ]
     if not mine:
         raise Failure(
             "There are no papers of this member here.",
@@ -145,8 +174,67 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
         act_and_show(calls, dry_run=dry_run)
     for commitment in () if dry_run else mine:
         vault.erase(commitment)
-    session.terminal.note(
-        f"papers of {member} {'that would be' if dry_run else 'that are'} destroyed: {len(mine)}"
+    said = (
+        ("papers of {member} that would be destroyed: {count}", "将销毁 {member} 的 {count} 份证件")
+        if dry_run
+        else ("papers of {member} that are destroyed: {count}", "已销毁 {member} 的 {count} 份证件")
+    )
+    session.terminal.note(say(*said, member=member, count=len(mine)))
+
+
+@papers_app.command
+def share(officer: str, file: Path, /) -> None:
+    """Seal the names and papers of your register for somebody at the desk; scans stay with you.
+
+    Args:
+        officer: Contact or address.
+        file: Where to write them; it must not exist.
+    """
+    home = session.home
+    key = session.client().call(
+        "docs_viewKey", owner=format_address(home.find_address(officer), home.chain().hrp)
+    )
+    if key["value"] is None:
+        raise Failure(
+            "The papers were not written.",
+            f"{officer} has published no view key.",
+            "ask the officer to type: coop memo publish",
+            "papers.no_view_key",
+        )
+    vault = open_vault()
+    records = [one for one in map(vault.open, vault.commitments()) if one.name == ENTRY_FILE]
+    with disk_errors("papers.file", "keep the papers"):
+        write_new(file, seal_copy(session.me()[1], records, PublicKey(from_hex(key["value"]))))
+    session.terminal.show(
+        {"entries": len(records), "file": str(file)},
+        say(
+            "Entries sealed: {count}. {officer} takes them by: coop papers take {file}",
+            "已加密 {count} 条记录。请 {officer} 执行：coop papers take {file}",
+            count=len(records),
+            officer=officer,
+            file=file,
+        ),
+    )
+
+
+@papers_app.command
+def take(file: Path, /) -> None:
+    """Take a registrar's copy of the register, in the place of the one before."""
+    with disk_errors("papers.file", "read the papers"):
+        copy = file.read_bytes()
+    registrar, entries = open_copy(copy, derive_view_key(_load_secret()))
+    kept = _find_folder() / f"{registrar.hex()}.copy"
+    with disk_errors("papers.disk", "keep the papers"):
+        kept.parent.mkdir(mode=0o700, exist_ok=True)
+        (write_over if kept.exists() else write_new)(kept, copy)
+    session.terminal.show(
+        {"entries": len(entries)},
+        say(
+            "Entries taken: {count}. Delete {file}.",
+            "已收下 {count} 条记录。请删除 {file}。",
+            count=len(entries),
+            file=file,
+        ),
     )
 
 
@@ -171,10 +259,21 @@ def pepper(*, take: bool = False) -> None:
             vault.set_pepper(from_hex(text))
         except Rejected:
             vault.set_pepper(b"")
-        session.terminal.show({"taken": True}, "You make the same tags now.")
+        session.terminal.show(
+            {"taken": True}, say("You make the same tags now.", "现在两位生成的标记一样了。")
+        )
         return
     shown = "0x" + vault.pepper().hex()
     session.terminal.show({"pepper": shown}, shown)
+
+
+def _find_folder() -> Path:
+    return session.home.path / f"papers-{session.me()[1].hex()[:16]}"
+
+
+def _load_secret() -> SecretKey:
+    name, _ = session.me()
+    return session.home.keyring.load(name, session.passphrase(name))
 
 
 def _find_member(who: str) -> tuple[Words, dict[str, Any]]:

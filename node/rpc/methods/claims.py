@@ -21,7 +21,7 @@ from node.wallet.letters import (
 )
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth
-from protocol.contracts.members.records import find_by_account, find_member
+from protocol.contracts.members.records import find_by_account, find_member, get_member
 from protocol.contracts.policies import compute_address
 from protocol.types import Address, PublicKey
 from protocol.vm.view import View
@@ -75,6 +75,7 @@ class ClaimItem(Offered):
     is_open: bool
     is_first: bool
     tx: str | None
+    kyc_commit: str | None
 
 
 class ClaimList(Form):
@@ -153,6 +154,7 @@ async def list_claims(call: Call, params: OfficerParams) -> ClaimList:
                         is_open,
                         one.sequence == 1,
                         to_hex(raw) if raw else None,
+                        None if member is None else to_hex(get_member(view, member).kyc_commit),
                     )
                 )
     return ClaimList(items)

@@ -171,6 +171,8 @@ class Contract:
         layer: it may call contracts of lower layers only, so re-entrancy cannot be written.
         version: what pins refer to.
         code_hash: of the source of a plugin; empty for what belongs to this program.
+        oldest_pin: programs pinned from this version on still run, as it corrects rules and keeps every
+            method; 0: only those pinned to this one.
     """
 
     id: ContractId
@@ -186,6 +188,7 @@ class Contract:
     invariants: tuple[Invariant, ...] = ()
     parameters: tuple[Parameter, ...] = ()
     code_hash: bytes = b""
+    oldest_pin: int = 0
     address: Address = field(init=False)
 
     def __post_init__(self) -> None:

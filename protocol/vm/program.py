@@ -255,7 +255,7 @@ def _check_pins(pins: Value, registry: Registry) -> None:
         if type(number) is not int or type(version) is not int or number <= last:
             _refuse(Code.MALFORMED, "pins: not ascending numbers")
         contract = registry.by_id.get(number)
-        if contract is None or contract.version != version:
+        if contract is None or not (contract.oldest_pin or contract.version) <= version <= contract.version:
             _refuse(Code.VERSION_PIN, f"contract {number} is not at version {version}")
         last = number
 

@@ -9,7 +9,9 @@ from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.codec import Value
+from protocol.contracts import REGISTRY
 from protocol.contracts.policies import address_of_key
+from protocol.contracts.registry.upgrades import get_versions, put_in_force
 from protocol.crypto import SecretKey
 from protocol.transition import (
     BlockContext,
@@ -30,7 +32,8 @@ from protocol.types import (
     Signature,
     TimeMs,
 )
-from protocol.vm.view import JournalRow, MemoryState
+from protocol.vm.contract import Contract, Registry
+from protocol.vm.view import JournalRow, MemoryState, View
 
 START_MS = 1_767_225_600_000  # 2026-01-01T00:00:00Z
 NONE = 255
@@ -174,6 +177,18 @@ class World:
     def write(self, writes: dict[bytes, bytes | None]) -> None:
         """Put rows into the state past every rule, between two blocks."""
         self.state.apply(writes)
+
+    def take(self, *versions: Contract) -> None:
+        """Put versions of contracts in force, between two blocks."""
+        view = View(self.state)
+        for later in versions:
+            put_in_force(view, later.id, later.version, later.compute_fingerprint())
+        self.write(view.collect_writes())
+
+    @property
+    def running(self) -> Registry:
+        """The contracts in the versions that the next block runs."""
+        return REGISTRY.at(get_versions(View(self.state))) or REGISTRY
 
     def keep(
         self, context: BlockContext, transactions: tuple[SignedTransaction, ...], execution: Execution

@@ -59,7 +59,7 @@ class Coop(World):
         day = compute_day(time, self.genesis.utc_offset_seconds)
         view = View(self.state)
         environment = Environment(time, day, Height(self.height + 1), 0, bytes(32), (), "gov")
-        outcome = run_program(view, REGISTRY, environment, parse_program(((), calls), REGISTRY, 0))
+        outcome = run_program(view, self.running, environment, parse_program(((), calls), self.running, 0))
         self.state.apply(view.collect_writes())
         for row in view.journal:
             self.journal.setdefault(row.account, []).append(row)
@@ -101,7 +101,7 @@ class Coop(World):
         """Knock at the doors of contracts as one above them does, between two blocks."""
         day = compute_day(self.time, self.genesis.utc_offset_seconds)
         environment = Environment(self.time, day, Height(self.height + 1), 0, bytes(32), ())
-        ctx = Context(View(self.state), REGISTRY, environment, REGISTRY.by_name["docs"], None)
+        ctx = Context(View(self.state), self.running, environment, REGISTRY.by_name["docs"], None)
         yield ctx
         self.write(ctx.view.collect_writes())
 

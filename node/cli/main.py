@@ -101,9 +101,7 @@ def run(
     # Forked before this process loads libp2p or has threads.
     child = None
     if config.gateway_with_node:
-        from node.rpc.gateway import run_gateway
-
-        serve = partial(run_gateway, config)
+        serve = partial(_serve, config)
         child = GatewayChild(partial(fork_gateway, serve), partial(start_gateway, config.home, flags))
     try:
         import trio
@@ -126,11 +124,16 @@ def gateway(*, lifeline: Annotated[int | None, Parameter(show=False)] = None) ->
     Args:
         lifeline: Pipe of the node that started it, and with which it ends.
     """
-    from node.rpc.gateway import run_gateway
-
     if lifeline is not None:
         end_with_node(lifeline)
-    run_gateway(load(session.home))
+    _serve(load(session.home))
+
+
+def _serve(config: Config) -> None:
+    """Load the gateway in its own process: the node neither waits for it nor keeps it in memory."""
+    from node.rpc.gateway import run_gateway
+
+    run_gateway(config)
 
 
 @keys_app.command(name="token")

@@ -12,7 +12,7 @@ from node.cluster.processes import cpu_seconds, resident_bytes
 from node.load.run import run_load
 from tests.bench.bench_peers import BATCH, OUTSTANDING
 from tests.bench.measure import LOW_RATE, SECONDS, local_cluster
-from tests.cluster.real_cluster import coop, coopd, leader_of
+from tests.cluster.real_cluster import coop, coopd, leader_of, wait_served
 
 REST_SECONDS = 20
 TOO_MUCH = 5
@@ -57,8 +57,10 @@ def show_calm():
             file = Path(node.home, "coopd.toml")
             others = [line for line in file.read_text().splitlines() if not line.startswith("timers")]
             file.write_text("\n".join(['timers = "wan"', *others]))
-        start()
-        show_rest(LocalNet.open(net.home), "wan")
+            net.restart(node)  # By `coopd run`, as operators do: a forked node counts less memory.
+        wait_served(net.state.nodes[0])
+        time.sleep(REST_SECONDS)
+        show_rest(net, "wan")
 
 
 def show_overload():

@@ -46,6 +46,7 @@ TERMS_SENTENCES: Final = (
         "以 {} 计、最多 {} 位小数的金额，例如 {}",
     ),
     ("a rate such as {}", "一个比率，例如 {}"),
+    ("a fraction such as {}, of at most {} parts", "分数，如 {}，分母最大为 {}"),
     ("a rate with at most {} digits after the point", "最多 {} 位小数的比率"),
     ("a time in {}, such as {}", "一段时间（{}），例如 {}"),
     ("a period in {}, as in {}", "一个周期（{}），例如 {}"),

@@ -13,7 +13,7 @@ from node.terms.notation import Notation, Words, YesNo
 from node.terms.products import LOAN, SAVINGS, SHARES
 from node.terms.rules import ADMISSION, CASHIER, FUND, SECURITY, TIERS
 from protocol.chain.validators import EngineKind
-from protocol.contracts import auth
+from protocol.contracts import REGISTRY
 from protocol.contracts.parameters import BY_NAME
 from protocol.params import (
     ASSET_DECIMALS_MAX,
@@ -24,7 +24,9 @@ from protocol.params import (
 
 FORM: Final = 1
 """Version of the keys, and of the programs that they give."""
-VERSIONS: Final = ((auth.ID, 2),)
+VERSIONS: Final = tuple(
+    sorted([(REGISTRY.by_name[name].id, 2) for name in ("auth", "voting", "shares", "savings")])
+)
 """Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
 MEMBERS_MAX: Final = 1_000_000
 """Members that a chain can be founded for."""

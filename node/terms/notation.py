@@ -13,6 +13,7 @@ from typing import Any, Final, Protocol, TypeAlias
 from node.rpc.amounts import BadAmount, format_amount, parse_amount
 from node.terms.coop import Coop
 from protocol.codec import Value
+from protocol.elections.decision import DENOMINATOR_MAX, WHOLE_BP, Part
 from protocol.types import Address
 
 Values: TypeAlias = tuple[Value, ...]
@@ -178,6 +179,38 @@ class Percent:
         whole, part = divmod(value, self.unit)
         shown = f"{part:0{len(str(self.unit)) - 1}d}".rstrip("0") if part else ""
         return f"{whole:,}{'.' if shown else ''}{shown} %"
+
+
+@dataclass(frozen=True, slots=True)
+class Proportion:
+    """A part of the votes: a percentage, or a fraction as in "1/3" and "at least 2/3".
+
+    Args:
+        fractions: by the words before them, the basis points that stand for each.
+    """
+
+    fractions: Mapping[str, Mapping[int, Part]]
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        text = read_text(written)
+        if "/" not in text:
+            return Percent(BP).read(written, coop)
+        found = re.fullmatch(r"([a-z ]*?) ?([0-9]{1,4}) ?/ ?([1-9][0-9]{0,3})", text.lower())
+        if found:
+            for bp, (numerator, denominator) in self.fractions.get(found[1], {}).items():
+                if numerator * int(found[3]) == denominator * int(found[2]):
+                    return (bp,)
+        examples = ", ".join(['"' + f"{words} 2/3".strip() + '"' for words in self.fractions])
+        raise Unreadable(f"a fraction such as {examples}, of at most {DENOMINATOR_MAX} parts")
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        bp = values[0]
+        assert type(bp) is int
+        for words, known in self.fractions.items():
+            numerator, denominator = known.get(bp, (bp, WHOLE_BP))
+            if numerator * WHOLE_BP != bp * denominator:
+                return f"{words} {numerator}/{denominator}".strip()
+        return Percent(BP).write(values, coop)
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,12 +15,17 @@ from node.terms.notation import (
     Named,
     Percent,
     Person,
+    Proportion,
     Span,
     Words,
     YesNo,
 )
 from node.terms.products import CURRENCY
 from protocol.contracts.voting.records import BY_MEMBER, BY_SHARES
+from protocol.elections.decision import AT_LEAST, MORE_THAN, PARTS
+
+_PART: Final = Proportion({"": PARTS})
+_MAJORITY: Final = Proportion({"at least": AT_LEAST, "more than": MORE_THAN})
 
 ADMISSION: Final = Form(
     "admission",
@@ -64,10 +69,10 @@ VOTE: Final = Form(
             "members: each has one vote; shares: each share has one",
         ),
         Key("share_class", ("share_class",), Named("share_classes", ""), "whose shares count, if they do"),
-        Key("cap", ("cap_bp",), Percent(BP), "of all shares that one member votes with, at most"),
-        Key("quorum", ("quorum_bp",), Percent(BP), "of all votes have to be cast"),
-        Key("approval", ("approval_bp",), Percent(BP), "of yes and no: more than this has to be yes"),
-        Key("least_yes", ("least_yes_bp",), Percent(BP), "of all votes have to be yes"),
+        Key("cap", ("cap_bp",), _PART, "of all shares that one member votes with, at most"),
+        Key("quorum", ("quorum_bp",), _PART, "of all votes have to be cast"),
+        Key("approval", ("approval_bp",), _MAJORITY, "of yes and no: more than this has to be yes"),
+        Key("least_yes", ("least_yes_bp",), _PART, "of all votes have to be yes"),
         Key("member_for", ("member_days",), Span(DAYS), "before one may vote"),
         Key("sponsors", ("sponsors",), Count(), "members who sign before it is discussed"),
         Key("discussion", ("discussion",), Span(SECONDS), "before the vote"),
@@ -83,7 +88,7 @@ VOTE: Final = Form(
         Key("sealed", ("sealed",), YesNo(), "votes are opened after the end"),
         Key("two_readings", ("two_readings",), YesNo(), "it has to pass twice"),
         Key("veto_by", ("veto_role",), Words(), "office that can stop what has passed; empty: none"),
-        Key("veto", ("veto_bp",), Percent(BP), "of members can stop what has passed; 0 %: they cannot"),
+        Key("veto", ("veto_bp",), _PART, "of members can stop what has passed; 0 %: they cannot"),
         Key("notice", ("notice",), Span(SECONDS), "to the one concerned, before a hearing; 0 days: none"),
         Key("decides", ("methods",), Each(MethodName()), "what such a vote can do; none: it is an opinion"),
     ),

@@ -41,7 +41,12 @@ BUILTINS: Final[tuple[Contract, ...]] = (
     documents.CONTRACT,
 )
 
-LATER_VERSIONS: Final[tuple[Contract, ...]] = (auth.VERSION_2,)
+LATER_VERSIONS: Final[tuple[Contract, ...]] = (
+    auth.VERSION_2,
+    voting.VERSION_2,
+    shares.VERSION_2,
+    savings.VERSION_2,
+)
 """Oldest first. A chain runs one when its founding document pins it, or once it has decided it."""
 
 NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))

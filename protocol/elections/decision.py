@@ -8,10 +8,34 @@ not know who votes, when a vote ends, or what a proposal does (`contracts/voting
 
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import Final
+from typing import Final, TypeAlias
 
 WHOLE_BP: Final = 10_000
 """Basis points of a whole."""
+DENOMINATOR_MAX: Final = 10
+"""Of the fractions that basis points can stand for."""
+
+Part: TypeAlias = tuple[int, int]
+"""(numerator, denominator)"""
+
+# The smallest denominator comes last, so that the fraction in lowest terms stays.
+_FRACTIONS: Final = tuple([(n, d) for d in range(DENOMINATOR_MAX, 1, -1) for n in range(1, d)])
+PARTS: Final = {n * WHOLE_BP // d: (n, d) for n, d in _FRACTIONS}
+"""What a quorum or another part stands for: 3,333 is a third."""
+AT_LEAST: Final = {(n * WHOLE_BP - 1) // d: (n, d) for n, d in _FRACTIONS}
+"""Majorities just below a fraction: more than 6,666 is at least two thirds, 7,499 at least three quarters."""
+MORE_THAN: Final = {-(-n * WHOLE_BP // d): (n, d) for n, d in _FRACTIONS}
+"""Majorities at a fraction or just above: more than 6,667 is more than two thirds."""
+
+
+def read_part(bp: int, *, is_exact: bool) -> Part:
+    """Return basis points as a part of a whole; exactly, the fraction that they stand for (ADR 30)."""
+    return PARTS[bp] if is_exact and bp in PARTS else (bp, WHOLE_BP)
+
+
+def count_least(part: Part, whole: int) -> int:
+    """Count the fewest that are at least a part of a whole."""
+    return -(-part[0] * whole // part[1])
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,11 +46,18 @@ class Threshold:
         quorum_bp: least part of the electorate that takes part; an abstention takes part.
         approval_bp: yes is *more* than this part of yes and no.
         least_yes_bp: least part of the electorate that says yes.
+        is_exact: version 2 of voting: basis points next to a fraction are that fraction, and abstentions
+            stand in for no yes.
     """
 
     quorum_bp: int
     approval_bp: int
     least_yes_bp: int = 0
+    is_exact: bool = False
+
+    def count_quorum(self, electorate: int) -> int:
+        """Count the least weight that has to take part."""
+        return count_least(read_part(self.quorum_bp, is_exact=self.is_exact), electorate)
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +87,7 @@ def decide(tally: Tally, electorate: int, threshold: Threshold) -> Outcome:
 
     Rules: 1. without the quorum nothing is decided. 2. yes is strictly more than its part of yes and no, so
         abstentions alone, and a tie at a simple majority, pass nothing. 3. enough of the electorate says yes.
+        4. by an exact threshold, yes may equal a part of `AT_LEAST`, and is at least its part of the quorum.
     """
     assert tally.cast <= electorate, "nobody votes twice"
     if not _has_quorum(tally, electorate, threshold):
@@ -97,10 +129,18 @@ def count_missing_yes(tally: Tally, electorate: int, threshold: Threshold) -> in
 
 
 def _has_quorum(tally: Tally, electorate: int, threshold: Threshold) -> bool:
-    return tally.cast * WHOLE_BP >= threshold.quorum_bp * electorate and tally.cast > 0
+    return tally.cast >= threshold.count_quorum(electorate) and tally.cast > 0
 
 
 def _is_approved(tally: Tally, electorate: int, threshold: Threshold) -> bool:
-    yes = tally.yes * WHOLE_BP
-    is_majority = yes > threshold.approval_bp * (tally.yes + tally.no)
-    return is_majority and yes >= threshold.least_yes_bp * electorate
+    bp, yes, decided = threshold.approval_bp, tally.yes, tally.yes + tally.no
+    if not yes or yes < count_least(
+        read_part(threshold.least_yes_bp, is_exact=threshold.is_exact), electorate
+    ):
+        return False
+    if not threshold.is_exact:
+        return yes * WHOLE_BP > bp * decided
+    part = AT_LEAST.get(bp) or MORE_THAN.get(bp) or (bp, WHOLE_BP)
+    lead = yes * part[1] - part[0] * decided
+    is_majority = lead >= 0 if bp in AT_LEAST else lead > 0
+    return is_majority and yes >= count_least(part, threshold.count_quorum(electorate))

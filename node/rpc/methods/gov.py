@@ -25,7 +25,7 @@ from protocol.contracts.voting import vetoes, weights
 from protocol.contracts.voting.elections import PAPERS
 from protocol.contracts.voting.priorities import PRIORITIES, SPREADS
 from protocol.contracts.voting.proposals import PROPOSED
-from protocol.elections.decision import WHOLE_BP, count_missing_yes
+from protocol.elections.decision import count_missing_yes
 from protocol.errors import CallFailed
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.view import View
@@ -351,8 +351,9 @@ def _tally(
     proof: RecordProof | None = None,
 ) -> TallyForm:
     row = v.get_tally(view, number)
-    missing = count_missing_yes(v.read_tally(row), proposal.electorate, policy.threshold)
-    quorum = -(-policy.quorum_bp * proposal.electorate // WHOLE_BP)
+    threshold = v.get_threshold(view, policy, proposal)
+    missing = count_missing_yes(v.read_tally(row), proposal.electorate, threshold)
+    quorum = threshold.count_quorum(proposal.electorate)
     return TallyForm(height, *row[1:], proposal.electorate, quorum, missing, proof)
 
 

@@ -15,7 +15,8 @@ asked, not to whoever comes first.
 
 *Source*: contracts.md D4, D5, D12, D13, 3.4, 5.9. *Departs*: an average has one band (ADR 25);
 a group's parts are its own affair, its account is one; pools are not there yet. A product's bands stay, its
-rates change. A term deposit earns until it is ended, also after its last day.
+rates change. A term deposit earns until it is ended, also after its last day; from version 2 on it keeps its
+rates up to that day.
 
-Read `records.py`, `interest.py`, `methods.py`, `exits.py`, `contract.py`.
+Read `records.py`, `rates.py`, `interest.py`, `methods.py`, `exits.py`, `contract.py`.
 """

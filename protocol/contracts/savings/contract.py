@@ -1,11 +1,12 @@
 """The schema of savings: what a program can call, and what can be asked."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.members.records import MEMBER
 from protocol.contracts.registry.contract import DECIDERS
-from protocol.contracts.savings import exits, interest, methods
+from protocol.contracts.savings import exits, interest, methods, rates
 from protocol.contracts.savings.records import (
     ACCOUNT,
     ACCOUNT_FIELDS,
@@ -17,10 +18,14 @@ from protocol.contracts.savings.records import (
     DAY_LAST,
     DEPOSIT_MONTHS,
     EXITS,
+    FIXED_RATES,
+    FIXED_RATES_VERSION,
+    FIXED_SUMS,
     FREE_USED,
     ID,
     KIND,
     LIQUIDITY,
+    MATURING,
     NO_ACCOUNT,
     NO_NOTICE,
     NO_PRODUCT,
@@ -77,6 +82,9 @@ def _describe(query: QueryContext, number: int) -> Value:
     product = get_product(query.view, account.product)
     balance = find_balance(query.view, number, product)
     more, base, put_in = interest.compute_more(query.view, account, product, balance, query.day)
+    fixed = rates.find_fixed(query.view, number, account)
+    if fixed is not None:
+        more += rates.compute_difference(query.view, account, product, fixed, query.day)
     earned = max(read_exact(account.earned) + more, 0)
     row = ACCOUNTS.get(query.view, ACCOUNTS.key(number))
     assert row is not None, "it was found above"
@@ -307,4 +315,12 @@ CONTRACT: Final = Contract(
         ErrorType(KIND, "KIND", "The product does not work that way."),
         ErrorType(QUEUED, "QUEUED", "Nothing of this account waits."),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=FIXED_RATES_VERSION,
+    oldest_pin=1,
+    doc="A term deposit keeps its rates until it matures; then it earns the product's rates of each day.",
+    tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING),
 )

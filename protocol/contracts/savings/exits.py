@@ -169,7 +169,7 @@ def _pay(ctx: Context, number: int, asked: int, amount: int) -> None:
     product = get_product(view, account.product)
     account = settle(ctx, number, account, product)
     before = find_balance(view, number, product)
-    put_savings(view, number, change_balance(ctx, account, product, before, before - amount, -amount))
+    put_savings(view, number, change_balance(ctx, number, account, product, before, before - amount, -amount))
     target = account_key(get_member(view, account.member).account, MEMBER_FREE, product.asset)
     open_account(view, target)
     leg(ctx, ledger_key(number, product), target, amount, CODE_EXIT)

@@ -28,15 +28,21 @@ from typing import Final
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MEMBER
+from protocol.contracts.savings.rates import (
+    add_to_sums,
+    advance_sums,
+    compute_difference,
+    compute_earned,
+    find_fixed,
+    list_bands,
+)
 from protocol.contracts.savings.records import (
     ACCOUNT,
     ADDRESS_OF,
-    DAY_LAST,
     ID,
     INTEREST_COST,
     INTEREST_PAYABLE,
     MINIMUM,
-    RATE_HISTORY,
     REGULAR,
     TAX_PAYABLE,
     TERM,
@@ -50,7 +56,7 @@ from protocol.contracts.savings.records import (
     read_exact,
 )
 from protocol.elections.decision import WHOLE_BP
-from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
+from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.money import Rounding, check_amount, date_from_days, days_from_date, mul_div
 from protocol.vm.context import Context
 from protocol.vm.contract import EventType
@@ -70,31 +76,6 @@ CREDITED: Final = EventType(
     (Field("account", ACCOUNT), Field("member", MEMBER), Field("amount", AMOUNT, "after tax")),
     "Interest was credited.",
 )
-
-
-def list_bands(floors: tuple[int, ...], balance: int) -> list[int]:
-    """List what of a balance lies in each band."""
-    tops = (*floors[1:], max(balance, floors[-1]))
-    return [min(max(balance - floor, 0), top - floor) for floor, top in zip(floors, tops, strict=True)]
-
-
-def compute_earned(
-    view: View, number: int, product: Product, bands: list[int], first_day: int, end_day: int
-) -> int:
-    """Compute exactly what bands earn between two days, under the rates of each day."""
-    convention = DayCount(product.day_count)
-    total, end = 0, end_day
-    for key, row in RATE_HISTORY.scan(view, number, start=RATE_HISTORY.key(number, DAY_LAST - end_day)):
-        from_last = RATE_HISTORY.parts(key)[1]
-        assert type(from_last) is int
-        begin = max(first_day, DAY_LAST - from_last)
-        if begin < end:
-            weight = sum([amount * rate for amount, rate in zip(bands, row[1], strict=True)])
-            total += weight * (position(end, convention) - position(begin, convention))
-            end = begin
-        if end <= first_day:
-            break
-    return total
 
 
 def find_renewal(product: Product, day: int, later: int = 0) -> int:
@@ -155,7 +136,9 @@ def settle(ctx: Context, number: int, account: Account, product: Product) -> Acc
         return account
     before = balance = find_balance(view, number, product)
     plain = _earn(view, account, product, before, today)
-    if product.kind == TERM or find_posting(product, account.as_of, 1) > today:
+    if product.kind == TERM:
+        return _keep_rates(ctx, number, account, plain, product)
+    if find_posting(product, account.as_of, 1) > today:
         return plain
     settle_total(ctx, account.product, product)
     for day in _list_postings(product, account.as_of, today):
@@ -176,6 +159,19 @@ def settle(ctx: Context, number: int, account: Account, product: Product) -> Acc
     change = (_subtract(product, plain.base, account.base), _subtract(product, before, balance))
     _settle_total(ctx, account.product, product, gone, change)
     return account
+
+
+def _keep_rates(ctx: Context, number: int, before: Account, plain: Account, product: Product) -> Account:
+    """Return a term deposit that was settled at its product's rates as it stands at its own."""
+    fixed = find_fixed(ctx.view, number, before)
+    if fixed is None:
+        return plain
+    more = compute_difference(ctx.view, before, product, fixed, plain.as_of)
+    if before.as_of <= fixed.since:  # the sum has not known of it so far
+        none = [0] * len(product.floors)
+        _settle_total(ctx, before.product, product, -more, (none, none))
+        add_to_sums(ctx.view, plain, fixed, list_bands(product.floors, plain.base))
+    return replace(plain, earned=pack_exact(read_exact(plain.earned) + more))
 
 
 def _earn(view: View, account: Account, product: Product, balance: int, day: int) -> Account:
@@ -199,6 +195,7 @@ def settle_total(ctx: Context, number: int, product: Product) -> None:
 
 def change_balance(
     ctx: Context,
+    number: int,
     account: Account,
     product: Product,
     before: int,
@@ -225,6 +222,9 @@ def change_balance(
     gone += credited * ACCRUAL_UNIT
     change = (_subtract(product, account.base, base), _subtract(product, before, after))
     _settle_total(ctx, account.product, product, gone, change)
+    fixed = find_fixed(ctx.view, number, account)
+    if fixed is not None:
+        add_to_sums(ctx.view, account, fixed, change[0])
     return replace(account, earned=pack_exact(read_exact(account.earned) - gone), base=base, put_in=month)
 
 
@@ -258,7 +258,7 @@ def _settle_total(
     _, kept, earned_bytes, as_of, booked, job, balances, credited = row
     bands, renewed = list(kept), [0] * len(kept) if product.kind == REGULAR else list(balances)
     more, is_new = _grow(view, number, product, (bands, renewed), as_of, today)
-    earned = read_exact(earned_bytes) + more - gone
+    earned = read_exact(earned_bytes) + more + advance_sums(view, number, product, as_of, today) - gone
     target = check_amount(max(earned // ACCRUAL_UNIT, 0))
     _book(ctx, number, product, target - booked)
     new = _add(renewed if is_new else bands, change[0])
@@ -292,7 +292,7 @@ def credit(ctx: Context, number: int, account: Account, product: Product) -> Acc
     amount, net = _pay_interest(ctx, number, account, product, earned)
     if not amount:
         return account
-    account = change_balance(ctx, account, product, before, before + net, credited=amount)
+    account = change_balance(ctx, number, account, product, before, before + net, credited=amount)
     put_savings(ctx.view, number, account)
     return account
 

@@ -16,6 +16,7 @@ from protocol.contracts.members.standing import bind, unbind
 from protocol.contracts.periods import DAYS
 from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total
+from protocol.contracts.savings.rates import fix_rates, take_change
 from protocol.contracts.savings.records import (
     ACCOUNT,
     ACCOUNTS,
@@ -27,6 +28,7 @@ from protocol.contracts.savings.records import (
     COUNTER,
     DAILY,
     DAY_LAST,
+    FIXED_RATES_VERSION,
     GROUP,
     ID,
     KIND,
@@ -117,19 +119,28 @@ def create_product(ctx: Context, rates: tuple[int, ...], *values: Value) -> Valu
         TOTALS.key(number),
         (SCHEMA, none, pack_exact(0), today, 0, 0, none, find_posting(product, today)),
     )
-    set_rates(ctx, number, rates)
+    _put_rates(ctx, number, get_product(view, number), rates)
     ctx.emit(PRODUCT_MADE, number)
     return number
 
 
 def set_rates(ctx: Context, number: int, rates: tuple[int, ...]) -> Value:
-    """Set what a product earns from today on; what was earned stays."""
+    """Set what a product earns from today on; what was earned stays.
+
+    Rules: 1. from version 2 on, term deposits keep theirs until they mature.
+    """
     product = get_product(ctx.view, number)
+    if product.kind == TERM and ctx.contract.version >= FIXED_RATES_VERSION:
+        fix_rates(ctx.view, number, ctx.environment.day)
+    _put_rates(ctx, number, product, rates)
+    return True
+
+
+def _put_rates(ctx: Context, number: int, product: Product, rates: tuple[int, ...]) -> None:
     if len(rates) != len(product.floors):
         fail(TERMS, "savings.rates", len(product.floors), len(rates))
     key = RATE_HISTORY.key(number, DAY_LAST - ctx.environment.day)
     RATE_HISTORY.put(ctx.view, key, (SCHEMA, rates))
-    return True
 
 
 # --- accounts
@@ -287,7 +298,7 @@ def _pay_in(
     view = ctx.view
     account = settle(ctx, number, account, product)
     before = find_balance(view, number, product)
-    put_savings(view, number, change_balance(ctx, account, product, before, before + amount, amount))
+    put_savings(view, number, change_balance(ctx, number, account, product, before, before + amount, amount))
     source = account_key(owner, MEMBER_FREE, product.asset)
     leg(ctx, source, ledger_key(number, product), amount, CODE_DEPOSIT)
     _wake(ctx, account.product)
@@ -300,7 +311,7 @@ def _pay_out(
 ) -> None:
     view = ctx.view
     before = find_balance(view, number, product)
-    put_savings(view, number, change_balance(ctx, account, product, before, before - amount, -amount))
+    put_savings(view, number, change_balance(ctx, number, account, product, before, before - amount, -amount))
     target = account_key(owner, MEMBER_FREE, product.asset)
     open_account(view, target)
     leg(ctx, ledger_key(number, product), target, amount, CODE_WITHDRAW)
@@ -345,7 +356,8 @@ def _sleep(ctx: Context, number: int) -> None:
 def run_day(ctx: Context, number: int) -> Value:
     """Bring the books of a product up to today, pay who waits, and begin to credit when a period has ended.
 
-    Rules: 1. a product in which nobody saves rests until somebody does.
+    Rules: 1. a product in which nobody saves rests until somebody does. 2. term deposits are settled once
+        after a change of rates, so that the books follow the rates that they keep.
     """
     view = ctx.view
     product = get_product(view, number)
@@ -356,6 +368,8 @@ def run_day(ctx: Context, number: int) -> Value:
     turn = find_posting(product, ctx.environment.day)
     if row[7] < turn and product.kind != TERM:
         TOTALS.put(view, TOTALS.key(number), (*row[:7], turn))
+        _credit_later(ctx, number, 0)
+    elif take_change(view, number, ctx.environment.day):
         _credit_later(ctx, number, 0)
     _sleep(ctx, number)
     return True
@@ -419,7 +433,7 @@ def seize(ctx: Context, number: int, amount: int, target: bytes, code: int) -> N
     product = get_product(view, account.product)
     account = settle(inside, number, account, product)
     before = find_balance(view, number, product)
-    account = change_balance(inside, account, product, before, before - amount)
+    account = change_balance(inside, number, account, product, before, before - amount)
     put_savings(view, number, replace(account, locked=account.locked - amount))
     leg(inside, ledger_key(number, product), target, amount, code)
     inside.emit(MOVED, number, account.member, 0, amount)

@@ -262,6 +262,39 @@ DEPOSIT_MONTHS: Final[Table[MonthsRow]] = Table(
     doc="In which of the last months a member has put something aside.",
 )
 
+FIXED_RATES_VERSION: Final = 2
+FixedRow: TypeAlias = tuple[int, tuple[int, ...], int]
+FIXED_RATES: Final[Table[FixedRow]] = Table(
+    ID,
+    11,
+    "fixed_rates",
+    (uint_key("product", 16), uint_key("newest_account", 32)),
+    (Field("rates", RATES), Field("since", U32, "day on which the product left them")),
+    doc="Rates that term deposits keep: those up to an account, and above that of the record before.",
+)
+_FIXED_FIELDS: Final = (
+    Field("bands", Many(AMOUNT, BANDS_MAX, 1), "sum of what lies in each band"),
+    Field("weight", EXACT, "sum of amount * rate"),
+)
+SumsRow: TypeAlias = tuple[int, tuple[int, ...], bytes, int]
+FIXED_SUMS: Final[Table[SumsRow]] = Table(
+    ID,
+    12,
+    "fixed_sums",
+    (uint_key("product", 16),),
+    (*_FIXED_FIELDS, Field("changed", U32, "day of a change whose deposits are not in it yet; 0: none")),
+    doc="The deposits of a product that keep older rates.",
+)
+MaturingRow: TypeAlias = tuple[int, tuple[int, ...], bytes]
+MATURING: Final[Table[MaturingRow]] = Table(
+    ID,
+    13,
+    "maturing",
+    (uint_key("product", 16), uint_key("day", 32)),
+    _FIXED_FIELDS,
+    doc="The deposits that keep older rates, by the day on which they mature.",
+)
+
 
 def note_deposit(view: View, member: int, day: int) -> None:
     """Note that a member has put something aside in the month of a day."""

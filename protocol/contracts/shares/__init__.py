@@ -6,8 +6,9 @@ comes. An instalment waits in class 2040 until it makes a whole share; so the su
 total of class 3010, exactly.
 
 Redemption is first come, first served, within a yearly cap and a solvency test, at par less the member's
-part of losses: when equity, reserves included, is less than share capital, a share is worth
-`floor(par * equity / capital)`, and the rest is credited to the surplus account. Reserves are never paid out.
+part of losses: when equity, reserves included, is less than share capital, shares bring
+`floor(count * par * equity / capital)` (version 1 rounds each share), and the rest is credited to the surplus
+account. Reserves are never paid out.
 What is owed to the co-op comes first through pledges: a pledged share cannot be redeemed.
 
 *Source*: contracts.md 5.7. *Departs*: the redemption period counts from the newest purchase, not by lots; an

@@ -1,6 +1,7 @@
 """The schema of shares: what a program can call, and what can be asked."""
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from itertools import islice
 from typing import Final
 
@@ -88,7 +89,7 @@ def _query_classes(query: QueryContext, after: int | None) -> Value:
 
 def _query_price(query: QueryContext, number: int) -> Value:
     row = CLASSES.get(query.view, CLASSES.key(number))
-    return None if row is None else queue.compute_price(query.view, row)
+    return None if row is None else queue.compute_price(query.view, row).compute_worth(1)
 
 
 def _query_holdings(query: QueryContext, member: int, after: int | None) -> Value:
@@ -404,4 +405,11 @@ CONTRACT: Final = Contract(
         ErrorType(NO_PLEDGE, "NO_PLEDGE", "The keeper holds no such pledge."),
         ErrorType(TERMS, "TERMS", "The minimum is above the maximum."),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=queue.EXACT_VERSION,
+    oldest_pin=1,
+    doc="A redemption is rounded once, not for each share; a yearly cap above 0 lets at least one share go.",
 )

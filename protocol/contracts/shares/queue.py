@@ -3,7 +3,7 @@
 Buying is `methods.py`.
 """
 
-from typing import Final
+from typing import Final, NamedTuple
 
 from protocol.codec import Value
 from protocol.contracts import sched
@@ -77,6 +77,9 @@ REDEEM_ALL_METHOD: Final = 14
 DAILY_ITEMS: Final = 50
 """Requests that one day's run looks at."""
 
+EXACT_VERSION: Final = 2
+"""From it on a payment is rounded once, and a yearly cap lets at least one share go."""
+
 DEPOSITS: Final = (2010, 2020, 2030)
 
 REQUESTED: Final = EventType(
@@ -93,6 +96,17 @@ REDEEMED: Final = EventType(
     (Field("member", MEMBER), Field("class", CLASS), Field("shares", COUNT), Field("paid", AMOUNT)),
     "Shares were paid back.",
 )
+
+
+class Price(NamedTuple):
+    """So many shares are worth an amount."""
+
+    amount: int
+    shares: int = 1
+
+    def compute_worth(self, count: int) -> int:
+        """Compute what is paid for shares; a part of a minor unit stays with those who stay."""
+        return count * self.amount // self.shares
 
 
 def request(ctx: Context, account: Address, number: int, count: int) -> Value:
@@ -190,13 +204,15 @@ def _redeem_some(ctx: Context, number: int, key: bytes, row: RequestRow) -> tupl
     """Pay as much of one request as the limits allow: how much, and what forbids more."""
     view = ctx.view
     share = get_class(view, number)
-    price = compute_price(view, share)
+    price = _find_price(ctx, share)
     year_key, year = _get_year(ctx, number, share)
-    cap_left = year[1] * share[8] // BASIS_POINTS - year[2]
-    count = min(row[2], max(0, cap_left) // share[3])
+    cap = year[1] * share[8] // BASIS_POINTS
+    if share[8] and ctx.contract.version >= EXACT_VERSION:
+        cap = max(cap, share[3])
+    count = min(row[2], max(0, cap - year[2]) // share[3])
     if not count:
         return 0, YEARLY_CAP, "shares.yearly_cap"
-    if not price or not _is_solvent(view, share, price, count):
+    if not price.amount or not _is_solvent(view, share, price, count):
         return 0, SOLVENCY, "shares.solvency"
     YEARS.put(view, year_key, (SCHEMA, year[1], year[2] + count * share[3]))
     if count == row[2]:
@@ -212,41 +228,49 @@ def _get_year(ctx: Context, number: int, share: ClassRow) -> tuple[bytes, tuple[
     return key, YEARS.get(ctx.view, key) or (SCHEMA, share[11] * share[3], 0)
 
 
-def compute_price(view: View, share: ClassRow) -> int:
-    """Compute what one share is worth: par, or less when equity is less than share capital."""
+def compute_price(view: View, share: ClassRow) -> Price:
+    """Compute exactly what shares are worth: par, or less when equity is less than share capital."""
     balances = list_balances(view, share[2])
     equity, capital = compute_equity(balances), find_balance(balances, SHARE_CAPITAL)
     if equity >= capital:
-        return share[3]
-    return share[3] * max(0, equity) // capital
+        return Price(share[3])
+    return Price(share[3] * equity, capital) if equity > 0 else Price(0)
 
 
-def _is_solvent(view: View, share: ClassRow, price: int, count: int) -> bool:
+def _find_price(ctx: Context, share: ClassRow) -> Price:
+    exact = compute_price(ctx.view, share)
+    return exact if ctx.contract.version >= EXACT_VERSION else Price(exact.compute_worth(1))
+
+
+def _is_solvent(view: View, share: ClassRow, price: Price, count: int) -> bool:
     """Tell whether net assets cover deposits and capital before and after a payment leaves the co-op."""
     balances = list_balances(view, share[2])
     deposits = sum([find_balance(balances, account_class) for account_class in DEPOSITS])
     net = deposits + compute_equity(balances)
     owed = deposits + find_balance(balances, SHARE_CAPITAL)
     return all(
-        (net - price * paid) * BASIS_POINTS >= share[9] * (owed - share[3] * paid) for paid in (0, count)
+        (net - price.compute_worth(paid)) * BASIS_POINTS >= share[9] * (owed - share[3] * paid)
+        for paid in (0, count)
     )
 
 
-def _pay(ctx: Context, member: int, number: int, share: ClassRow, price: int, count: int) -> None:
+def _pay(ctx: Context, member: int, number: int, share: ClassRow, price: Price, count: int) -> None:
     view, asset, par = ctx.view, share[2], share[3]
     record = get_member(view, member)
     capital = capital_key(member, asset)
-    leg(ctx, capital, _find_payee(view, member, record, asset), price * count, CODE_REDEEM)
-    if price < par:
+    paid = price.compute_worth(count)
+    if paid:
+        leg(ctx, capital, _find_payee(view, member, record, asset), paid, CODE_REDEEM)
+    if paid < par * count:
         surplus = account_key(ADDRESS_OF, SURPLUS, asset)
         open_account(view, surplus)
-        leg(ctx, capital, surplus, (par - price) * count, CODE_LOSS)
+        leg(ctx, capital, surplus, par * count - paid, CODE_LOSS)
     holding = get_holding(view, member, number)
     new = (SCHEMA, holding[1] - count, holding[2], holding[3], holding[4] - count, holding[5])
     put_holding(ctx, member, number, holding, new)
     if share[4]:
         set_shares_paid(ctx, member, record.shares_paid - count * par)
-    ctx.emit(REDEEMED, member, number, count, price * count)
+    ctx.emit(REDEEMED, member, number, count, paid)
 
 
 def redeem_all(ctx: Context, member: int) -> Value:
@@ -261,8 +285,8 @@ def redeem_all(ctx: Context, member: int) -> Value:
         if not count:
             continue
         share = get_class(view, number)
-        price = compute_price(view, share)
-        if not price or not _is_solvent(view, share, price, count):
+        price = _find_price(ctx, share)
+        if not price.amount or not _is_solvent(view, share, price, count):
             fail(SOLVENCY, "shares.solvency", 0, count)
         for request_key in waiting:
             if request_key[0] == number:

@@ -14,7 +14,7 @@ of the type that may call `set_policy`, never in favour of the vote that changes
 which things, not at amounts (`shapes.py`); a job runs at most 1 M gas, so a larger program is run by whoever
 calls `execute`; secret ballots are not there yet.
 
-Read `records.py`, `policies.py`, `weights.py`, `ballots.py`, `proposals.py`, `shapes.py`, `deadlines.py`,
-`vetoes.py`, `hearings.py`, `leaving.py`, `elections.py`, `counting.py`, `priorities.py`, `queries.py` and
-`contract.py`.
+Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `ballots.py`, `proposals.py`, `shapes.py`,
+`deadlines.py`, `vetoes.py`, `hearings.py`, `leaving.py`, `elections.py`, `counting.py`, `priorities.py`,
+`queries.py` and `contract.py`.
 """

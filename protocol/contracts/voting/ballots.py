@@ -34,6 +34,7 @@ from protocol.contracts.voting.records import (
     get_frozen,
     get_proposal,
     get_tally,
+    get_threshold,
     put_proposal,
     read_tally,
 )
@@ -194,7 +195,7 @@ def _watch_end(ctx: Context, number: int, proposal: Proposal, policy: Policy, ea
     """End a vote that is decided for good; give it more time, once, when it turns close to its end."""
     view, now = ctx.view, int(ctx.environment.time)
     row = get_tally(view, number)
-    tally, threshold = read_tally(row), policy.threshold
+    tally, threshold = read_tally(row), get_threshold(view, policy, proposal)
     if policy.early:
         certain = Tally(*[row[c] - row[c + ABSTAIN] for c in (1, 2, 3)])
         undecided = proposal.electorate - certain.cast

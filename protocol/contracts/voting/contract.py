@@ -1,5 +1,6 @@
 """The schema of voting: what a program can call, and what can be asked."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.members.records import MEMBER
@@ -30,6 +31,7 @@ from protocol.contracts.voting.records import (
     DELEGATIONS,
     DELEGATORS_MAX,
     DEPOSITS,
+    EXACT_VERSION,
     FROZEN,
     ID,
     NO_POLICY,
@@ -48,6 +50,7 @@ from protocol.contracts.voting.records import (
     PROPOSAL_FIELDS,
     PROPOSAL_STATE,
     PROPOSALS,
+    ROLLS,
     SALT_BYTES_MIN,
     SEALED,
     SEALED_BALLOTS,
@@ -617,4 +620,13 @@ CONTRACT: Final = Contract(
             "What delegates carry is a part of what was cast, and nothing is negative.",
         ),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=EXACT_VERSION,
+    oldest_pin=1,
+    doc="The electorate is the weight that can be cast; basis points next to a fraction such as 2/3 are that "
+    "fraction; yes is at least its majority of the quorum. A vote keeps the version under which it opened.",
+    tables=(*CONTRACT.tables, ROLLS),
 )

@@ -12,6 +12,7 @@ from protocol.contracts.voting.leaving import set_retention
 from protocol.contracts.voting.records import (
     BY_SHARES,
     COUNTER,
+    EXACT_VERSION,
     ID,
     POLICIES,
     POLICY,
@@ -70,6 +71,8 @@ _OPEN_TO_VOTES: Final = (set_policy, set_retention, set_calendar)
 
 BYLAW: Final = (("quorum_bp", 3_000), ("approval_bp", 6_670), ("least_yes_bp", 2_500))
 """What a bylaw takes at least, and with it the way back to Raft, in every co-op."""
+EXACT_BYLAW: Final = (BYLAW[0], ("approval_bp", 6_666), BYLAW[2])
+"""The same from version 2 on, which can say: at least two thirds."""
 _RETURNS: Final = tuple([(REGISTRY_ID, method) for method in RETURN_METHODS])
 _CANCELS: Final[dict[tuple[int, int], tuple[int, int]]] = {
     (REGISTRY_ID, cancel): (REGISTRY_ID, decide) for decide, cancel in CANCELLED_BY.items()
@@ -85,7 +88,7 @@ def _check(ctx: Context, policy: Policy) -> None:
             fail(POLICY, "voting.method", contract, method)
         if policy.weight == BY_SHARES and all(field.kind is not CLASS for field in found[1].arguments):
             fail(POLICY, "voting.share_class", contract, method)
-    _check_consensus(policy)
+    _check_consensus(policy, EXACT_BYLAW if ctx.contract.version >= EXACT_VERSION else BYLAW)
     if policy.notice > policy.discussion:
         fail(POLICY, "voting.notice", policy.discussion, policy.notice)
     if policy.notice and policy.sponsors:
@@ -102,10 +105,10 @@ def _check(ctx: Context, policy: Policy) -> None:
         fail(POLICY, "voting.quiet", policy.voting, policy.quiet)
 
 
-def _check_consensus(policy: Policy) -> None:
+def _check_consensus(policy: Policy, bylaw: tuple[tuple[str, int], ...]) -> None:
     """Check that members lower what protects the chain by no less than a bylaw, and cancel as they decide."""
     for method in policy.methods:
-        for name, least in BYLAW if method in _RETURNS else ():
+        for name, least in bylaw if method in _RETURNS else ():
             if getattr(policy, name) < least:
                 fail(POLICY, f"voting.{name}", least, getattr(policy, name))
         decides = _CANCELS.get(method)

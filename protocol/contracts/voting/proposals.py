@@ -15,6 +15,7 @@ from protocol.contracts.members.records import ACTIVE, MEMBER, find_by_account, 
 from protocol.contracts.members.records import ID as MEMBERS_ID
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.stored import delete_program, load_program, read_template, save_program
+from protocol.contracts.voting import rolls
 from protocol.contracts.voting.ballots import closing_time
 from protocol.contracts.voting.counting import is_counting, make_result, make_successor
 from protocol.contracts.voting.deadlines import (
@@ -44,6 +45,7 @@ from protocol.contracts.voting.records import (
     DRAFT,
     ELECTION_KIND,
     ESCROW,
+    EXACT_VERSION,
     EXECUTED,
     FROZEN,
     ID,
@@ -75,6 +77,7 @@ from protocol.contracts.voting.records import (
     get_policy,
     get_proposal,
     get_tally,
+    get_threshold,
     put_proposal,
     read_tally,
 )
@@ -362,8 +365,13 @@ def _open(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> None
     starts = int(ctx.environment.time) + policy.discussion
     ends = find_end(ctx, starts + policy.voting)
     opened = replace(proposal, state=OPEN, starts=starts, ends=ends, first_end=ends)
+    if ctx.contract.version >= EXACT_VERSION:
+        opened = rolls.begin_roll(ctx.view, policy, opened)
     put_proposal(ctx.view, number, opened)
-    call_later(ctx, number, CLOSE_METHOD, closing_time(opened, policy))
+    if rolls.is_roll_unfinished(ctx.view, policy, opened):
+        _count_later(ctx, number, CLOSE_METHOD, is_begun=False)
+    else:
+        call_later(ctx, number, CLOSE_METHOD, closing_time(opened, policy))
     ctx.emit(STATE_CHANGED, number, OPEN, starts)
 
 
@@ -383,16 +391,27 @@ def withdraw(ctx: Context, account: Address, number: int) -> Value:
 
 
 def close(ctx: Context, number: int) -> Value:
-    """Decide a vote that is over, or let a draft lapse; returns the state. For anybody."""
+    """Decide a vote that is over, or let a draft lapse; returns the state. For anybody.
+
+    Rules: 1. a roll is finished first, a run at a time.
+    """
     view, now = ctx.view, int(ctx.environment.time)
     proposal, policy = get_proposal(view, number), get_frozen(view, number)
+    if proposal.state == OPEN:
+        counted = rolls.count_roll(view, policy, proposal, rolls.RUN_MEMBERS)
+        if rolls.is_roll_unfinished(view, policy, proposal):
+            _count_later(ctx, number, CLOSE_METHOD, is_begun=True)
+            return OPEN
+        if counted != proposal:
+            proposal = counted
+            put_proposal(view, number, proposal)
     due = closing_time(proposal, policy) if proposal.state == OPEN else proposal.ends
     if proposal.state not in (DRAFT, OPEN) or now < due:
         return _wait(ctx, number, proposal, CLOSE_METHOD, due)
     if proposal.state == DRAFT:
         return _end(ctx, number, proposal, LAPSED)
     tally = read_tally(get_tally(view, number))
-    state = _DECISIONS[decide(tally, proposal.electorate, policy.threshold)]
+    state = _DECISIONS[decide(tally, proposal.electorate, get_threshold(view, policy, proposal))]
     if state != PASSED:
         return _end(ctx, number, proposal, state)
     ready = now + policy.timelock

@@ -21,6 +21,7 @@ from protocol.contracts.voting.records import (
     Proposal,
     get_frozen,
     get_tally,
+    get_threshold,
     read_tally,
 )
 from protocol.elections.decision import count_missing_yes
@@ -63,7 +64,7 @@ def query_tally(query: QueryContext, number: int) -> Value:
         return None
     proposal = read_record(Proposal, row)
     tally = get_tally(query.view, number)
-    threshold = get_frozen(query.view, number).threshold
+    threshold = get_threshold(query.view, get_frozen(query.view, number), proposal)
     missing = count_missing_yes(read_tally(tally), proposal.electorate, threshold)
     return (*tally[1:], proposal.electorate, missing)
 

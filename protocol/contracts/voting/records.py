@@ -140,11 +140,6 @@ class Policy:
     methods: tuple[tuple[int, int], ...]
     version: int = 1
 
-    @property
-    def threshold(self) -> Threshold:
-        """Return what passing takes."""
-        return Threshold(self.quorum_bp, self.approval_bp, self.least_yes_bp)
-
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
@@ -357,6 +352,38 @@ DEPOSITS: Final[Table[DepositRow]] = Table(
     (Field("account", ADDRESS), Field("asset", ASSET), Field("amount", AMOUNT)),
     doc="What was left as a deposit.",
 )
+
+EXACT_VERSION: Final = 2
+"""A vote that opens under it has a roll, and is decided by an exact threshold."""
+RollRow: TypeAlias = tuple[int, int, int, int]
+ROLLS: Final[Table[RollRow]] = Table(
+    ID,
+    34,
+    "roll",
+    (uint_key("height", 40), uint_key("type", 8), uint_key("policy_version", 32)),
+    (
+        Field("left", U32, "members up to this number are not counted yet"),
+        Field("voters", U32, "active for long enough, whatever they hold"),
+        Field("weight", U63, "that they can cast"),
+    ),
+    doc="Who can vote on the proposals of a type that were opened in a block.",
+)
+
+
+def roll_key(policy: Policy, proposal: Proposal) -> bytes:
+    """Return the key of a proposal's roll."""
+    return ROLLS.key(proposal.snapshot + 1, proposal.type, policy.version)
+
+
+def find_roll(view: View, policy: Policy, proposal: Proposal) -> RollRow | None:
+    """Return the roll of a vote; None: version 1 opened it. Without gas, so that one costs what it did."""
+    return ROLLS.peek(view, roll_key(policy, proposal))
+
+
+def get_threshold(view: View, policy: Policy, proposal: Proposal) -> Threshold:
+    """Return what passing takes, by the version under which the vote was opened."""
+    is_exact = find_roll(view, policy, proposal) is not None
+    return Threshold(policy.quorum_bp, policy.approval_bp, policy.least_yes_bp, is_exact)
 
 
 def get_policy(view: View, proposal_type: int) -> Policy:

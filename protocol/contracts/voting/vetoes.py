@@ -20,9 +20,10 @@ from protocol.contracts.voting.records import (
     VOTED,
     Policy,
     Proposal,
+    find_roll,
 )
 from protocol.contracts.voting.weights import find_weight_of_one
-from protocol.elections.decision import WHOLE_BP
+from protocol.elections.decision import count_least, read_part
 from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -94,4 +95,6 @@ def count_objections(view: View, number: int) -> int:
 
 def count_needed(view: View, proposal: Proposal, policy: Policy) -> int:
     """Count how many members it takes to stop a proposal; 0: members do not."""
-    return -(-policy.veto_bp * count_eligible(view, proposal.snapshot) // WHOLE_BP)
+    roll = find_roll(view, policy, proposal)
+    voters = count_eligible(view, proposal.snapshot) if roll is None or roll[1] else roll[2]
+    return count_least(read_part(policy.veto_bp, is_exact=roll is not None), voters)

@@ -19,9 +19,10 @@ from protocol.contracts.voting.records import (
     SLOTS,
     Policy,
     Proposal,
+    find_roll,
     get_policy,
 )
-from protocol.elections.decision import WHOLE_BP
+from protocol.elections.decision import read_part
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.tables import SCHEMA
@@ -29,7 +30,7 @@ from protocol.vm.view import View
 
 
 def compute_electorate(view: View, policy: Policy, snapshot: int) -> int:
-    """Compute the sum of all weights after the block of a height. One seek."""
+    """Compute the active members, or all shares, after the block of a height. One seek."""
     if policy.weight == BY_MEMBER:
         return count_eligible(view, snapshot)
     return count_issued_at(view, policy.share_class, snapshot)
@@ -47,7 +48,15 @@ def find_weight(view: View, policy: Policy, proposal: Proposal, number: int) -> 
     held = count_held_at(view, number, policy.share_class, proposal.snapshot)
     if not held:
         fail(NOT_ELIGIBLE, "voting.shares_at_snapshot", 1, 0)
-    return min(held, max(1, proposal.electorate * policy.cap_bp // WHOLE_BP))
+    return min(held, compute_cap(view, policy, proposal))
+
+
+def compute_cap(view: View, policy: Policy, proposal: Proposal) -> int:
+    """Compute the most shares that one member votes with: a part of all that there were at the snapshot."""
+    has_roll = find_roll(view, policy, proposal) is not None
+    issued = compute_electorate(view, policy, proposal.snapshot) if has_roll else proposal.electorate
+    numerator, denominator = read_part(policy.cap_bp, is_exact=has_roll)
+    return max(1, issued * numerator // denominator)
 
 
 def find_weight_of_one(view: View, policy: Policy, proposal: Proposal, number: int) -> int:
@@ -66,12 +75,17 @@ def find_weight_of_one(view: View, policy: Policy, proposal: Proposal, number: i
     return 1
 
 
-def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> bool:
-    """Tell whether a member may vote on a proposal."""
+def is_voter(view: View, policy: Policy, proposal: Proposal, number: int) -> bool:
+    """Tell whether a member was active at the snapshot, and for long enough."""
     member = find_member(view, number)
     if member is None or find_standing(view, number, proposal.snapshot) != ACTIVE:
         return False
-    if member.joined_day + policy.member_days > proposal.created_day:
+    return member.joined_day + policy.member_days <= proposal.created_day
+
+
+def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> bool:
+    """Tell whether a member may vote on a proposal."""
+    if not is_voter(view, policy, proposal, number):
         return False
     return policy.weight == BY_MEMBER or bool(
         count_held_at(view, number, policy.share_class, proposal.snapshot)

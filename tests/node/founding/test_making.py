@@ -15,6 +15,8 @@ from node.founding.making import choose_tree_bits, make_founding
 from node.founding.sections import MEMBERS_MAX
 from node.founding.writing import write_founding
 from node.terms.coop import KINDS
+from protocol.chain.genesis import list_pinned_versions
+from protocol.contracts import NEWEST
 from tests.node.founding.folders import (
     LATER_MS,
     make_folder,
@@ -147,4 +149,8 @@ def test_a_file_of_this_form_gives_the_same_chain_for_ever(tmp_path: Path) -> No
     """Whoever founded with it can check it years later: another number here asks for another form."""
     text = Path(__file__).with_name("lakeside.toml").read_text()
     number = make_founding(write_folder(tmp_path / "f", text), LATER_MS).number
-    assert number == "66359 99156 19235 49727 37551 62014 92091 92250"
+    assert number == "69543 42939 38166 63029 49472 12513 02650 46752"
+
+
+def test_a_chain_begins_with_the_newest_rules(tmp_path: Path) -> None:
+    assert list_pinned_versions(make_founding(make_folder(tmp_path / "f"), LATER_MS).genesis) == NEWEST

@@ -25,7 +25,10 @@ from node.terms.notation import (
     Words,
     YesNo,
 )
+from node.terms.rules import VOTE
+from protocol.elections.decision import DENOMINATOR_MAX
 
+QUORUM, APPROVAL = (key.notation for key in VOTE.keys if key.name in ("quorum", "approval"))
 KES = Coop("sacco", (Currency(1, "KES", 2),), 500_00)
 YEN = Coop("sacco", (Currency(1, "JPY", 0),), 500)
 UNITS = {"day": 1, "week": 2, "month": 3}
@@ -35,6 +38,13 @@ UNITS = {"day": 1, "week": 2, "month": 3}
     ("notation", "written", "value", "again"),
     [
         (Money(), "500,000.00", 50_000_000, "500,000.00"),
+        (APPROVAL, "At least ４／６", 6_666, "at least 2/3"),
+        (APPROVAL, "more than 2/3", 6_667, "more than 2/3"),
+        (APPROVAL, "at least 3/4", 7_499, "at least 3/4"),
+        (APPROVAL, "more than 1/2", 5_000, "50 %"),
+        (APPROVAL, "66.7 %", 6_670, "66.7 %"),
+        (QUORUM, "1/3", 3_333, "1/3"),
+        (QUORUM, f"1/{DENOMINATOR_MAX}", 1_000, "10 %"),
         (Money(), "10,000", 1_000_000, "10,000.00"),
         (Money(), "KES 12.5", 1_250, "12.50"),
         (Money(), "12.50 kes", 1_250, "12.50"),
@@ -96,6 +106,9 @@ def test_a_key_of_two_fields_is_read_and_written(
     ("notation", "written", "right"),
     [
         (Money(), "250.000,00", '"250000.00"'),
+        (APPROVAL, "2/3", '"at least 2/3", "more than 2/3"'),
+        (QUORUM, f"1/{DENOMINATOR_MAX + 1}", "at most 10 parts"),
+        (QUORUM, "0/0", "a fraction"),
         (Money(), "2,50", '"2.50"'),
         (Money(), "1.234.567", '"1234567"'),
         (Money(), "1.234", "with at most 2 digits after the point"),

@@ -14,8 +14,9 @@ from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.members import records as m
 from protocol.contracts.savings import records as s
-from protocol.contracts.savings.interest import compute_more, list_bands
+from protocol.contracts.savings.interest import compute_more
 from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
+from protocol.contracts.savings.rates import list_bands
 from protocol.errors import CallFailed, Code
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount
 from protocol.money import date_from_days, days_from_date

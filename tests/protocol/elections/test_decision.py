@@ -40,7 +40,11 @@ def test_each_rule_at_its_edge(tally: Tally, threshold: Threshold, outcome: Outc
 
 
 thresholds = st.builds(
-    Threshold, st.integers(0, WHOLE_BP), st.integers(0, WHOLE_BP - 1), st.integers(0, WHOLE_BP)
+    Threshold,
+    st.integers(0, WHOLE_BP),
+    st.integers(0, WHOLE_BP - 1) | st.sampled_from((4_999, 6_666, 6_667)),
+    st.integers(0, WHOLE_BP),
+    st.booleans(),
 )
 votes = st.tuples(st.integers(0, 60), st.integers(0, 60), st.integers(0, 60), st.integers(0, 60))
 
@@ -80,3 +84,35 @@ def test_missing_yes_are_just_enough(vote: tuple[int, int, int, int], threshold:
     assert decide(Tally(yes + missing, no, abstain), electorate, threshold) is PASSED
     if missing:
         assert decide(Tally(yes + missing - 1, no, abstain), electorate, threshold) is not PASSED
+
+
+@pytest.mark.parametrize(
+    ("bp", "votes", "least"),
+    [
+        (6_666, 3, 2),
+        (6_666, 10_000, 6_667),
+        (6_666, 10_001, 6_668),
+        (6_667, 3, 3),
+        (6_667, 10_000, 6_667),
+        (7_499, 1_000_000, 750_000),
+        (7_500, 1_000_000, 750_001),
+        (5_000, 100, 51),
+        (6_670, 10_000, 6_671),
+    ],
+)
+def test_a_majority_is_an_exact_fraction(bp: int, votes: int, least: int) -> None:
+    threshold = Threshold(0, bp, is_exact=True)
+    assert decide(Tally(least, votes - least), votes, threshold) is Outcome.PASSED
+    assert decide(Tally(least - 1, votes - least + 1), votes, threshold) is Outcome.REJECTED
+    assert decide(Tally(0, 0, votes), votes, threshold) is Outcome.REJECTED
+
+
+def test_quorum_and_least_yes_are_exact_fractions() -> None:
+    for threshold in (Threshold(3_333, 5_000, 0, True), Threshold(0, 5_000, 3_333, True)):
+        assert count_missing_yes(Tally(), 300_000, threshold) == 100_000
+
+
+def test_yes_is_its_majority_of_the_quorum_however_many_abstain() -> None:
+    threshold = Threshold(1_000, 5_000, is_exact=True)
+    found = [decide(Tally(yes, 0, 100 - yes), 100, threshold) for yes in (1, 4, 5)]
+    assert found == [Outcome.REJECTED, Outcome.REJECTED, Outcome.PASSED]

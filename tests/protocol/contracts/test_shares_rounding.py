@@ -1,0 +1,69 @@
+"""shares, version 2: rounding takes neither a member's money nor the way out."""
+
+import pytest
+
+from protocol.contracts.shares import records as s
+from protocol.contracts.shares.contract import VERSION_2
+from protocol.contracts.shares.queue import REDEEM_ALL_METHOD
+from tests.protocol.contracts.coop_world import DAY, SHARES, Coop, check_books
+from tests.protocol.contracts.test_shares import PAR, call, create, lose, redeem, total
+from tests.protocol.ledger_world import ALICE, BOB, NONE
+
+ENTRY_FEES = 20
+
+
+def make_holders(leaving: int, staying: int, par: int = PAR, cap: int = 10_000) -> Coop:
+    """Alice has asked for all her shares, under version 1; Bob stays."""
+    coop = Coop()
+    coop.gov(create(0, 1_000, cap=cap, par=par))
+    for who, count in ((ALICE, leaving), (BOB, staying)):
+        coop.join(who, count * par)
+        coop.do(who, call(3, who, 1, count))
+    coop.do(ALICE, call(8, ALICE, 1, leaving))
+    return coop
+
+
+@pytest.mark.parametrize(("cap", "a_year"), [(1_000, 1), (1, 1), (0, 0)])
+def test_a_queue_that_stood_still_pays_a_share_a_year(cap: int, a_year: int) -> None:
+    coop = make_holders(3, 6, cap=cap)
+    assert coop.code(BOB, redeem()) == s.YEARLY_CAP
+    coop.take(VERSION_2)
+    for year in (1, 2, 3):
+        coop.run(seconds=DAY)
+        coop.run(seconds=DAY)
+        assert coop.free(ALICE) == year * a_year * PAR
+        coop.run(seconds=365 * DAY)
+    check_books(coop)
+
+
+@pytest.mark.parametrize("is_queued", [True, False])
+@pytest.mark.parametrize(("par", "count", "paid"), [(50, 298, 14_512), (1, 298, 290), (1, 1, 0)])
+def test_a_payment_after_a_loss_is_rounded_once(par: int, count: int, paid: int, is_queued: bool) -> None:
+    coop = make_holders(count, 1_000 - count, par)
+    lose(coop, ENTRY_FEES + 26 * par)
+    coop.take(VERSION_2)
+    done = coop.do(BOB, redeem()) if is_queued else coop.gov((SHARES, REDEEM_ALL_METHOD, NONE, (1,)))
+    assert (done, coop.free(ALICE)) == ((count,), paid)
+    assert total(coop, s.SHARE_CAPITAL) == (1_000 - count) * par
+    check_books(coop)
+
+
+def test_version_1_rounds_each_share() -> None:
+    coop = make_holders(298, 702)
+    lose(coop, ENTRY_FEES + 26 * PAR)
+    coop.do(BOB, redeem())
+    assert coop.free(ALICE) == 14_304
+
+
+def test_shares_that_are_worth_nothing_wait() -> None:
+    coop = make_holders(3, 6)
+    lose(coop, ENTRY_FEES + 9 * PAR)
+    coop.take(VERSION_2)
+    assert coop.code(BOB, redeem()) == s.SOLVENCY
+
+
+def test_the_price_is_told_after_a_loss_without_any_share() -> None:
+    coop = Coop()
+    coop.gov(create())
+    lose(coop, 1)
+    assert coop.ask("shares", "price", 1) == 0

@@ -1,0 +1,148 @@
+"""voting, version 2: the electorate is what can be cast, fractions are exact, open votes keep their rules."""
+
+import pytest
+
+from protocol.codec import encode
+from protocol.contracts import LATER_VERSIONS
+from protocol.contracts.members import records as m
+from protocol.contracts.members.standing import change
+from protocol.contracts.registry.doors import RETURN_METHODS
+from protocol.contracts.registry.records import ID as REGISTRY
+from protocol.contracts.voting import records as v
+from protocol.contracts.voting.contract import VERSION_2
+from protocol.contracts.voting.rolls import FIRST_RUN_MEMBERS, RUN_MEMBERS
+from protocol.errors import Code
+from protocol.vm.tables import SCHEMA
+from tests.protocol.contracts.coop_world import DAY
+from tests.protocol.contracts.test_voting import ABSTAIN, NO, PEOPLE, VOTING, YES, Hall, propose, set_policy
+from tests.protocol.contracts.test_voting_reach import BACK_TERMS
+from tests.protocol.contracts.test_voting_shares import MATTER, Holders, new_terms, veto
+from tests.protocol.ledger_world import ALICE, AUTH, BOB, CAROL, NONE, person
+
+ELECTORATE = 8
+
+
+def open_matter(hall: Holders) -> int:
+    hall.take(VERSION_2)
+    return hall.propose(BOB, new_terms(1), MATTER)
+
+
+def add_applicants(hall: Hall, newest: int) -> None:
+    """Let the numbers of members go so far; none of the new ones can vote."""
+    with hall.door() as ctx:
+        m.COUNTER.put(ctx.view, m.COUNTER.key(), (SCHEMA, newest))
+
+
+def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() -> None:
+    hall = Holders(cap_bp=500)
+    old, new = hall.propose(BOB, new_terms(1), MATTER), open_matter(hall)
+    for number in (old, new):
+        hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
+        assert hall.tally(number) == (15, 0, 0)
+    hall.run(seconds=1_000)
+    assert (hall.field(old, ELECTORATE), hall.state_of(old)) == (100, v.NO_QUORUM)
+    assert (hall.field(new, ELECTORATE), hall.state_of(new)) == (15, v.PASSED)
+
+
+@pytest.mark.parametrize("status", [one for one in m.OPEN_STATUSES if one != m.ACTIVE])
+def test_shares_of_who_is_not_active_do_not_count(status: int) -> None:
+    hall = Holders()
+    with hall.door() as ctx:
+        change(ctx, 1, hall.member(1), status)
+    hall.run()
+    assert hall.field(open_matter(hall), ELECTORATE) == 40
+
+
+def test_who_is_too_new_counts_neither_for_the_quorum_nor_for_a_veto() -> None:
+    hall = Hall(member_days=30, quorum_bp=10_000, veto_bp=4_000)
+    hall.take(VERSION_2)
+    hall.run(seconds=DAY)
+    hall.join(person("a day too new"))
+    hall.run(seconds=29 * DAY)
+    number = hall.propose()
+    hall.vote(number, *[(who, YES) for who in PEOPLE])
+    hall.run(seconds=1_000)
+    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (5, v.PASSED)
+    assert [hall.do(who, veto(who, number)) for who in (BOB, CAROL)] == [(False,), (True,)]
+
+
+def test_a_vote_without_any_voter_has_no_quorum() -> None:
+    hall = Hall(member_days=30)
+    hall.take(VERSION_2)
+    number = hall.propose()
+    hall.run(seconds=1_000)
+    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (0, v.NO_QUORUM)
+
+
+@pytest.mark.parametrize(("more", "runs"), [(0, 0), (1, 1), (RUN_MEMBERS, 1), (RUN_MEMBERS + 1, 2)])
+def test_a_long_roll_is_counted_in_runs_while_members_vote(more: int, runs: int) -> None:
+    hall = Holders(cap_bp=500)
+    add_applicants(hall, FIRST_RUN_MEMBERS + more)
+    number = open_matter(hall)
+    for _ in range(runs):
+        assert hall.field(number, ELECTORATE) == 100
+        hall.vote(number, (ALICE, YES))
+    assert hall.field(number, ELECTORATE) == 15
+    hall.vote(number, (BOB, YES))
+    hall.run(seconds=1_000)
+    assert hall.state_of(number) == v.PASSED
+
+
+def test_each_reading_waits_for_its_roll() -> None:
+    hall = Holders(cap_bp=500, two_readings=True)
+    add_applicants(hall, 3 * RUN_MEMBERS)
+    first = open_matter(hall)
+    for number in (first, first + 1):
+        hall.vote(number, (BOB, YES))
+        hall.run(seconds=1_000)
+        assert hall.state_of(number) == v.OPEN
+        hall.run()
+        assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, v.PASSED)
+        hall.run(seconds=100)
+
+
+def test_proposals_of_one_block_share_their_roll() -> None:
+    hall = Holders(cap_bp=500)
+    add_applicants(hall, FIRST_RUN_MEMBERS + 2)
+    hall.take(VERSION_2)
+    hall.do(ALICE, hall.ask_for(), hall.ask_for())
+    hall.run()
+    assert hall.field(1, ELECTORATE) == hall.field(2, ELECTORATE) == 15
+
+
+def test_a_petition_gets_its_roll_when_it_opens() -> None:
+    hall = Holders(cap_bp=500, sponsors=1)
+    number = hall.propose(BOB, new_terms(1), MATTER)
+    hall.take(VERSION_2)
+    hall.do(BOB, (VOTING, 3, 0, (BOB.address, number)))
+    assert hall.field(number, ELECTORATE) == 15
+
+
+@pytest.mark.parametrize(("second", "state"), [(ABSTAIN, v.REJECTED), (NO, v.REJECTED), (YES, v.PASSED)])
+def test_abstentions_do_not_carry_a_lone_yes(second: int, state: int) -> None:
+    hall = Hall(quorum_bp=6_000)
+    hall.take(VERSION_2)
+    number = hall.propose()
+    hall.vote(number, (ALICE, YES), (BOB, second), *[(who, ABSTAIN) for who in PEOPLE[2:]])
+    hall.run(seconds=1_000)
+    assert hall.state_of(number) == state
+
+
+def test_a_bylaw_may_ask_for_two_thirds_and_no_less() -> None:
+    hall = Hall()
+    terms = {**BACK_TERMS, "methods": ((REGISTRY, RETURN_METHODS[0]),)}
+    enough, less = (set_policy(2, **{**terms, "approval_bp": bp}) for bp in (6_666, 6_665))
+    assert hall.gov_outcome(enough).code == v.POLICY
+    hall.take(VERSION_2)
+    assert [hall.gov_outcome(one).code for one in (enough, less)] == [Code.OK, v.POLICY]
+
+
+def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
+    hall = Holders()
+    number = hall.pass_matter()
+    hall.take(*LATER_VERSIONS)
+    hall.run(seconds=100)
+    assert hall.state_of(number) == v.EXECUTED
+    for version, code in ((0, Code.VERSION_PIN), (1, Code.OK), (2, Code.OK), (3, Code.VERSION_PIN)):
+        program = encode((((AUTH, version),), ((AUTH, 4, NONE, (BOB.address, "auditor")),)))
+        assert hall.code(ALICE, propose(ALICE, program)) == code

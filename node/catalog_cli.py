@@ -66,7 +66,6 @@ COMMAND_SENTENCES: Final = (
     ("it begins with tx1", "交易号以 tx1 开头"),
     ("{} is no part of a score", "信用分没有 {} 这一项"),
     ("Each part has one name", "每一项只有一个名称"),
-    ("there is no form {} for whole books", "整套账目没有 {} 这种格式"),
     ("there is no form {}", "没有 {} 这种格式"),
     ("Nothing is owed", "没有欠款"),
     ("loan {} is paid", "贷款 {} 已还清"),

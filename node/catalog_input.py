@@ -35,4 +35,14 @@ INPUT_SENTENCES: Final = (
     ("line {} has a comma too many", "第 {} 行多了一个逗号"),
     ("it is not JSON at line {}, column {}", "第 {} 行第 {} 列不符合 JSON 格式"),
     ("it holds something else ({})", "文件的内容不对（{}）"),
+    # Statements
+    ("The period has no days", "起止日期颠倒了"),
+    ("it begins on {}, after its end on {}", "开始日期 {} 晚于结束日期 {}"),
+    ("exchange --from-day and --to-day", "请对调 --from-day 和 --to-day"),
+    ("write the export", "写入导出文件"),
+    ("camt.053 holds {} decimals, {} has {}", "camt.053 最多 {} 位小数，{} 有 {} 位"),
+    ("camt.053 holds {} digits and {} decimals, not {}", "camt.053 最多 {} 位数字、{} 位小数，写不下 {}"),
+    ("statement: the currency is not the one that the state proves", "对账单的币种或小数位与账本不符"),
+    ("statement: a memo is that of another payment", "对账单的附言属于另一笔付款"),
+    ("the node sent no proof; its software may be too old", "服务器没有提供证明，它的软件可能太旧"),
 )

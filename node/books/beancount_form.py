@@ -7,8 +7,9 @@ they are balanced among themselves. Debits are positive, as beancount writes the
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from node.books.export import AccountExport, Place, show_ref, write_amount
+from node.books.export import ALL_DAYS, AccountExport, Days, Place, show_ref, write_amount
 from node.books.postings import Posting, asset_of, format_day
+from node.books.wording import name_party, tell_purpose
 from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import compute_balance, read_account_key
 from protocol.money import compute_day
@@ -17,7 +18,11 @@ _ROOTS: Final = {1: "Assets", 2: "Liabilities", 3: "Equity", 4: "Income", 5: "Ex
 
 
 def write_journal(
-    postings: Iterable[Posting], place: Place, openings: Mapping[bytes, int], closings: Mapping[bytes, int]
+    postings: Iterable[Posting],
+    place: Place,
+    openings: Mapping[bytes, int],
+    closings: Mapping[bytes, int],
+    days: Days = ALL_DAYS,
 ) -> str:
     """Write a journal: one transaction a movement, given by the posting of either of its accounts.
 
@@ -27,9 +32,9 @@ def write_journal(
         closings: debits less credits after the last one, which the reader holds against its own sums.
     """
     moves = list(postings)
-    first = min([move.time for move in moves], default=place.time)
-    start = format_day(compute_day(first, place.utc_offset_seconds))
-    end = format_day(compute_day(max([place.time, *[m.time for m in moves]]), place.utc_offset_seconds) + 1)
+    first, last = place.find_period(days, moves)
+    # Beancount asserts a balance at the beginning of its day.
+    start, end = place.day(first), format_day(compute_day(last, place.utc_offset_seconds) + 1)
     accounts = sorted({*openings, *closings, *[m.account for m in moves], *[m.contra for m in moves]})
     names = {account: name_account(account, place) for account in accounts}
     lines = [f'option "title" {quote(f"{place.name}, height {place.height}")}', ""]
@@ -39,17 +44,19 @@ def write_journal(
     lines.append("")
     for account, minor in sorted(openings.items()):
         if minor:
-            lines += [f'{start} * "opening balance"', _leg(names[account], minor, account, place)]
+            words = quote(place.say("opening balance", "期初余额"))
+            lines += [f"{start} * {words}", _leg(names[account], minor, account, place)]
             lines += [_leg("Equity:Opening", -minor, account, place), ""]
     for move in moves:
-        debit, credit = (move.contra, move.account) if move.is_credit else (move.account, move.contra)
-        reference = f" {show_ref(move.ref)}" if move.ref else ""
+        party, purpose = name_party(move.contra, place), tell_purpose(move, place)
         lines += [
-            f"{place.day(move.time)} * {quote(f'code {move.code}{reference}')}",
+            f"{place.day(move.time)} * {quote(party)} {quote(purpose)}",
             f"  height: {move.height}",
             f"  index: {move.index}",
-            _leg(names[debit], move.amount, debit, place),
-            _leg(names[credit], -move.amount, credit, place),
+            f"  code: {move.code}",
+            *([f"  reference: {quote(show_ref(move.ref))}"] if move.ref else []),
+            _leg(names[move.debit], move.amount, move.debit, place),
+            _leg(names[move.credit], -move.amount, move.credit, place),
             "",
         ]
     for account, minor in sorted(closings.items()):
@@ -65,7 +72,7 @@ def write_account(export: AccountExport, place: Place) -> str:
     account = export.account
     sign = compute_balance(account, 1, 0)
     openings, closings = {account: sign * export.opening}, {account: sign * export.closing}
-    return write_journal(export.postings, place, openings, closings)
+    return write_journal(export.postings, place, openings, closings, export.days)
 
 
 def name_account(account: bytes, place: Place) -> str:

@@ -1,7 +1,7 @@
 """CSV (RFC 4180): one row a posting, with a header line.
 
 *Rule*: a text that a spreadsheet would take for a formula gets an apostrophe in front; numbers are our own
-and stay numbers.
+and stay numbers. Programs count columns: a new one goes to the end.
 """
 
 import csv
@@ -10,8 +10,10 @@ from collections.abc import Iterable
 
 from node.books.export import AccountExport, Place, show_ref, write_amount
 from node.books.postings import Posting, asset_of
+from node.books.wording import describe, name_party, tell_memo
 
-_FORMULA = ("=", "+", "-", "@", "\t", "\r", "\n")
+_FORMULA = ("=", "+", "-", "@", "＝", "＋", "－", "＠", "\t", "\r", "\n")
+_WORDS_COLUMNS = ("description", "memo", "timestamp")
 ACCOUNT_COLUMNS = (
     "sequence",
     "date",
@@ -25,6 +27,9 @@ ACCOUNT_COLUMNS = (
     "currency",
     "code",
     "reference",
+    "signed_amount",
+    "party",
+    *_WORDS_COLUMNS,
 )
 JOURNAL_COLUMNS = (
     "date",
@@ -37,6 +42,9 @@ JOURNAL_COLUMNS = (
     "currency",
     "code",
     "reference",
+    "debit_party",
+    "credit_party",
+    *_WORDS_COLUMNS,
 )
 
 
@@ -57,6 +65,9 @@ def write_account(export: AccountExport, place: Place) -> str:
             safe_text(asset.symbol),
             p.code,
             safe_text(show_ref(p.ref)),
+            write_amount(p.signed, asset.decimals),
+            safe_text(name_party(p.contra, place)),
+            *_words(p, place),
         )
         for p in export.postings
     )
@@ -68,26 +79,32 @@ def write_journal(postings: Iterable[Posting], place: Place) -> str:
 
     def row(p: Posting) -> tuple[object, ...]:
         asset = place.asset(asset_of(p.account))
-        debit, credit = (p.contra, p.account) if p.is_credit else (p.account, p.contra)
         return (
             place.day(p.time),
             place.clock(p.time),
             p.height,
             p.index,
-            safe_text(place.account(debit)),
-            safe_text(place.account(credit)),
+            safe_text(place.account(p.debit)),
+            safe_text(place.account(p.credit)),
             write_amount(p.amount, asset.decimals),
             safe_text(asset.symbol),
             p.code,
             safe_text(show_ref(p.ref)),
+            safe_text(name_party(p.debit, place)),
+            safe_text(name_party(p.credit, place)),
+            *_words(p, place),
         )
 
     return _write(JOURNAL_COLUMNS, map(row, postings))
 
 
+def _words(posting: Posting, place: Place) -> tuple[str, ...]:
+    return describe(posting, place), safe_text(tell_memo(posting, place)), place.timestamp(posting.time)
+
+
 def safe_text(text: str) -> str:
     """Return a text that no spreadsheet takes for a formula."""
-    return "'" + text if text.startswith(_FORMULA) else text
+    return "'" + text if text.lstrip(" ").startswith(_FORMULA) else text
 
 
 def _write(columns: tuple[str, ...], rows: Iterable[tuple[object, ...]]) -> str:

@@ -23,6 +23,7 @@ from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
 from protocol.money import date_from_days
 from protocol.params import AMOUNT_MAX, INT64_MAX, JOURNAL_ROW_BYTES_MAX, STATE_VALUE_BYTES_MAX
+from protocol.types import Address
 
 NO_ROWS: Final = bytes(32)
 """The rolling hash of an account without rows."""
@@ -37,6 +38,7 @@ class Posting:
         time: block time in seconds.
         index: of the transaction in its block; from `JOB_INDEX_FIRST` on, of the run of a job.
         balance: of the account after it.
+        receipt_id: of the receipt from which `memo` or `is_reversal` is known (`remarks.py`).
     """
 
     account: bytes
@@ -50,6 +52,19 @@ class Posting:
     code: int
     ref: bytes
     balance: int
+    memo: bytes = b""
+    is_reversal: bool = False
+    receipt_id: bytes = b""
+
+    @property
+    def debit(self) -> bytes:
+        """Return the account that was debited."""
+        return self.contra if self.is_credit else self.account
+
+    @property
+    def credit(self) -> bytes:
+        """Return the account that was credited."""
+        return self.account if self.is_credit else self.contra
 
     @property
     def signed(self) -> int:
@@ -136,6 +151,16 @@ def check_statement(account: bytes, raws: Sequence[bytes], record: AccountRecord
     if balance != record.balance:
         raise Rejected(Code.BAD_PROOF, f"statement: ends with {balance}, the state says {record.balance}")
     return tuple(postings)
+
+
+def owner_of(account: bytes) -> Address:
+    """Return the owner of an account."""
+    return read_account_key(account)[0]
+
+
+def class_of(account: bytes) -> int:
+    """Return the class of an account."""
+    return read_account_key(account)[1]
 
 
 def asset_of(account: bytes) -> int:

@@ -1,7 +1,7 @@
 """The rows of a loan for other programs: CSV (RFC 4180), and a calendar with a day for each (RFC 5545).
 
-Knows rows as numbers and texts only. A calendar holds what is not paid yet; each entry keeps its identity, so
-a calendar that is imported again replaces what it said before.
+Knows rows as numbers and texts only. An event keeps its identity and ends by being cancelled, not by its
+absence (RFC 5545, 3.8.4.7): so a calendar that is imported again replaces what it said before.
 """
 
 import csv
@@ -9,11 +9,13 @@ import io
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from node.books.export import write_amount
+from node.books.export import IN_ENGLISH, Say, write_amount
 from protocol.money import SECONDS_PER_DAY, date_from_days
 
 LINE_OCTETS_MAX = 75
 """A content line of RFC 5545 is folded beyond so many octets (3.1)."""
+REMINDER = "-PT15H"
+"""Before the day on which a row is due begins: at 09:00 on the day before."""
 COLUMNS = ("row", "due", "principal", "interest", "instalment", "paid", "left", "currency")
 
 
@@ -29,13 +31,21 @@ class ScheduleRow:
 
 @dataclass(frozen=True, slots=True)
 class Schedule:
-    """A loan with its rows, and the asset in which they are."""
+    """A loan with its rows, and the asset in which they are.
+
+    Args:
+        chain: what no other co-op has: the hash of its genesis.
+        height: at which the rows were read; a calendar takes the later of two versions.
+        former_rows: most rows that it can have had before it was rescheduled.
+    """
 
     chain: str
     loan: int
     symbol: str
     decimals: int
     rows: tuple[ScheduleRow, ...]
+    height: int = 0
+    former_rows: int = 0
 
     def show(self, amount: int) -> str:
         """Write an amount."""
@@ -61,30 +71,43 @@ def write_csv(schedule: Schedule) -> str:
     return out.getvalue()
 
 
-def write_icalendar(schedule: Schedule, now: int) -> str:
-    """Write a calendar with a whole-day event for each row that is not paid.
+def write_icalendar(schedule: Schedule, now: int, say: Say = IN_ENGLISH) -> str:
+    """Write a calendar with a whole-day event for each row: with a reminder, or cancelled once it is paid.
 
     Args:
         now: when it is written, seconds.
     """
     lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//coopd//loan schedule//EN", "CALSCALE:GREGORIAN"]
-    for number, row in enumerate(schedule.rows, 1):
-        left = row.principal + row.interest - row.paid
-        if not left:
-            continue
-        amount = f"{schedule.show(left)} {schedule.symbol}"
+    dropped = [ScheduleRow(now // SECONDS_PER_DAY, 0, 0, 0)] * (schedule.former_rows - len(schedule.rows))
+    for number, row in enumerate([*schedule.rows, *dropped], 1):
         lines += [
             "BEGIN:VEVENT",
             f"UID:loan-{schedule.loan}-{number}@{_escape(schedule.chain)}",
+            f"SEQUENCE:{schedule.height}",
             f"DTSTAMP:{_stamp(now)}",
             f"DTSTART;VALUE=DATE:{_date(row.due_day)}",
             f"DTEND;VALUE=DATE:{_date(row.due_day + 1)}",
-            f"SUMMARY:{_escape(f'Loan {schedule.loan}: {amount}')}",
-            f"DESCRIPTION:{_escape(f'Instalment {number} of {len(schedule.rows)}, {amount} left to pay.')}",
             "TRANSP:TRANSPARENT",
+            *_tell_row(schedule, number, row.principal + row.interest - row.paid, say),
             "END:VEVENT",
         ]
     return "".join([fold(line) for line in (*lines, "END:VCALENDAR")])
+
+
+def _tell_row(schedule: Schedule, number: int, left: int, say: Say) -> list[str]:
+    amount = f"{schedule.show(left)} {schedule.symbol}"
+    values = {"loan": schedule.loan, "number": number, "count": len(schedule.rows), "amount": amount}
+    if not left:
+        over = say("Loan {loan}: nothing to pay", "{loan} 号贷款：这一期不用再还", **values)
+        return ["STATUS:CANCELLED", f"SUMMARY:{_escape(over)}"]
+    summary = _escape(say("Loan {loan}: {amount}", "{loan} 号贷款：应还 {amount}", **values))
+    more = say(
+        "Instalment {number} of {count}, {amount} left to pay.",
+        "第 {number} 期，共 {count} 期，还需归还 {amount}。",
+        **values,
+    )
+    alarm = ["BEGIN:VALARM", "ACTION:DISPLAY", f"DESCRIPTION:{summary}", f"TRIGGER:{REMINDER}", "END:VALARM"]
+    return ["STATUS:CONFIRMED", f"SUMMARY:{summary}", f"DESCRIPTION:{_escape(more)}", *alarm]
 
 
 def fold(line: str) -> str:

@@ -78,7 +78,7 @@ COMMANDS = {
     "savings": "savings:savings_app",
     "shares": "membership:shares_app",
     "sponsor": "sponsors:sponsor_app",
-    "statement": "cash:show_statement",
+    "statement": "statements:show_statement",
     "treasury": "board:treasury_app",
     "undelegate": "votes:undelegate",
     "verify": "verifying:verify_app",

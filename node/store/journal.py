@@ -15,14 +15,17 @@ from struct import iter_unpack
 
 from node.books.postings import NO_ROWS, AccountRecord, Posting, decode_posting, format_day, read_record, roll
 from node.store.environment import Peek
-from node.store.history import JOURNAL_ACCOUNT_BYTES, JOURNAL_ENTRY_BYTES, JOURNAL_KEY_BYTES
+from node.store.history import JOURNAL_ACCOUNT_BYTES, JOURNAL_ENTRY_BYTES, JOURNAL_KEY_BYTES, load_receipt
 from node.store.packing import unpack_item
+from node.store.records import TxPlace
 from node.store.store import Store
 from node.store.tables import JOURNAL, JOURNAL_RUNS
+from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, TOTAL
 from protocol.errors import Rejected
 from protocol.money import compute_day
 from protocol.params import AMOUNT_MAX
+from protocol.types import Height, TxId
 from protocol.vm.view import StateReader, View
 
 _ENTRY = f"{JOURNAL_ENTRY_BYTES}s"
@@ -59,6 +62,11 @@ def walk_moves(peek: Peek, state: StateReader) -> Iterator[Posting]:
     for posting, _ in walk_postings(peek):
         if not posting.is_credit or load_record(state, posting.contra).flags & NO_HISTORY:
             yield posting
+
+
+def read_receipt(peek: Peek, height: int, index: int) -> Receipt:
+    """Read the receipt of the transaction, or of the run of a job, that a row names."""
+    return decode_receipt(load_receipt(peek, TxPlace(Height(height), index, TxId(b""))))
 
 
 def load_record(state: StateReader, account: bytes) -> AccountRecord:

@@ -19,6 +19,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.keywrap import InvalidUnwrap, aes_key_unwrap, aes_key_wrap
 
+from node.books.memo_text import SEALED_PREFIX
 from node.errors import OperationError
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
@@ -26,7 +27,7 @@ from protocol.errors import Rejected
 from protocol.params import MEMO_BYTES_MAX
 from protocol.types import Address, PublicKey
 
-PREFIX: Final = b"\xff\x01"
+PREFIX: Final = SEALED_PREFIX
 READERS_MAX: Final = 3
 """Payer, payee, auditor."""
 KEY_BYTES: Final = 16

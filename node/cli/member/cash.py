@@ -1,4 +1,4 @@
-"""Cash over the counter, payments that wait or come back every month, and the statement of an account."""
+"""Cash over the counter, and payments that wait or come back every month."""
 
 from typing import Any
 
@@ -11,18 +11,15 @@ from node.cli.member.acting import (
     ask,
     ask_all,
     describe_receipt,
-    name_of,
     open_actor,
-    open_words,
 )
 from node.cli.member.member_session import session
-from node.cli.member.statements import verify_statement
 from node.cli.member.typed import NOTHING, find_method, pin_program
 from node.cli.payments import read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.rpc.amounts import format_amount
 from protocol import codec
-from protocol.addresses import format_address, parse_address
+from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.types import Address
 from protocol.vm.program import literal
@@ -247,51 +244,3 @@ def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
 def retry_order(order: int, /, *, dry_run: bool = False) -> None:
     """Let an order run again that failed too often and waits in quarantine."""
     act_and_show([("sched.retry", [str(order)])], dry_run=dry_run)
-
-
-def show_statement(
-    *, currency: str = "", limit: int = 20, verify: bool = False, from_day: str = "", to_day: str = ""
-) -> None:
-    """Show what was posted to your balance, newest first, with the balance after it.
-
-    Args:
-        currency: Its symbol; the first currency of the chain without it.
-        limit: Most lines.
-        verify: Fetch the whole statement and check it on this machine; oldest first, by days.
-        from_day: With --verify: first day to show, such as 2026-07-01.
-        to_day: With --verify: last day to show.
-    """
-    if verify:
-        verify_statement(currency=currency, from_day=from_day, to_day=to_day)
-        return
-    client, chain = session.client(), session.home.chain()
-    words = open_words(client, chain.genesis)
-    asset = words.find_asset(currency)
-    account = format_address(session.me()[1], chain.hrp)
-    rows = client.call("assets_statement", address=account, asset=asset.number, limit=min(limit, 200))[
-        "value"
-    ]
-    lines = [
-        f"{words.show_time(row['time'])}  {'-' if row['side'] == DEBIT else '+'}"
-        f"{format_amount(int(row['amount']), asset.decimals):>12}  {_contra(row):<20} "
-        f"{format_amount(int(row['balance']), asset.decimals):>14}"
-        for row in rows
-    ]
-    session.terminal.show(rows, "\n".join(lines) or "nothing yet")
-
-
-def _contra(row: dict[str, Any]) -> str:
-    """Say who is on the other side: a contact, a contract, or a class of the books."""
-    names = {
-        1010: "bank",
-        1020: "cashier",
-        2040: "set aside",
-        3010: "shares",
-        4020: "fee",
-        5020: "treasury",
-        3030: "fund",
-    }
-    known = names.get(row["contraClass"])
-    if known in ("bank", None, "cashier"):
-        return name_of(parse_address(row["contraOwner"])[1])
-    return known

@@ -1,7 +1,11 @@
 """Private memos: publish the key with which others seal them for you, and read those that you may."""
 
+from collections.abc import Callable
+from functools import cache
+
 from cyclopts import App
 
+from node.books.memo_text import show_line, show_memo
 from node.cli.member.acting import act, describe_receipt, open_actor
 from node.cli.member.member_session import session
 from node.cli.rpc_client import RpcClient
@@ -37,14 +41,14 @@ def publish(*, dry_run: bool = False) -> None:
 
 @memo_app.command
 def read(tx_id: str, /) -> None:
-    """Read the private memos of a transaction that are for you.
+    """Read the memos of a transaction: public ones, and the private ones that are for you.
 
     Args:
         tx_id: Of the payment.
     """
     name, _ = session.me()
     answer = session.client().call("tx_getReceipt", id=tx_id)
-    view = derive_view_key(_load_secret(name))
+    view = cache(lambda: derive_view_key(_load_secret(name)))  # Only a private memo needs the passphrase.
     events = decode_receipt(bytes.fromhex(str(answer["receipt"]["raw"])[2:])).events
     found = [text for event in events if (text := _open(event, view)) is not None]
     if not found:
@@ -54,17 +58,19 @@ def read(tx_id: str, /) -> None:
             "use the key of payer, payee or auditor: coop --as NAME memo read",
             "memo.not_for_you",
         )
-    session.terminal.show({"memos": found}, "\n".join(found))
+    session.terminal.show({"memos": found}, "\n".join(map(show_line, found)))
 
 
-def _open(event: Event, view: SecretKey) -> str | None:
+def _open(event: Event, view: Callable[[], SecretKey]) -> str | None:
     if (event.contract, event.event) != (assets.CONTRACT.id, TRANSFERRED.id):
         return None
     payer, payee, *_, memo = event.fields
     assert isinstance(payer, bytes) and isinstance(payee, bytes), "a proven event is of its schema"
-    if not isinstance(memo, bytes) or not is_private(memo):
+    if not isinstance(memo, bytes) or not memo:
         return None
-    return open_memo(memo, view, Address(payer), Address(payee))
+    if not is_private(memo):
+        return show_memo(memo, "")
+    return open_memo(memo, view(), Address(payer), Address(payee))
 
 
 def seal_for(client: RpcClient, name: str, text: str, payer: Address, payee: Address, auditor: str) -> bytes:

@@ -1,199 +1,86 @@
-"""Statements that trust no node, and exports made from them.
+"""`coop statement` and `coop export`: the postings of a member's balance or savings, for people and programs.
 
-The rows of a statement come from any node; what proves them is one record of the state, under a header that a
-quorum signed (`node/books/postings.py`). So an export of one's own account is made here, from proven rows.
+An export is made on this machine, from what `statement_proof.py` has checked.
 """
 
-from dataclasses import dataclass
+from dataclasses import replace
+from functools import cache
 from pathlib import Path
-from typing import Any, Final
+from typing import Any
 
-import msgspec
-
-from node.books import beancount_form, camt053, csv_form
-from node.books.export import AccountExport, Asset, Place
-from node.books.postings import AccountRecord, Posting, check_statement, read_record
-from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
-from node.cli.member.member_session import session
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure, failure_of_rejection
+from node.books.export import AccountExport, Asset, Days, Place
+from node.books.memo_text import SEALED_PREFIX
+from node.books.postings import Posting, asset_of, decode_posting, format_day, owner_of
+from node.books.wording import PAYMENT, describe, is_personal, name_party, tell_memo
+from node.cli.columns import line_up
+from node.cli.exporting import read_days, read_form, save_export
+from node.cli.member.acting import ask, name_of, open_words
+from node.cli.member.epoch_chain import read_hex
+from node.cli.member.member_session import say, session
+from node.cli.member.statement_proof import (
+    PAGE_ROWS,
+    ProvenStatement,
+    fetch_remarks,
+    fetch_statement,
+    open_pages,
+)
+from node.cli.payments import find_asset
+from node.cli.terminal import Failure
 from node.rpc.amounts import format_amount
-from protocol.addresses import format_address
-from protocol.chain.block import Header
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, account_key
+from node.typed_input import read_number, straighten
+from protocol.addresses import format_address, format_tx_id
+from protocol.contracts.ledger.accounts import (
+    MEMBER_FREE,
+    SIDE_CREDIT,
+    SIDE_DEBIT,
+    account_key,
+    read_account_key,
+)
 from protocol.errors import Code, Rejected
-from protocol.light import verify_state
-from protocol.merkle.proof import PAGE_BYTES_MAX, SIBLINGS_BYTES, StateProof
-from protocol.params import JOURNAL_ROW_BYTES_MAX, STATE_VALUE_BYTES_MAX
+from protocol.params import JOURNAL_ROW_BYTES_MAX, MEMO_BYTES_MAX
+from protocol.types import TxId
 
-PAGE_ROWS: Final = 200
-FORMS: Final = ("csv", "camt053", "beancount")
+_BEHIND_ALL_ROWS = (1 << 48) - 1
 
 
-@dataclass(frozen=True, slots=True)
-class ProvenStatement:
-    """The whole journal of an account, proven by the record at a height."""
-
-    account: bytes
-    postings: tuple[Posting, ...]
-    header: Header
-    signers: tuple[str, ...]
-
-
-def fetch_statement(client: RpcClient, account: bytes, hrp: str, epochs: EpochChain) -> ProvenStatement:
-    """Fetch an account's whole journal and check it here.
-
-    Raises:
-        Failure: the node does not answer, or what it says does not hold.
-        Rejected: BAD_PROOF, MALFORMED.
-    """
-    question = {
-        "address": format_address(account[:20], hrp),  # type: ignore[arg-type]
-        "accountClass": int.from_bytes(account[20:22], "big"),
-        "asset": int.from_bytes(account[22:26], "big"),
-        "sub": int.from_bytes(account[26:], "big"),
-        "limit": PAGE_ROWS,
-    }
-    page = client.call("member_getStatement", **question, prove=True)
-    header, record, signers = _check_record(page["proof"], account, epochs)
-    raws = [str(row["raw"]) for row in page["rows"]]
-    while len(raws) < record.sequence and page["rows"]:
-        page = client.call("member_getStatement", **question, first=len(raws) + 1)
-        raws += [str(row["raw"]) for row in page["rows"]]
-    rows = [read_hex(raw, JOURNAL_ROW_BYTES_MAX) for raw in raws[: record.sequence]]
-    return ProvenStatement(account, check_statement(account, rows, record), header, signers)
-
-
-def _check_record(
-    proof: dict[str, Any], account: bytes, epochs: EpochChain
-) -> tuple[Header, AccountRecord, tuple[str, ...]]:
-    header, value, signers = check_record_proof(proof, ACCOUNT.prefix + account, epochs)
-    return header, read_record(account, value), signers
-
-
-def check_record_proof(
-    proof: dict[str, Any], key: bytes, epochs: EpochChain
-) -> tuple[Header, bytes | None, tuple[str, ...]]:
-    """Check what a node shows of one record of the state; returns its bytes and who certified them.
-
-    Raises:
-        Failure: the epochs do not follow from genesis.
-        Rejected: BAD_PROOF, MALFORMED.
-    """
-    epochs.follow(msgspec.convert(proof["seals"], list[Seal]))
-    final = read_proof(str(proof["header"]), str(proof["certificate"]))
-    trust = epochs.check(final)
-    value = None if proof["value"] is None else read_hex(str(proof["value"]), STATE_VALUE_BYTES_MAX)
-    siblings = tuple(read_hex(str(level), SIBLINGS_BYTES) for level in proof["siblings"])
-    path = StateProof.from_value((read_hex(str(proof["page"]), PAGE_BYTES_MAX), siblings))
-    verify_state(trust, final.header, final.certificate, key, value, path)
-    signers = tuple(trust.record.validators[i].operator for i in final.certificate.signer_indexes())
-    return final.header, value, signers
-
-
-def load_own_statement(currency: str) -> tuple[ProvenStatement, Place, Asset]:
-    """Fetch and check the statement of the balance of the key that acts.
-
-    Raises:
-        Failure: as `fetch_statement`; a proof that does not hold is one, too.
-    """
-    client, chain, epochs = session.client(), session.home.chain(), session.home.epochs()
-    assets: list[dict[str, Any]] = client.call("assets_assets", after=0)["value"]
-    found = [item for item in assets if not currency or item["symbol"] == currency.upper()]
-    if not found:
-        raise Failure(
-            f"There is no currency {currency[:12]} here.",
-            f"this chain has: {', '.join(str(item['symbol']) for item in assets) or 'none'}.",
-            "use one of them",
-            "E1233 ledger.asset",
-        )
-    number = int(found[0]["asset"])
-    asset = Asset(str(found[0]["symbol"]), int(found[0]["decimals"]))
-    account = account_key(session.me()[1], MEMBER_FREE, number)
-    try:
-        statement = fetch_statement(client, account, chain.hrp, epochs)
-    except Rejected as rejected:
-        raise failure_of_rejection(rejected, session.terminal.language) from None
-    session.home.save_epochs(epochs)
-    genesis, header = chain.genesis, statement.header
-    place = Place(
-        genesis.name,
-        chain.hrp,
-        genesis.utc_offset_seconds,
-        {number: asset},
-        header.height,
-        header.time_ms // 1_000,
-    )
-    return statement, place, asset
-
-
-def cut_days(statement: ProvenStatement, place: Place, from_day: str, to_day: str) -> AccountExport:
-    """Take the postings of a stretch of days, both ends included, out of a whole statement."""
-    days = [(place.day(posting.time), posting) for posting in statement.postings]
-    opening = next((p.balance for day, p in reversed(days) if from_day and day < from_day), 0)
-    inside = [p for day, p in days if (not from_day or day >= from_day) and (not to_day or day <= to_day)]
-    return AccountExport(statement.account, opening, inside)
-
-
-def write_form(form: str, export: AccountExport, place: Place) -> str:
-    """Write an export in a form.
-
-    Raises:
-        Failure: there is no such form.
-        Rejected: LIMIT: the form cannot hold it.
-    """
-    match form:
-        case "csv":
-            return csv_form.write_account(export, place)
-        case "camt053":
-            return camt053.write_account(export, place)
-        case "beancount":
-            return beancount_form.write_account(export, place)
-    raise Failure(
-        "Nothing was exported.",
-        f"there is no form {form[:20]!r}.",
-        f"use {', '.join(FORMS)}",
-        "cli.usage",
-        Exit.USAGE,
-    )
-
-
-def verify_statement(*, currency: str = "", from_day: str = "", to_day: str = "") -> None:
-    """Show your whole statement, checked on this machine: one record of the state proves every row.
+def show_statement(
+    *,
+    currency: str = "",
+    limit: int = 20,
+    verify: bool = False,
+    from_day: str = "",
+    to_day: str = "",
+    savings: int | None = None,
+) -> None:
+    """Show what was posted to your balance, newest first, with the balance after it.
 
     Args:
         currency: Its symbol; the first currency of the chain without it.
-        from_day: First day to show, such as 2026-07-01.
-        to_day: Last day to show.
+        limit: Most lines, 1 to 200.
+        verify: Fetch the whole statement and check it on this machine; oldest first, by days.
+        from_day: First day, such as 2026-07-01.
+        to_day: Last day.
+        savings: Number of a savings account, in place of your balance.
     """
-    statement, place, asset = load_own_statement(currency)
-    shown = cut_days(statement, place, from_day, to_day)
-    lines = [
-        f"{place.day(p.time)} {place.clock(p.time)}  {'+' if p.signed >= 0 else '-'}"
-        f"{format_amount(p.amount, asset.decimals):>14}  {place.account(p.contra):<52} "
-        f"{format_amount(p.balance, asset.decimals):>16}"
-        for p in shown.postings
-    ]
+    limit = read_number(min(limit, PAGE_ROWS), 1, PAGE_ROWS, "--limit")
+    account, place = _open_account(currency, savings)
+    days = read_days(from_day, to_day, place.day(place.time))
+    if verify:
+        _show_proven(*_prove(account, place, days))
+        return
+    postings, older = _fetch_newest(account, place, days, limit)
     session.terminal.show(
-        {
-            "valid": True,
-            "height": statement.header.height,
-            "rows": len(statement.postings),
-            "opening": str(shown.opening),
-            "closing": str(shown.closing),
-            "signers": list(statement.signers),
-        },
-        "\n".join(
-            [
-                f"opening {format_amount(shown.opening, asset.decimals, asset.symbol)}",
-                *lines,
-                f"closing {format_amount(shown.closing, asset.decimals, asset.symbol)}",
-                f"All {len(statement.postings):,} rows of the account are proven by its record at height "
-                f"{statement.header.height:,}, signed by {', '.join(statement.signers)}.",
-                *session.home.epochs().explain_trust(statement.header.epoch),
-            ]
-        ),
+        [_row_json(posting, place) for posting in postings],
+        lambda: _show_rows(postings, place) or say("nothing yet", "暂无记录"),
     )
+    if older and (from_day or limit == PAGE_ROWS):
+        session.terminal.note(
+            say(
+                "{count:,} more before these; all of them: --verify",
+                "前面还有 {count:,} 笔，查看全部请加：--verify",
+                count=older,
+            )
+        )
 
 
 def export_statement(
@@ -204,27 +91,193 @@ def export_statement(
     from_day: str = "",
     to_day: str = "",
     out: Path | None = None,
+    savings: int | None = None,
 ) -> None:
     """Write your statement for other programs, from rows that are checked on this machine.
 
     Args:
-        form: csv, camt053 or beancount.
+        form: csv, camt053, beancount or ofx.
         currency: Its symbol; the first currency of the chain without it.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
         out: File to write; to the screen without it.
+        savings: Number of a savings account, in place of your balance.
     """
-    statement, place, _ = load_own_statement(currency)
-    export = cut_days(statement, place, from_day, to_day)
+    from node.books.forms import FORMS
+
+    write = FORMS[read_form(form, FORMS)]
+    account, place = _open_account(currency, savings)
+    _, export, place = _prove(account, place, read_days(from_day, to_day, place.day(place.time)))
     try:
-        text = write_form(form, export, place)
+        text = write(export, place)
     except Rejected as rejected:
-        assert rejected.code == Code.LIMIT
-        raise failure_of_rejection(rejected, session.terminal.language) from None
+        raise Failure("Nothing was exported.", f"{rejected.detail}.", "use csv", "export.form") from None
+    rows = len(export.postings)
     if out is None:
-        session.terminal.show({"rows": len(export.postings), "text": text}, text.rstrip("\n"))
+        session.terminal.show({"rows": rows, "text": text}, text)
         return
-    out.write_text(text, encoding="utf-8", newline="")
+    save_export(out, text)
     session.terminal.show(
-        {"rows": len(export.postings), "file": str(out)}, f"{len(export.postings):,} rows in {out}"
+        {"rows": rows, "file": str(out)},
+        say("{rows:,} rows in {file}", "已把 {rows:,} 笔写入 {file}", rows=rows, file=out),
     )
+
+
+def _open_account(currency: str, savings: int | None) -> tuple[bytes, Place]:
+    """Return the account that was asked for, with its asset and the time as the node tells them."""
+    client, chain = session.client(), session.home.chain()
+    genesis, words = chain.genesis, open_words(client, chain.genesis)
+    if savings is None:
+        asset = find_asset(client, straighten(currency) or None)
+        account = account_key(session.me()[1], MEMBER_FREE, asset.number)
+    else:
+        from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS, TERM, TERM_DEPOSIT
+
+        kept = ask(client, "savings_account", account=read_number(savings, 1, (1 << 32) - 1))
+        product = ask(client, "savings_product", product=kept["product"])
+        asset = words.asset(product["asset"])
+        account = account_key(
+            ADDRESS_OF, TERM_DEPOSIT if product["kind"] == TERM else SAVINGS, asset.number, savings
+        )
+    assets = {asset.number: Asset(asset.symbol, asset.decimals)}
+    return account, Place(
+        genesis.name,
+        chain.hrp,
+        genesis.utc_offset_seconds,
+        assets,
+        0,
+        words.now,
+        genesis.compute_hash(),
+        say,
+        cache(name_of),
+    )
+
+
+def _fetch_newest(account: bytes, place: Place, days: Days, limit: int) -> tuple[list[Posting], int]:
+    """Return the newest postings of some days on the node's word, and how many it has before them."""
+    ask_page = open_pages(session.client(), account, place.hrp)
+    ends = {"fromDay": days.first, "toDay": days.last}
+    stretch = ask_page(
+        first=_BEHIND_ALL_ROWS, **{end: format_day(day) for end, day in ends.items() if day is not None}
+    )
+    oldest, last = stretch["firstRow"], stretch["lastRow"]
+    first = max(oldest, last - limit + 1)
+    rows = ask_page(first=first, limit=last - first + 1)["rows"] if first <= last else []
+    postings = [
+        replace(
+            decode_posting(account, row["sequence"], read_hex(row["raw"], JOURNAL_ROW_BYTES_MAX)),
+            memo=read_hex(row["memoRaw"], MEMO_BYTES_MAX),
+            is_reversal=row["isReversal"],
+            receipt_id=read_hex(row["receipt"] or "0x", 32),
+        )
+        for row in reversed(rows)
+    ]
+    return postings, first - oldest
+
+
+def _prove(account: bytes, claimed: Place, days: Days) -> tuple[ProvenStatement, AccountExport, Place]:
+    """Fetch and check a statement; returns it, its part in some days, and the place that is proven."""
+    client, epochs = session.client(), session.home.epochs()
+    statement = fetch_statement(client, account, claimed.hrp, epochs)
+    if statement.asset != claimed.asset(asset_of(account)):
+        raise Rejected(Code.BAD_PROOF, "statement: the currency is not the one that the state proves")
+    session.home.save_epochs(epochs)
+    place = replace(claimed, height=statement.header.height, time=statement.header.time_ms // 1_000)
+    before, inside, _ = place.split(days, statement.postings)
+    inside = fetch_remarks(client, statement, inside, epochs)
+    return statement, AccountExport(account, before[-1].balance if before else 0, inside, days), place
+
+
+def _show_proven(statement: ProvenStatement, export: AccountExport, place: Place) -> None:
+    asset = statement.asset
+    first, last = map(place.day, place.find_period(export.days, export.postings))
+    opening, closing = [
+        format_amount(minor, asset.decimals, asset.symbol) for minor in (export.opening, export.closing)
+    ]
+    lines = [
+        say("opening {amount} on {day}", "{day} 期初余额 {amount}", amount=opening, day=first),
+        _show_rows(list(export.postings), place),
+        say("closing {amount} on {day}", "{day} 期末余额 {amount}", amount=closing, day=last),
+        say(
+            "All {rows:,} rows of the account are proven by its record at height {height:,} of {day}, "
+            "signed by {signers}.",
+            "全部 {rows:,} 笔已核对，截至 {day}（区块 {height:,}），由 {signers} 签名确认。",
+            rows=len(statement.postings),
+            height=place.height,
+            day=place.day(place.time),
+            signers=say(", ", "、").join(statement.signers),
+        ),
+        *map(session.terminal.translate, session.home.epochs().explain_trust(statement.header.epoch)),
+    ]
+    session.terminal.show(
+        {
+            "valid": True,
+            "height": place.height,
+            "rows": len(statement.postings),
+            "opening": str(export.opening),
+            "closing": str(export.closing),
+            "signers": list(statement.signers),
+            "currency": asset.symbol,
+            "decimals": asset.decimals,
+            "fromDay": first,
+            "toDay": last,
+            "postings": [_row_json(posting, place) for posting in export.postings],
+        },
+        "\n".join(filter(None, lines)),
+    )
+
+
+def _show_rows(postings: list[Posting], place: Place) -> str:
+    """Write postings as a table; the memo stands last, so that it moves no figure."""
+    rows = []
+    for posting in postings:
+        decimals, memo = place.asset(asset_of(posting.account)).decimals, tell_memo(posting, place)
+        if posting.memo.startswith(SEALED_PREFIX):
+            memo += f" coop memo read {format_tx_id(TxId(posting.receipt_id))}"
+        when = f"{place.day(posting.time)} {place.clock(posting.time)[:5]}"
+        amount = ("+" if posting.signed >= 0 else "") + format_amount(posting.signed, decimals)
+        rows.append((when, amount, _say_what(posting, place), format_amount(posting.balance, decimals), memo))
+    return line_up(rows, right=(1, 3))
+
+
+def _say_what(posting: Posting, place: Place) -> str:
+    what = describe(posting, place)
+    if not is_personal(posting.contra) or not posting.height:
+        return what
+    party = name_party(posting.contra, place)
+    if not is_personal(posting.account):
+        return say("your account", "本人账户") if _is_own(posting.contra) else party
+    return (
+        party
+        if posting.code == PAYMENT
+        else say("{what}: {party}", "{what}：{party}", what=what, party=party)
+    )
+
+
+def _is_own(account: bytes) -> bool:
+    try:
+        return owner_of(account) == session.me()[1]
+    except Failure:  # An officer's token reads savings without a key.
+        return False
+
+
+def _row_json(posting: Posting, place: Place) -> dict[str, Any]:
+    """Return a row as the query `ledger.statement` has it, with its words."""
+    owner, contra_class, _, sub = read_account_key(posting.contra)
+    return {
+        "sequence": posting.sequence,
+        "time": posting.time,
+        "height": posting.height,
+        "index": posting.index,
+        "contraOwner": format_address(owner, place.hrp),
+        "contraClass": contra_class,
+        "contraSub": sub,
+        "side": SIDE_CREDIT if posting.is_credit else SIDE_DEBIT,
+        "amount": str(posting.amount),
+        "code": posting.code,
+        "ref": "0x" + posting.ref.hex(),
+        "balance": str(posting.balance),
+        "party": name_party(posting.contra, place),
+        "description": describe(posting, place),
+        "memo": tell_memo(posting, place),
+    }

@@ -25,7 +25,7 @@ from node.cli.member.deciding import (
 )
 from node.cli.member.decision_words import describe_program, title_of
 from node.cli.member.member_session import session
-from node.cli.member.statements import check_record_proof
+from node.cli.member.statement_proof import check_record_proof
 from node.cli.member.typed import NOTHING, Words, explain_kind, find_method, read_digest
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection

@@ -1,64 +1,54 @@
 """`coopd export`: the books of a node as CSV or beancount, whole or by days; reads the database only."""
 
-import re
 from collections import defaultdict
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Final
 
 from node.books import beancount_form, csv_form
-from node.books.export import Asset, Place
-from node.books.postings import Posting, read_record
+from node.books.export import Asset, Place, speak
+from node.books.postings import Posting, format_day, owner_of, read_record
+from node.books.remarks import add_remarks
+from node.cli.exporting import read_days, read_form, save_export
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.store.journal import by_place, find_first_whole_day, walk_moves
+from node.cli.terminal import Failure
+from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
 from node.store.state import StateView
 from node.store.store import Store
 from protocol.addresses import HRP_MAIN, HRP_TEST
+from protocol.chain.genesis import Genesis
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger.accounts import ACCOUNT, compute_balance
+from protocol.contracts.members.records import find_by_account
+from protocol.types import Address
 from protocol.vm.view import View
 
 FORMS: Final = ("csv", "beancount")
-_DAY: Final = re.compile(r"\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])", re.ASCII)
 
 
 def export_books(store_path: Path, form: str, out: Path, from_day: str, to_day: str) -> None:
     """Write the journal of the books to a file.
 
     Raises:
-        Failure: there is no such form; the node lacks the first days that were asked for.
-        OperationError: those of opening a store.
+        Failure: the node lacks the first days that were asked for.
+        OperationError: a form or day that cannot be read; those of the store and of the file.
     """
-    if form not in FORMS:
-        raise Failure(
-            "Nothing was exported.",
-            f"there is no form {form[:20]!r} for whole books.",
-            f"use {' or '.join(FORMS)}",
-            "cli.usage",
-            Exit.USAGE,
-        )
-    for day in (from_day, to_day):
-        if day and not _DAY.fullmatch(day):
-            raise Failure(
-                "Nothing was exported.",
-                f"{day[:20]!r} is no day.",
-                "write it as in 2026-07-31",
-                "cli.usage",
-                Exit.USAGE,
-            )
+    form, say = read_form(form, FORMS), speak(session.terminal.language)
     store = Store.open(store_path, readonly=True)
     try:
         first_day = find_first_whole_day(store)
-        if from_day < first_day:
-            raise _days_missing(first_day)
         text, rows = write_books(store, form, from_day, to_day)
     finally:
         store.close()
-    out.write_text(text, encoding="utf-8", newline="")
-    begins = f"\nThis node has the books from {first_day} on." if first_day else ""
+    save_export(out, text)
+    lines = [say("{rows:,} movements in {file}", "已把 {rows:,} 笔分录写入 {file}", rows=rows, file=out)]
+    if first_day:
+        lines.append(
+            say("This node has the books from {day} on.", "本节点的账簿从 {day} 起完整。", day=first_day)
+        )
     session.terminal.show(
-        {"rows": rows, "file": str(out), "completeFrom": first_day or None},
-        f"{rows:,} movements in {out}{begins}",
+        {"rows": rows, "file": str(out), "completeFrom": first_day or None}, "\n".join(lines)
     )
 
 
@@ -67,25 +57,42 @@ def write_books(store: Store, form: str, from_day: str = "", to_day: str = "") -
 
     *Cost*: about 20 us and 1 KiB of memory a movement.
     """
-    genesis = store.genesis()
+    genesis, first_day = store.genesis(), find_first_whole_day(store)
     with store.journal_walk() as (peek, state):
-        head = state.head
-        hrp = HRP_TEST if genesis.is_dev else HRP_MAIN
-        offset, assets = genesis.utc_offset_seconds, _list_assets(state)
-        place = Place(genesis.name, hrp, offset, assets, head.height, head.time_ms // 1_000)
-
-        every = sorted(walk_moves(peek, state), key=by_place)
-        balances = _load_balances(state)
-    moves = [
-        move
-        for move in every
-        if from_day <= place.day(move.time) and (not to_day or place.day(move.time) <= to_day)
-    ]
+        place = _find_place(genesis, state)
+        days = read_days(from_day, to_day, place.day(place.time))
+        if format_day(days.first or 0) < first_day:
+            raise _days_missing(first_day)
+        _, moves, later = place.split(days, sorted(walk_moves(peek, state), key=by_place))
+        moves = list(add_remarks(moves, partial(read_receipt, peek)))
+        place = replace(place, name_of=_name_members(state, moves, place).get)
+        closings = _take_back(_load_balances(state), later)
     if form == "csv":
         return csv_form.write_journal(moves, place), len(moves)
-    openings = _take_back(balances, [move for move in every if place.day(move.time) >= from_day])
-    closings = _take_back(balances, [move for move in every if to_day and place.day(move.time) > to_day])
-    return beancount_form.write_journal(moves, place, openings, closings), len(moves)
+    return beancount_form.write_journal(moves, place, _take_back(closings, moves), closings, days), len(moves)
+
+
+def _find_place(genesis: Genesis, state: StateView) -> Place:
+    return Place(
+        genesis.name,
+        HRP_TEST if genesis.is_dev else HRP_MAIN,
+        genesis.utc_offset_seconds,
+        _list_assets(state),
+        state.head.height,
+        state.head.time_ms // 1_000,
+        say=speak(session.terminal.language),
+    )
+
+
+def _name_members(state: StateView, moves: list[Posting], place: Place) -> dict[Address, str]:
+    """Name owners by their numbers as members, else by address: the books hold no names of people."""
+    names = {}
+    for owner in {owner_of(account) for move in moves for account in (move.account, move.contra)}:
+        number = find_by_account(View(state), owner)
+        names[owner] = (
+            place.owner(owner) if number is None else place.say("member {n}", "{n} 号社员", n=number)
+        )
+    return names
 
 
 def _load_balances(state: StateView) -> dict[bytes, int]:

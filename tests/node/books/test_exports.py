@@ -14,8 +14,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.books import beancount_form, camt053, csv_form
-from node.books.export import AccountExport, Asset, Place, show_ref, write_amount
+from node.books import bank_xml, beancount_form, camt053, csv_form, ofx
+from node.books.export import AccountExport, Asset, Days, Place, show_ref, write_amount
 from node.books.postings import Posting, check_statement, read_record
 from node.cluster.founding import CURRENCY_NUMBER, demo_address
 from node.store.journal import by_place, walk_moves
@@ -111,7 +111,7 @@ def test_no_reference_becomes_a_formula_or_breaks_a_form(books: Books, ref: byte
 def test_texts_stay_one_cell_and_are_never_a_formula(text: str) -> None:
     safe = csv_form.safe_text(text)
     assert not safe.startswith(("=", "+", "-", "@", "\t", "\r", "\n")) and safe.endswith(text)
-    document = ET.fromstring(f"<a>{_escape(camt053.clean_text(text, 35))}</a>")
+    document = ET.fromstring(f"<a>{_escape(bank_xml.clean_text(text, 35))}</a>")
     assert len(document.text or "") <= 35
 
 
@@ -158,7 +158,7 @@ def test_camt_holds_balances_and_entries_that_add_up(books: Books) -> None:
     )
     order = [child.tag.split("}")[1] for child in entries[0]]
     wanted = ["NtryRef", "Amt", "CdtDbtInd", "Sts", "BookgDt", "ValDt", "AcctSvcrRef", "BkTxCd", "NtryDtls"]
-    assert order == wanted
+    assert order == [*wanted, "AddtlNtryInf"]
     for path, length in (
         ("c:GrpHdr/c:MsgId", 35),
         ("c:Stmt/c:Acct/c:Id/c:Othr/c:Id", 34),
@@ -174,7 +174,7 @@ def test_camt_holds_balances_and_entries_that_add_up(books: Books) -> None:
 def test_camt_of_other_assets(books: Books) -> None:
     export, place = hostile(books, symbol="RICE")
     root = ET.fromstring(camt053.write_account(export, place))
-    assert root.findtext(".//c:Acct/c:Ccy", None, NS) == camt053.NO_CURRENCY
+    assert root.findtext(".//c:Acct/c:Ccy", None, NS) == bank_xml.NO_CURRENCY
     assert (root.findtext(".//c:Acct/c:Nm", None, NS) or "").startswith("RICE ")
     fine = replace(place, assets={1: Asset("FINE", camt053.DECIMALS_MAX)})
     assert camt053.write_account(export, fine)
@@ -188,6 +188,65 @@ def test_an_account_without_postings_has_a_statement(books: Books) -> None:
     root = ET.fromstring(camt053.write_account(empty, books.place))
     assert len(root.findall(".//c:Bal", NS)) == 2 and not root.findall(".//c:Ntry", NS)
     assert csv_form.write_account(empty, books.place).count("\n") == 1
+
+
+def test_camt_tells_accounts_periods_co_ops_and_entries_apart(books: Books) -> None:
+    def names(path: str, export: AccountExport, place: Place = books.place) -> list[str | None]:
+        return [one.text for one in ET.fromstring(camt053.write_account(export, place)).findall(path, NS)]
+
+    kinds = ((MEMBER_FREE, 1, 0), (3010, 1, 0), (MEMBER_FREE, 2, 0), (MEMBER_FREE, 1, 1))
+    exports = [AccountExport(account_key(demo_address("ada"), *kind), 0, ()) for kind in kinds]
+    assert len({names(".//c:Acct//c:Othr/c:Id", export)[0] for export in exports}) == len(kinds)
+    marks = [names(".//c:MsgId", export)[0] for export in (*exports, AccountExport(ADA, 0, (), Days(1, 2)))]
+    marks += names(".//c:MsgId", exports[0], replace(books.place, genesis_hash=b"other"))
+    assert len(set(marks)) == len(marks)
+    together = [replace(posting, height=1, index=0) for posting in books.ada.postings]
+    assert len(set(names(".//c:AcctSvcrRef", AccountExport(ADA, 0, together)))) == len(together)
+
+
+@pytest.mark.parametrize(
+    ("asset", "minor", "written"),
+    [
+        (Asset("CNY", 2), 10**camt053.DIGITS_MAX - 1, "9999999999999999.99"),
+        (Asset("CNY", 4), 12_300, "1.23"),
+        (Asset("JPY", 2), 500, "5"),
+    ],
+)
+def test_camt_refuses_an_amount_that_it_would_have_to_round(
+    books: Books, asset: Asset, minor: int, written: str
+) -> None:
+    place = replace(books.place, assets={1: asset})
+    assert f">{written}</Amt>" in camt053.write_account(AccountExport(ADA, minor, ()), place)
+    with pytest.raises(Rejected, match="18 digits"):
+        camt053.write_account(AccountExport(ADA, minor + 1, ()), place)
+
+
+def test_camt_keeps_all_of_a_long_memo(books: Books) -> None:
+    long = AccountExport(ADA, 0, [replace(books.ada.postings[1], memo=b"x" * 141)])
+    found = ET.fromstring(camt053.write_account(long, books.place)).findall(".//c:Ustrd", NS)
+    assert [one.text for one in found] == ["x" * 140, "x"]
+
+
+# --- OFX
+
+
+def test_ofx_adds_up_to_its_balance(books: Books) -> None:
+    root = ET.fromstring(ofx.write_account(books.ada, books.place))
+    assert sum(Decimal(one.text) for one in root.iter("TRNAMT")) == Decimal(root.findtext(".//BALAMT"))
+    assert len({one.text for one in root.iter("FITID")}) == len(books.ada.postings)
+
+
+@pytest.mark.parametrize("minutes", [480, 330, -210, 0])
+@pytest.mark.parametrize("clock", [(0, 0), (23, 59)])
+def test_ofx_has_the_right_day_and_moment_in_any_zone(
+    books: Books, minutes: int, clock: tuple[int, int]
+) -> None:
+    moment = datetime(2040, 4, 1, *clock, tzinfo=timezone(timedelta(minutes=minutes)))
+    place = replace(books.place, utc_offset_seconds=minutes * 60, time=int(moment.timestamp()))
+    written = ET.fromstring(ofx.write_account(AccountExport(ADA, 0, ()), place)).findtext(".//DTASOF")
+    digits, hours = written.removesuffix(":LOC]").split(".000[")
+    assert digits.startswith("20400401")
+    assert datetime.strptime(f"{digits}{int(hours):+03d}00", "%Y%m%d%H%M%S%z") == moment
 
 
 # --- beancount

@@ -2,7 +2,9 @@
 
 import csv
 import io
+from dataclasses import replace
 
+from node.books.export import speak
 from node.books.schedule_form import (
     LINE_OCTETS_MAX,
     Schedule,
@@ -30,11 +32,19 @@ def test_what_is_not_paid_is_in_the_calendar_as_rfc_5545_wants_it() -> None:
     assert (
         lines[0] == "BEGIN:VCALENDAR" and lines[-2:] == ["END:VCALENDAR", ""] and "\n" not in "".join(lines)
     )
-    assert text.count("BEGIN:VEVENT") == text.count("END:VEVENT") == 1
+    assert text.count("BEGIN:VEVENT") == text.count("END:VEVENT") == 2
     assert "UID:loan-7-2@rice\\, 1" in lines and "DTSTAMP:20260107T010101Z" in lines
     assert "DTSTART;VALUE=DATE:20260201" in lines and "DTEND;VALUE=DATE:20260202" in lines
     assert "SUMMARY:Loan 7: 605.01 CNY" in lines
     assert all(len(line.encode()) <= LINE_OCTETS_MAX for line in lines)
+
+
+def test_what_is_paid_or_rescheduled_away_is_cancelled_and_the_rest_reminds() -> None:
+    text = write_icalendar(replace(SCHEDULE, height=9, former_rows=3), 0, speak("zh"))
+    paid, due, dropped = [event.split("\r\n") for event in text.split("BEGIN:VEVENT")[1:]]
+    for over in (paid, dropped):
+        assert {"STATUS:CANCELLED", "SEQUENCE:9"} <= set(over) and "BEGIN:VALARM" not in over
+    assert {"STATUS:CONFIRMED", "TRIGGER:-PT15H", "SUMMARY:7 号贷款：应还 605.01 CNY"} <= set(due)
 
 
 def test_a_line_is_folded_at_its_limit_and_never_within_a_character() -> None:

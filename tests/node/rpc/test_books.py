@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from node.books.camt053 import NAMESPACE
-from node.cli.member import statements
+from node.cli.member import statement_proof
 from node.cli.member.epoch_chain import EpochChain
-from node.cli.member.statements import fetch_statement
+from node.cli.member.statement_proof import fetch_statement
 from node.cluster.founding import CURRENCY_NUMBER, demo_address
 from node.rpc.methods import books
 from node.snapshot.folder import SnapshotFolder
@@ -74,7 +74,7 @@ def fetch(gateway: Any) -> Any:
 
 
 def test_a_statement_is_proven_by_one_record(gateway: Caller, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(statements, "PAGE_ROWS", 2)
+    monkeypatch.setattr(statement_proof, "PAGE_ROWS", 2)
     proven = fetch(gateway)
     assert proven.header.height == 6 and len(proven.signers) == 2 and len(proven.postings) > 4
 
@@ -116,12 +116,12 @@ def test_exports_hold_the_same_rows(gateway: Caller) -> None:
     total = gateway.call("member_getStatement", address=ADA)["rowsTotal"]
     texts = {
         form: gateway.call("audit_export", format=form, address=ADA)["text"]
-        for form in ("csv", "camt053", "beancount")
+        for form in ("csv", "camt053", "beancount", "ofx")
     }
     assert len(list(csv.DictReader(io.StringIO(texts["csv"])))) == total
     assert len(ET.fromstring(texts["camt053"]).findall(f".//{{{NAMESPACE}}}Ntry")) == total
-    assert texts["beancount"].count(" * ") == total
-    assert gateway.call("audit_export", format="ofx", address=ADA)["code"] == -32602
+    assert texts["beancount"].count(" * ") == texts["ofx"].count("<STMTTRN>") == total
+    assert gateway.call("audit_export", format="qif", address=ADA)["code"] == -32602
 
 
 def test_an_export_has_a_limit_that_is_told(gateway: Caller, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -146,6 +146,11 @@ def test_a_node_that_began_with_a_snapshot_says_that_it_lacks_the_beginning(
             assert refused["code"] == 1002 and refused["data"]["params"]["oldest"] == 6
         total = gateway.call("ledger_accounts", owner=ADA)["value"][0]["sequence"]
         assert gateway.call("member_getStatement", address=ADA, first=total + 1)["rows"] == []
+        assert gateway.call("audit_export", address=ADA, format="csv", fromDay="2000-01-01")["code"] == 1002
+        later = gateway.call("member_getStatement", address=ADA, fromDay="2199-12-31")
+        assert (
+            later["closing"] == gateway.call("assets_balance", address=ADA, asset=1)["value"]["posted"] != "0"
+        )
     finally:
         gateway.service.store.close()
         gateway.service.store = whole

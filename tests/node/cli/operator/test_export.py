@@ -1,6 +1,7 @@
 """`coopd export`: the whole books, and parts of them, add up to what the state says."""
 
 import csv
+import datetime
 import io
 import time
 from collections.abc import Iterator
@@ -14,10 +15,11 @@ from node.backup.folder import BackupFolder
 from node.backup.reading import make_store, open_backup
 from node.backup.writing import write_backup
 from node.cli.operator.export import FORMS, export_books, write_books
-from node.cli.terminal import Exit, Failure
+from node.cli.terminal import Failure
 from node.snapshot.folder import SnapshotFolder
 from node.snapshot.making import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
+from node.typed_input import BadInput
 from tests.node.job_chain import make_job_chain
 from tests.node.small_chain import SmallChain
 from tests.released.stored_books import ARCHIVES, unpack_books
@@ -68,15 +70,29 @@ def test_books_are_exported_to_a_file(tmp_path: Path) -> None:
     chain.store.close()
     export_books(tmp_path / "store", "csv", tmp_path / "books.csv", "", "")
     assert (tmp_path / "books.csv").read_bytes() == text.encode()
-    with pytest.raises(Failure):
+    with pytest.raises(BadInput):
         export_books(tmp_path / "store", "camt053", tmp_path / "books.xml", "", "")
 
 
-def test_a_day_is_written_in_one_way(tmp_path: Path) -> None:
-    for day in ("31.7.2026", "2026-7-31", "2026-13-01", "２０２６-07-31"):
-        with pytest.raises(Failure) as caught:
-            export_books(tmp_path / "store", "csv", tmp_path / "books.csv", day, "")
-        assert caught.value.code == Exit.USAGE
+def test_a_day_is_read_as_people_type_it(chain: SmallChain) -> None:
+    day = datetime.date.fromisoformat(read_csv(write_books(chain.store, "csv")[0])[-1]["date"])
+    typed = f"{day.day}.{day.month}.{day.year}", f"{day.year}年{day.month}月{day.day}日"
+    assert write_books(chain.store, "csv", *typed) == write_books(chain.store, "csv", str(day), str(day))
+    for days in (("2026-13-01", ""), ("", "2026-02-30"), ("01/04/2026", ""), ("2026-04-02", "2026-04-01")):
+        with pytest.raises(BadInput):
+            write_books(chain.store, "csv", *days)
+
+
+def test_movements_have_words_and_memos(chain: SmallChain) -> None:
+    chain.commit(chain.pay("ada", "bo", 5, "种子"))
+    row = read_csv(write_books(chain.store, "csv")[0])[-1]
+    assert (row["description"], row["memo"]) == ("payment", "种子")
+    assert '"种子"' in write_books(chain.store, "beancount")[0]
+
+
+def test_balances_are_asserted_after_the_last_day_of_the_period(chain: SmallChain) -> None:
+    text = write_books(chain.store, "beancount", "1999-12-01", "1999-12-31")[0]
+    assert {line[:10] for line in text.splitlines() if " balance " in line} == {"2000-01-01"}
 
 
 def test_books_that_begin_with_a_snapshot_say_where(tmp_path: Path) -> None:

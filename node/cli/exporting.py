@@ -1,0 +1,55 @@
+"""What the exports of members and of operators share: the form and the days that were typed, and the file."""
+
+import datetime
+from collections.abc import Collection
+from pathlib import Path
+
+from node.books.export import Days
+from node.errors import disk_errors
+from node.typed_input import BadInput, fold_name, read_date
+
+
+def read_form(text: str, forms: Collection[str]) -> str:
+    """Read the name of a form, also as CSV or camt.053.
+
+    Raises:
+        BadInput: it is none of them.
+    """
+    form = fold_name(text).replace(".", "")
+    if form not in forms:
+        raise BadInput(
+            "cli.usage",
+            "Nothing was exported.",
+            f"there is no form {text[:20]!r}.",
+            f"use {', '.join(forms)}",
+        )
+    return form
+
+
+def read_days(from_day: str, to_day: str, today: str) -> Days:
+    """Read the first and the last day of a statement; either may be left out.
+
+    Raises:
+        BadInput: one is no date, or they are the wrong way round.
+    """
+    first, last = [
+        read_date(text, datetime.date.fromisoformat(today)) if text else None for text in (from_day, to_day)
+    ]
+    if first and last and first > last:
+        raise BadInput(
+            "cli.bad_date",
+            "The period has no days.",
+            f"it begins on {first}, after its end on {last}.",
+            "exchange --from-day and --to-day",
+        )
+    return Days.between(first, last)
+
+
+def save_export(path: Path, text: str) -> None:
+    """Write an export with the line ends that it has.
+
+    Raises:
+        OperationError: export.disk.
+    """
+    with disk_errors("export.disk", "write the export"):
+        path.write_bytes(text.encode())

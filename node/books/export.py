@@ -7,6 +7,7 @@ units of the asset with its decimals. It does not know where postings come from.
 import datetime
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final, Protocol
 
 from node.books.postings import Posting, format_day
@@ -14,6 +15,9 @@ from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import read_account_key
 from protocol.money import SECONDS_PER_DAY, compute_day
 from protocol.types import Address
+
+_format_address: Final = lru_cache(4_096)(format_address)
+"""The checksum costs more than the rest of a row, and the same owners come again and again."""
 
 
 class Say(Protocol):
@@ -125,12 +129,12 @@ class Place:
     def owner(self, address: Address) -> str:
         """Write an owner by name, else by address."""
         name = None if self.name_of is None else self.name_of(address)
-        return name or format_address(address, self.hrp)
+        return name or _format_address(address, self.hrp)
 
     def account(self, account: bytes) -> str:
         """Write an account: address/class/sub."""
         owner, account_class, _, sub = read_account_key(account)
-        return f"{format_address(owner, self.hrp)}/{account_class}/{sub}"
+        return f"{_format_address(owner, self.hrp)}/{account_class}/{sub}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -77,6 +77,11 @@ CODES: Final = {
     3324: ("proceeds of collateral collected", "收取担保物处置款"),
     3326: ("loan {loan}: guarantor paid back", "{loan} 号贷款：归还担保人"),
 }
+_TAKEN_BACK: Final = {
+    (3102, _INTEREST_DUE): CODES[3104],
+    (3108, _PENALTY_DUE): ("loan {loan}: penalty taken back", "{loan} 号贷款：冲回罚息"),
+}
+"""Codes that are posted the other way round, too, with the class that is credited then."""
 _PAID_ON_LOAN: Final = {
     _INTEREST_DUE: ("loan {loan}: interest paid", "{loan} 号贷款：付利息"),
     _PENALTY_DUE: ("loan {loan}: penalty paid", "{loan} 号贷款：付罚息"),
@@ -115,6 +120,8 @@ def _choose_words(posting: Posting) -> tuple[str, str]:
         if credit == MEMBER_FREE:
             return "paid by contract {code}", "按 {code} 号规则收款"
         return "set aside in contract {code}", "按 {code} 号规则交存"
+    if (posting.code, credit) in _TAKEN_BACK:
+        return _TAKEN_BACK[posting.code, credit]
     if posting.code != _LOAN_MOVED:
         return CODES.get(posting.code, ("other entry, code {code}", "其他业务（{code}）"))
     if posting.is_reversal:

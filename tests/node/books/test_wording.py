@@ -51,6 +51,8 @@ def test_two_years_of_a_village_in_words(tmp_path: Path) -> None:
     text = write_books(store, "csv")[0]
     store.close()
     assert not re.search("other entry|contract|loan 0|account 0", text)
-    assert all(words in text for words in ("payment reversed", "charged off", "member 1,"))
+    assert all(
+        words in text for words in ("payment reversed", "charged off", "penalty taken back", "member 1,")
+    )
     paid_out = re.findall(r"loan \d+ paid out", text)
     assert len(paid_out) == len(set(paid_out)) > 1, "a reversed payment is no second loan"

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from node.cli.coop import me, pay
-from node.cli.member.cash import show_statement
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import Session, session
+from node.cli.member.statements import show_statement
 from node.cli.terminal import Failure, Terminal
 from node.cluster.founding import demo_address, demo_phrase
 from protocol.addresses import HRP_TEST, format_address

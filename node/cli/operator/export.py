@@ -55,7 +55,7 @@ def export_books(store_path: Path, form: str, out: Path, from_day: str, to_day: 
 def write_books(store: Store, form: str, from_day: str = "", to_day: str = "") -> tuple[str, int]:
     """Write the journal of the books in a form; returns it with the number of its movements.
 
-    *Cost*: about 20 us and 1 KiB of memory a movement.
+    *Cost*: about 0.1 ms and 1 KiB of memory a movement.
     """
     genesis, first_day = store.genesis(), find_first_whole_day(store)
     with store.journal_walk() as (peek, state):

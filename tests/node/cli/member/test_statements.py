@@ -1,10 +1,12 @@
 """A statement in every form: memos, words, the days that were typed, and what a node cannot forge."""
 
+import asyncio
 import csv
 import io
 import json
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +14,7 @@ import pytest
 from beancount import loader
 
 from node.cli.member import memos
-from node.cli.member.member_session import session
+from node.cli.member.member_session import Session, session
 from node.cli.member.statements import export_statement, show_statement
 from node.cli.payments import build_transaction, sign_transaction
 from node.cli.terminal import Terminal
@@ -27,8 +29,10 @@ from protocol.contracts.periods import ONCE
 from protocol.contracts.savings import records as savings
 from protocol.errors import Code, Rejected
 from tests.node.cli.member.in_process import open_session
+from tests.node.cli.member.test_sign_in import Proxied
 from tests.node.job_chain import ASSETS, TRANSFER, allow_self
 from tests.node.rpc.conftest import Caller
+from tests.node.rpc.test_live import live
 from tests.node.small_chain import SmallChain
 
 DAY = 86_400
@@ -194,3 +198,20 @@ def test_a_node_cannot_change_what_is_called_proven(
         with pytest.raises(Rejected) as caught:
             ask()
         assert caught.value.code == Code.BAD_PROOF
+
+
+def test_a_gateway_shows_all_of_it_to_who_signs_in(
+    run: Run, gateway: Caller, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(gateway, "app", Proxied(gateway.app))
+    monkeypatch.setattr(session, "client", partial(Session.client, session))
+
+    async def use(host: str, port: int) -> None:
+        monkeypatch.setattr(session, "rpc", f"http://{host}")
+        for who, number, words in (("bo", None, "rent"), ("ada", 1, "your account")):
+            monkeypatch.setattr(session, "_proofs", {})
+            monkeypatch.setattr(session, "_gateways", {})
+            assert words in await asyncio.to_thread(run, show_statement, who=who, savings=number, verify=True)
+
+    live(gateway, use)
+    assert any(gateway.app.signed_in)

@@ -5,6 +5,7 @@ from typing import Any
 from node.founding import sections
 from node.founding.making import Founding
 from node.founding.plan import Plan
+from node.founding.sections import VERSIONS
 from node.founding.words import KINDS, say
 from node.founding.writing import write_founding
 from node.rpc.amounts import format_amount
@@ -14,6 +15,7 @@ from node.terms.products import LOAN, SAVINGS
 from node.terms.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
 from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day
 from protocol.types import Seconds
@@ -103,7 +105,7 @@ def _describe_loan(plan: Plan, terms: Terms, language: str) -> str:
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)
-    rows = make_rows(product, principal, count, day)
+    rows = make_rows(product, principal, count, day, dict(VERSIONS)[LENDING])
     sums = (sum([row.interest for row in rows]), compute_fee(product, principal))
     ends = [row.principal + row.interest for row in (rows[0], rows[-1])]
     shown: list[Any] = [

@@ -16,6 +16,7 @@ MONEY_RULES: Final = frozenset(
         *("lending.auto_max", "lending.coverage_bp", "lending.fee", "lending.liquid", "lending.principal"),
         *("lending.cap", "lending.cover_seen", "lending.forgive_max", "lending.score_limit"),
         *("lending.shares", "lending.waive_max", "security.savings"),
+        *("schedule.instalment_unit", "schedule.last_instalment"),
         *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),
         *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),
         *("treasury.budget", "treasury.line_used", "treasury.surplus", "treasury.tiers"),

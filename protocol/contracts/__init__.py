@@ -46,6 +46,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     voting.VERSION_2,
     shares.VERSION_2,
     savings.VERSION_2,
+    lending.VERSION_2,
 )
 """Oldest first. A chain runs one when its founding document pins it, or once it has decided it."""
 

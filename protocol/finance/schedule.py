@@ -6,17 +6,24 @@
 with the true weight of every period and one rounding at the end, in unbounded integers. The last row takes
 the residue, so the principal of all rows is the principal of the loan, always.
 
+Rules: 1. what a long period costs beyond the level instalment is its shortfall: the next rows pay it before
+any principal, and until then it bears interest, as the formula assumes. 2. interest is rounded when it falls
+due, so once for all rows that hold it back. 3. where no one multiple of the instalment unit leaves a last row
+of at most two instalments, the first rows pay one unit more than the others; if that fails, too, the terms
+are refused.
+
 It knows no product, no loan, no repayment. Rows are an answer, not a state.
 
 *Source*: contracts.md D3, D19, 3.4, 5.10.
-*Departs*: an instalment unit so coarse that the last row would fall outside 0 .. 2 instalments is not used;
-the instalment is then rounded to one minor unit, and a loan too small for its rows even so is refused.
+*Departs*: version 1, which chains still run, asks for all interest of a long period, rounds that of every
+row, and falls back from the instalment unit to one minor unit.
 """
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import Final
+from itertools import accumulate
+from typing import Final, NoReturn
 
 from protocol.errors import CallFailed, Code, Reason
 from protocol.finance.day_count import ACCRUAL_UNIT, RATE_UNIT, DayCount, count_parts
@@ -42,6 +49,9 @@ class Method(IntEnum):
     INTEREST_THEN_EQUAL = 5
     BALLOON = 6
     CUSTOM = 7
+
+
+LEVEL_METHODS: Final = (Method.EQUAL_INSTALMENT, Method.INTEREST_THEN_EQUAL, Method.BALLOON)
 
 
 class PeriodUnit(IntEnum):
@@ -70,6 +80,8 @@ class Terms:
         balloon: of BALLOON: principal left for the last row.
         custom: of CUSTOM: principal of every row.
         is_smooth: of level instalments: what the last one would differ by is spread over all of them.
+        free_until_day: no interest arises before it, also within a row.
+        version: of the rules, as of `lending`; 2 for a new loan of a chain that runs it.
     """
 
     principal: int
@@ -88,6 +100,8 @@ class Terms:
     balloon: int = 0
     custom: tuple[int, ...] = ()
     is_smooth: bool = False
+    free_until_day: int = 0
+    version: int = 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +113,15 @@ class Row:
     interest: int
 
 
+@dataclass(frozen=True, slots=True)
+class _Repayment:
+    """How level instalments repay: principal and shortfall of every row, and all that the last one pays."""
+
+    principals: list[int]
+    shortfalls: list[int]
+    last: int
+
+
 def build_schedule(terms: Terms) -> tuple[Row, ...]:
     """Compute the rows of a schedule.
 
@@ -108,15 +131,23 @@ def build_schedule(terms: Terms) -> tuple[Row, ...]:
         CallFailed: LIMIT for terms out of bounds, among them a principal too small for so many rows;
             OVERFLOW when a row is no amount.
     """
+    return tuple([row for row, _ in build_with_deferred(terms)])
+
+
+def build_with_deferred(terms: Terms) -> list[tuple[Row, int]]:
+    """Compute rows as `build_schedule`, each with the interest that has arisen and is not due with it."""
     _check(terms)
     days = list_due_days(terms)
     parts = _list_parts(terms, days)
-    principals = _spread(terms, parts)
-    interests = _list_interests(terms, parts, principals)
-    return tuple(
-        Row(day, check_amount(principal), check_amount(interest))
-        for day, principal, interest in zip(days, principals, interests, strict=True)
-    )
+    principals, shortfalls = _spread(terms, parts)
+    if terms.method is Method.FLAT:
+        interests = _list_flat_interests(terms, parts)
+    else:
+        interests = _list_interests(terms, parts, principals, shortfalls)
+    return [
+        (Row(day, check_amount(principal), check_amount(interest)), deferred)
+        for day, principal, (interest, deferred) in zip(days, principals, interests, strict=True)
+    ]
 
 
 def list_due_days(terms: Terms) -> list[int]:
@@ -124,6 +155,11 @@ def list_due_days(terms: Terms) -> list[int]:
     if terms.first_due_day is None:
         return [_step(terms.start_day, terms, n) for n in range(1, terms.rows + 1)]
     return [_step(terms.first_due_day, terms, n) for n in range(terms.rows)]
+
+
+def round_interest(exact: int) -> int:
+    """Round a sum of balance * ppm * parts half-even to one minor unit."""
+    return mul_div(exact, 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
 
 
 def compute_interest(balance: int, rate_ppm: int, parts: int) -> int:
@@ -200,11 +236,15 @@ def _common_divisor(a: int, b: int) -> int:
     return a
 
 
-def _step(anchor_day: int, terms: Terms, periods: int) -> int:
-    count = periods * terms.every
-    if terms.period_unit is PeriodUnit.MONTHS:
+def add_periods(anchor_day: int, unit: PeriodUnit, count: int) -> int:
+    """Return the day so many days, weeks or months later."""
+    if unit is PeriodUnit.MONTHS:
         return add_months(anchor_day, count)
-    return anchor_day + count * (7 if terms.period_unit is PeriodUnit.WEEKS else 1)
+    return anchor_day + count * (7 if unit is PeriodUnit.WEEKS else 1)
+
+
+def _step(anchor_day: int, terms: Terms, periods: int) -> int:
+    return add_periods(anchor_day, terms.period_unit, periods * terms.every)
 
 
 def _check(terms: Terms) -> None:
@@ -238,94 +278,148 @@ def _list_parts(terms: Terms, days: list[int]) -> list[int]:
     parts: list[int] = []
     before = terms.start_day
     for n, day in enumerate(days):
-        parts.append(0 if n < terms.interest_free else count_parts(before, day, terms.day_count))
+        first = min(max(before, terms.free_until_day), day)
+        parts.append(0 if n < terms.interest_free else count_parts(first, day, terms.day_count))
         before = day
     return parts
 
 
-def _list_interests(terms: Terms, parts: list[int], principals: list[int]) -> list[int]:
-    if terms.method is Method.FLAT:
-        total = compute_interest(terms.principal, terms.rate_ppm, sum(parts))
-        bearing = terms.rows - terms.interest_free
-        each = total // bearing if bearing else 0
-        interests = [0] * terms.interest_free + [each] * bearing
-        interests[-1] += total - each * bearing
-    else:
-        interests = []
-        outstanding = terms.principal
-        for weight, principal in zip(parts, principals, strict=True):
-            interests.append(compute_interest(outstanding, terms.rate_ppm, weight))
-            outstanding -= principal
+def _list_flat_interests(terms: Terms, parts: list[int]) -> list[tuple[int, int]]:
+    """List (due, deferred) of every row."""
+    total = compute_interest(terms.principal, terms.rate_ppm, sum(parts))
+    bearing, held = terms.rows - terms.interest_free, terms.grace_interest
+    each = total // bearing if bearing else 0
+    arisen = [0] * terms.interest_free + [each] * bearing
+    arisen[-1] += total - each * bearing
+    *deferred, first = accumulate(arisen[: held + 1])
+    if terms.version == 1:
+        deferred = [first * (n + 1) // (held + 1) for n in range(held)]
+    return [(0, amount) for amount in deferred] + [(due, 0) for due in (first, *arisen[held + 1 :])]
+
+
+def _list_interests(
+    terms: Terms, parts: list[int], principals: list[int], shortfalls: list[int]
+) -> list[tuple[int, int]]:
+    """List (due, deferred) of every row."""
     held = terms.rows - 1 if terms.method is Method.BULLET else terms.grace_interest
-    interests[held] += sum(interests[:held])
-    interests[:held] = [0] * held
-    return interests
+    found: list[tuple[int, int]] = []
+    outstanding, carried, exact = terms.principal, 0, 0
+    for n, weight in enumerate(parts):
+        arisen = (outstanding + carried) * terms.rate_ppm * weight
+        exact += round_interest(arisen) * ACCRUAL_UNIT if terms.version == 1 else arisen
+        owed = deferred = round_interest(exact)
+        if n >= held:
+            deferred = min(shortfalls[n], owed)
+            exact = deferred * ACCRUAL_UNIT
+        found.append((owed - deferred, deferred))
+        outstanding, carried = outstanding - principals[n], shortfalls[n]
+    return found
 
 
-def _spread(terms: Terms, parts: list[int]) -> list[int]:
-    """Return the principal of every row."""
+def _spread(terms: Terms, parts: list[int]) -> tuple[list[int], list[int]]:
+    """Return the principal and the shortfall of every row."""
     rows, grace = terms.rows, terms.grace_principal
     match terms.method:
         case Method.CUSTOM:
-            return list(terms.custom)
+            return list(terms.custom), [0] * rows
         case Method.BULLET:
-            return [0] * (rows - 1) + [terms.principal]
+            return [0] * (rows - 1) + [terms.principal], [0] * rows
         case Method.FLAT | Method.EQUAL_PRINCIPAL:
-            return [0] * grace + _equal_parts(terms, rows - grace)
+            return [0] * grace + _equal_parts(terms, rows - grace), [0] * rows
         case Method.EQUAL_INSTALMENT | Method.INTEREST_THEN_EQUAL | Method.BALLOON:
-            return [0] * grace + _annuity_parts(terms, parts[grace:])
+            found = _annuity_parts(terms, parts[grace:])
+            return [0] * grace + found.principals, [0] * grace + found.shortfalls
+
+
+def _list_units(terms: Terms) -> tuple[int, ...]:
+    return (terms.instalment_unit, 1) if terms.version == 1 else (terms.instalment_unit,)
+
+
+def _refuse_unit(terms: Terms, instalment: int) -> NoReturn:
+    raise CallFailed(Code.LIMIT, Reason("schedule.instalment_unit", instalment, terms.instalment_unit))
 
 
 def _equal_parts(terms: Terms, rows: int) -> list[int]:
-    for unit in (terms.instalment_unit, 1):
+    for unit in _list_units(terms):
         each = unit * mul_div(terms.principal, 1, rows * unit, Rounding.HALF_EVEN)
         last = terms.principal - each * (rows - 1)
         if 0 <= last <= 2 * each:
             return [each] * (rows - 1) + [last]
-    each, rest = divmod(terms.principal, rows)  # a few units a row: one more in the first rows
-    return [each + 1] * rest + [each] * (rows - rest)
+    units, higher = divmod(terms.principal // unit, rows)
+    if not units:
+        _refuse_unit(terms, terms.principal // rows)
+    first = [(units + (n < higher)) * unit for n in range(rows - 1)]
+    return [*first, terms.principal - sum(first)]
 
 
-def _annuity_parts(terms: Terms, parts: list[int]) -> list[int]:
+def _annuity_parts(terms: Terms, parts: list[int]) -> _Repayment:
     balloon = terms.balloon if terms.method is Method.BALLOON else 0
-    for unit in (terms.instalment_unit, 1):
+    for unit in _list_units(terms):
         level = compute_level_instalment(terms.principal, terms.rate_ppm, parts, unit, balloon)
-        principals, last = _repay_level(terms, parts, level)
+        found = _repay_level(terms, parts, level)
         if terms.is_smooth:
-            level, principals, last = _smooth(terms, parts, unit, level, balloon)
-        if last <= 2 * level + balloon and (principals[-1] or unit == 1):
-            return principals
-    raise CallFailed(Code.LIMIT, Reason("schedule.last_instalment", 2 * level + balloon, last))
+            level, found = _smooth(terms, parts, unit, level, balloon)
+        if found.last <= 2 * level + balloon and (found.principals[-1] or unit == 1):
+            return found
+    if unit == 1:
+        raise CallFailed(Code.LIMIT, Reason("schedule.last_instalment", 2 * level + balloon, found.last))
+    return _step_down(terms, parts, balloon)
 
 
-def _repay_level(terms: Terms, parts: list[int], level: int) -> tuple[list[int], int]:
-    """Return the principal of every row of a level instalment, and what the last row pays."""
+def _step_down(terms: Terms, parts: list[int], balloon: int) -> _Repayment:
+    """Let as few first rows pay one unit more as leave a last row that is no higher than they are."""
+    unit = terms.instalment_unit
+    exact = compute_level_instalment(terms.principal, terms.rate_ppm, parts, 1, balloon)
+    level = exact - exact % unit
+    if not (level or balloon):
+        _refuse_unit(terms, exact)
+    low, high = 0, len(parts) - 1
+    while low < high:
+        middle = (low + high) // 2
+        if _repay_level(terms, parts, level, middle).last > level + unit + balloon:
+            low = middle + 1
+        else:
+            high = middle
+    most = 2 * (level + unit) + balloon
+    for higher in (low, low - 1):
+        found = _repay_level(terms, parts, level, higher)
+        if found.principals[-1] and found.last <= most:
+            return found
+    raise CallFailed(Code.LIMIT, Reason("schedule.last_instalment", most, found.last))
+
+
+def _repay_level(terms: Terms, parts: list[int], level: int, higher: int = 0) -> _Repayment:
+    """Repay by a level instalment, which is one unit more in so many first rows."""
     principals: list[int] = []
-    outstanding = terms.principal
-    for weight in parts[:-1]:
-        interest = compute_interest(outstanding, terms.rate_ppm, weight)
-        principals.append(min(max(level - interest, 0), outstanding))
+    shortfalls: list[int] = []
+    outstanding, carried = terms.principal, 0
+
+    def count_interest(weight: int) -> int:
+        return round_interest(carried * ACCRUAL_UNIT + (outstanding + carried) * terms.rate_ppm * weight)
+
+    for n, weight in enumerate(parts[:-1]):
+        rest = level + (terms.instalment_unit if n < higher else 0) - count_interest(weight)
+        carried = 0 if terms.version == 1 else max(-rest, 0)
+        shortfalls.append(carried)
+        principals.append(min(max(rest, 0), outstanding))
         outstanding -= principals[-1]
-    last = outstanding + compute_interest(outstanding, terms.rate_ppm, parts[-1])
-    return [*principals, outstanding], last
+    return _Repayment([*principals, outstanding], [*shortfalls, 0], outstanding + count_interest(parts[-1]))
 
 
-def _smooth(
-    terms: Terms, parts: list[int], unit: int, level: int, balloon: int
-) -> tuple[int, list[int], int]:
+def _smooth(terms: Terms, parts: list[int], unit: int, level: int, balloon: int) -> tuple[int, _Repayment]:
     """Spread what the last instalment differs by over all of them, as long as the last two come closer.
 
     *Source*: Apache Fineract, `ProgressiveEMICalculator.checkAndAdjustEmiModelIfNeeded...`, `EmiAdjustment`.
     """
-    principals, last = _repay_level(terms, parts, level)
+    found = _repay_level(terms, parts, level)
     for _ in range(SMOOTHINGS_MAX):
-        apart = last - balloon - level
+        apart = found.last - balloon - level
         if abs(apart) <= len(parts) // 2:
             break
         step = unit * mul_div(abs(apart), 1, len(parts) * unit, Rounding.HALF_EVEN)
         tried = level + step if apart > 0 else max(level - step, 0)
-        new, new_last = _repay_level(terms, parts, tried)
-        if abs(new_last - balloon - tried) >= abs(apart):
+        new = _repay_level(terms, parts, tried)
+        if abs(new.last - balloon - tried) >= abs(apart):
             break
-        level, principals, last = tried, new, new_last
-    return level, principals, last
+        level, found = tried, new
+    return level, found

@@ -19,7 +19,7 @@ from node.catalog import (
     fill,
     label_of,
 )
-from protocol.contracts import BUILTINS
+from protocol.contracts import BUILTINS, LATER_VERSIONS
 from protocol.errors import USER_ASSERT_BASE, Code
 from protocol.vm.contract import Contract
 
@@ -57,7 +57,7 @@ def test_every_kernel_code_has_a_message() -> None:
     assert by_code(104_806).slug == "contract.refused", "the code of a plugin is no assertion of a signer"
 
 
-@pytest.mark.parametrize("contract", BUILTINS, ids=lambda contract: contract.name)
+@pytest.mark.parametrize("contract", (*BUILTINS, *LATER_VERSIONS), ids=lambda contract: contract.name)
 def test_every_code_of_a_contract_has_a_message_of_its_own(contract: Contract) -> None:
     expected = [f"{contract.name}.{error.name.lower()}" for error in contract.errors]
     assert [by_code(error.code).slug for error in contract.errors] == expected
@@ -72,7 +72,7 @@ def test_what_a_contract_refuses_names_rule_limit_and_value() -> None:
 
 def test_every_entry_is_raised_somewhere() -> None:
     codes = [int(code) for code in Code if code is not Code.OK]
-    codes += [error.code for contract in BUILTINS for error in contract.errors]
+    codes += [error.code for contract in (*BUILTINS, *LATER_VERSIONS) for error in contract.errors]
     from_codes = {by_code(code).slug for code in (*codes, NOBODYS_CODE)}
     source = "".join(path.read_text() for path in NODE.rglob("*.py") if not path.name.startswith("catalog"))
     unused = [e.slug for e in ENTRIES if e.slug not in from_codes and f'"{e.slug}"' not in source]

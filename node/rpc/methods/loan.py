@@ -23,7 +23,6 @@ from protocol.contracts import REGISTRY
 from protocol.contracts.credit.doors import get_table, limit
 from protocol.contracts.lending.applying import apply as apply_for
 from protocol.contracts.lending.applying import check_range
-from protocol.contracts.lending.contract import CONTRACT
 from protocol.contracts.lending.deciding import decide, is_secured
 from protocol.contracts.lending.lapsing import is_lapsed
 from protocol.contracts.lending.posting import open_book
@@ -43,10 +42,12 @@ from protocol.contracts.lending.records import (
     Instalment,
     Loan,
     get_loan,
+    get_next_version,
     get_state,
 )
 from protocol.contracts.lending.terms import compute_fee, compute_rate, make_rows
 from protocol.contracts.members.records import get_by_account, get_member
+from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.security.collateral import compute_cover
 from protocol.contracts.security.records import CASES, get_case, list_guarantees
 from protocol.elections.decision import WHOLE_BP
@@ -240,7 +241,7 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         decision = None if params.address is None else _try(call, view, Height(height), params, product)
         low, high = _find_rates(view, product) if decision is None else (decision.rate_ppm,) * 2
         product = replace(product, rate_ppm=low)
-        rows = make_rows(product, principal, params.rows, today)
+        rows = make_rows(product, principal, params.rows, today, get_next_version(view))
         rate, fee = compute_rate(product, principal, rows), compute_fee(product, principal)
     interest, listed = sum([row.interest for row in rows]), _show_rows(list(rows), today)
     return QuoteForm(height, today, str(interest), str(fee), rate, listed, low, high, decision)
@@ -261,7 +262,9 @@ def _try(call: Call, view: View, height: Height, params: QuoteParams, product: P
     seconds, offset = Seconds(call.time_ms_of(height) // 1_000), call.facts.genesis.utc_offset_seconds
     next_height, today = Height(height + 1), compute_day(seconds, offset)
     world = Environment(seconds, today, next_height, 0, bytes(32), (address,), utc_offset_seconds=offset)
-    ctx = Context(view, REGISTRY, world, CONTRACT, address)
+    running = REGISTRY.at(tuple([pair for pair in get_versions(view) if REGISTRY.find(*pair) is not None]))
+    assert running is not None, "it names only what is installed"
+    ctx = Context(view, running, world, running.by_name["lending"], address)
     member, _ = get_by_account(view, address)
     offer = limit(ctx, member, product.asset, AMOUNT_MAX, AMOUNT_MAX, AMOUNT_MAX)
     rate = min(product.rate_ppm + offer.addon_ppm * product.by_score, RATE_MAX_PPM)
@@ -311,7 +314,7 @@ def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
     product = get_product(view, loan.product)
     book = None
     if STATES.get(view, STATES.key(number)) is not None:
-        book = open_book(view, number, loan, product, get_state(view, number), today)
+        book = open_book(view, number, loan, product, get_state(view, number), today, get_next_version(view))
     claim = CLAIMS.get(view, CLAIMS.key(number))
     cover, guarantors = find_security(view, number, today)
     return LoanForm(
@@ -428,7 +431,7 @@ def _walk(view: View, asset: int, today: int) -> tuple[list[tuple[int, int, int]
         if product.asset != asset or not kept.principal_out:
             continue
         allowance = kept.allowance
-        book = open_book(view, number, loan, product, kept, today)
+        book = open_book(view, number, loan, product, kept, today, get_next_version(view))
         found.append((book.state.principal_out, allowance, book.days_late()))
     return found, True
 

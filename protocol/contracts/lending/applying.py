@@ -10,10 +10,10 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.ageing import wake
-from protocol.contracts.lending.book import Book, empty_state
+from protocol.contracts.lending.book import empty_state
 from protocol.contracts.lending.deciding import check_decision, check_eligible, price
 from protocol.contracts.lending.lapsing import end_application, is_lapsed
-from protocol.contracts.lending.posting import count_loan, post_change
+from protocol.contracts.lending.posting import begin_book, count_loan, post_change
 from protocol.contracts.lending.product import Product, find_product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     ACTIVE,
@@ -158,7 +158,7 @@ def accept(ctx: Context, owner: Address, number: int, terms_hash: bytes, annual_
         fail(STATUS, "lending.offer_days", OFFER_DAYS, today - loan.decided)
     found = check_eligible(ctx, number, product, loan, get_member(view, loan.member))
     check_decision(ctx, number, product, loan, found)
-    rows = pay_rows(view, product, loan.principal, loan.rows, today)
+    rows = pay_rows(ctx, product, loan.principal, loan.rows, today)
     if compute_terms_hash(number, product, loan.principal, today, rows) != terms_hash:
         fail(TERMS_CHANGED, "lending.terms_hash", None, terms_hash)
     check_rate(view, product, loan.principal, rows, annual_ppm)
@@ -187,8 +187,7 @@ def _disburse(
     for n, row in enumerate(rows):
         put_instalment(view, number, n, row)
     nothing = empty_state(0, ctx.environment.day)
-    book = Book(product, loan, empty_state(loan.principal, ctx.environment.day), rows.__getitem__)
-    book.begin()
+    book = begin_book(ctx, number, product, loan, empty_state(loan.principal, ctx.environment.day), rows)
     book.state.fee_left = fee if product.spreads_fee else 0
     put_state(view, number, loan.product, book.state)
     put_origin(view, number, book.state)

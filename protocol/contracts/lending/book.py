@@ -7,6 +7,7 @@ history in which that payment never was. `posting.py` brings the difference of t
 
 Interest grows by a slope, an exact integer for each part of a year, from row to row, and meets the interest
 of the row when it falls due. A payment goes to what is due; the rest follows the early rule of the product.
+These are the rules of version 1; `book_2.py` has what version 2 does otherwise.
 
 *Source*: contracts.md D4, D5, D19, D20, 5.10.
 """
@@ -26,7 +27,7 @@ from protocol.elections.decision import WHOLE_BP
 from protocol.finance.allocation import Bucket, FutureRule, Kind, Owed, allocate
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, count_parts, position
 from protocol.finance.provisioning import classify, compute_allowance, count_days_past_due
-from protocol.finance.schedule import Method, compute_interest
+from protocol.finance.schedule import Method, compute_interest, round_interest
 from protocol.money import Rounding, mul_div
 
 PENALTY_UNIT: Final = 1_000_000
@@ -115,11 +116,15 @@ class Book:
         while state.due_n < self.loan.rows and self.row(state.due_n).due_day <= day:
             self._fall_due()
         while state.late_n < state.due_n and self.row(state.late_n).due_day + self.product.grace_days < day:
-            if not _is_paid(self.row(state.late_n)):
+            if self._judge_late(state.late_n):
                 state.penalty_exact += self.product.penalty_flat * PENALTY_UNIT
             state.late_n += 1
         self._charge()
         self._refresh()
+
+    def _judge_late(self, n: int) -> bool:
+        """Decide whether a row whose days of grace are over costs the flat penalty."""
+        return not _is_paid(self.row(n))
 
     def _fall_due(self) -> None:
         state, row = self.state, self.row(self.state.due_n)
@@ -240,7 +245,7 @@ class Book:
         return max(self.count_due() + rest - state.advance, 0)
 
     def _round_undue(self) -> int:
-        return mul_div(self.state.undue, 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
+        return round_interest(self.state.undue)
 
     def is_settled(self) -> bool:
         """Tell whether nothing is owed any more."""

@@ -1,5 +1,6 @@
 """The schema of lending: what a program can call, and what can be asked."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.codec import Value
@@ -46,6 +47,7 @@ from protocol.contracts.lending.records import (
     PLANS,
     PRODUCT,
     ROW_COUNT,
+    SEQUELS,
     STATE_FIELDS,
     STATES,
     STATUS,
@@ -54,7 +56,9 @@ from protocol.contracts.lending.records import (
     TOO_MUCH,
     TOTAL_STATE,
     TOTALS,
+    VALUE_DAY,
     get_loan,
+    get_next_version,
     get_state,
     pack_state,
 )
@@ -113,7 +117,7 @@ def _query_products(query: QueryContext) -> Value:
 def _query_quote(query: QueryContext, number: int, principal: int, rows: int, day: int) -> Value:
     product = get_product(query.view, number)
     applying.check_range(product, principal, rows)
-    made = make_rows(product, principal, rows, day)
+    made = make_rows(product, principal, rows, day, get_next_version(query.view))
     interest = sum([row.interest for row in made])
     fee = compute_fee(product, principal)
     listed = tuple([(row.due_day, row.principal, row.interest) for row in made])
@@ -123,7 +127,7 @@ def _query_quote(query: QueryContext, number: int, principal: int, rows: int, da
 def _query_offer(query: QueryContext, number: int, day: int) -> Value:
     loan = get_loan(query.view, number)
     product = get_terms(query.view, loan)
-    made = make_rows(product, loan.principal, loan.rows, day)
+    made = make_rows(product, loan.principal, loan.rows, day, get_next_version(query.view))
     listed = tuple([(row.due_day, row.principal, row.interest) for row in made])
     terms_hash = compute_terms_hash(number, product, loan.principal, day, made)
     rate = compute_rate(product, loan.principal, made)
@@ -158,7 +162,7 @@ def _query_state(query: QueryContext, number: int) -> Value:
         return None
     loan = get_loan(query.view, number)
     product, state = get_product(query.view, loan.product), get_state(query.view, number)
-    book = open_book(query.view, number, loan, product, state, query.day)
+    book = open_book(query.view, number, loan, product, state, query.day, get_next_version(query.view))
     return (book.days_late(), book.count_due(), book.count_payoff(), *pack_state(book.state)[1:])
 
 
@@ -567,4 +571,33 @@ CONTRACT: Final = Contract(
         Invariant("lending.rows", INSTALMENTS, _are_rows_within, "No row is paid twice."),
         Invariant("lending.totals", TOTALS, _are_totals_sums, "Classes sum to the principal."),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    doc=(
+        "A payoff that comes days late leaves only what those days cost. Paying early never costs more. "
+        "Interest and penalties never pass the cap. An instalment that is paid in full and in time costs no "
+        "late fee. Equal instalments stay equal, and rounded as the product says. A new schedule does not "
+        "give the free months again. A loan officer can count a payment from the day on which the money was "
+        "taken. Loans that are running keep their schedules, and what has fallen due stays due."
+    ),
+    tables=(*CONTRACT.tables, SEQUELS),
+    methods=(
+        *CONTRACT.methods,
+        Method(
+            20,
+            "backdate",
+            (_LOAN, Field("event", U32, "0: the newest"), Field("day", U32, "on which the money was taken")),
+            AMOUNT,
+            _OFFICER,
+            1_000,
+            serving.backdate,
+            "Let a payment count from an earlier day; returns what now pays the loan off.",
+        ),
+    ),
+    events=(*CONTRACT.events, serving.BACKDATED),
+    errors=(*CONTRACT.errors, ErrorType(VALUE_DAY, "VALUE_DAY", "The payment cannot count from that day.")),
 )

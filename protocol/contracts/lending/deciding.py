@@ -76,7 +76,7 @@ def price(ctx: Context, product: Product, loan: Loan) -> Loan:
         addition = _ask_credit(ctx, product, loan.member).addon_ppm
     rate = min(product.rate_ppm + addition, RATE_MAX_PPM)
     rated = replace(product, rate_ppm=rate)
-    made = pay_rows(ctx.view, rated, loan.principal, loan.rows, today)
+    made = pay_rows(ctx, rated, loan.principal, loan.rows, today)
     interest = check_amount(sum([row.interest for row in made]))
     return replace(loan, rate_ppm=rate, interest=interest, service=check_amount(compute_service(made, today)))
 

@@ -16,7 +16,7 @@ meanwhile.
 *Source*: contracts.md D5, 5.10.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -25,6 +25,7 @@ from protocol.contracts.credit.doors import note_row, undo_row
 from protocol.contracts.ledger.accounts import get_account, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.product import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
     ACTIVE,
@@ -42,6 +43,7 @@ from protocol.contracts.lending.records import (
     PENALTY_RECEIVABLE,
     PRINCIPAL,
     PROVISIONS,
+    SEQUELS,
     TOTALS,
     UNEARNED,
     EventRow,
@@ -50,7 +52,9 @@ from protocol.contracts.lending.records import (
     State,
     TotalRow,
     get_instalment,
+    get_sequel,
     get_state,
+    get_version,
     pack_exact,
     put_instalment,
     put_loan,
@@ -116,16 +120,36 @@ def load_book(ctx: Context, number: int, loan: Loan) -> tuple[Book, State]:
     """Return the book of a loan up to today, and how it stood when it was last written."""
     state, product = get_state(ctx.view, number), get_product(ctx.view, loan.product)
     before = replace(state)
-    book = open_book(ctx.view, number, loan, product, state, ctx.environment.day)
+    book = open_book(ctx.view, number, loan, product, state, ctx.environment.day, get_version(ctx))
     ctx.view.charge(BOOK_GAS + FALL_GAS * (state.due_n - before.due_n))
     return book, before
 
 
-def open_book(view: View, number: int, loan: Loan, product: Product, state: State, day: int) -> Book:
+def open_book(
+    view: View, number: int, loan: Loan, product: Product, state: State, day: int, version: int
+) -> Book:
     """Return the book of a loan up to a day, at the rate that was fixed for it; the state moves with it."""
     product = replace(product, rate_ppm=loan.rate_ppm)
-    book = Book(product, loan, state, partial(get_instalment, view, number))
+    load = partial(get_instalment, view, number)
+    if version == 1:
+        book = Book(product, loan, state, load)
+    else:
+        old_until, _, diverted = get_sequel(view, number, state)
+        book = Book2(product, loan, state, load, old_until > 0, diverted)
     book.settle(day)
+    return book
+
+
+def begin_book(
+    ctx: Context, number: int, product: Product, loan: Loan, state: State, rows: Sequence[Instalment]
+) -> Book:
+    """Return the book of a loan whose rows were made today."""
+    if get_version(ctx) == 1:
+        book = Book(product, loan, state, rows.__getitem__)
+    else:
+        book = Book2(product, loan, state, rows.__getitem__)
+        SEQUELS.put(ctx.view, SEQUELS.key(number), (SCHEMA, 0, 0, 0))
+    book.begin()
     return book
 
 
@@ -136,11 +160,21 @@ def save_book(ctx: Context, number: int, book: Book, before: State, outside: byt
         outside: account that an amount came from, or goes to below 0; it may be empty when none did.
     """
     write_rows(ctx, number, book, sorted(book.changed))
+    save_state(ctx, number, book, before, outside, amount)
+
+
+def save_state(ctx: Context, number: int, book: Book, before: State, outside: bytes, amount: int) -> None:
+    """Do all that `save_book` does after the rows are written."""
     put_state(ctx.view, number, book.loan.product, book.state)
     post_change(ctx, book.loan.product, book.product, before, book.state, outside, amount, number)
-    if book.is_settled() and book.loan.status == ACTIVE:
+    has_ended = book.is_settled() and book.loan.status == ACTIVE
+    if has_ended:
         close_loan(ctx, number, book)
-    tell(ctx, number, book, before)
+    if isinstance(book, Book2):
+        day, events, _ = get_sequel(ctx.view, number, before)
+        SEQUELS.put(ctx.view, SEQUELS.key(number), (SCHEMA, day, events, book.diverted))
+    # Version 1 frees no security when the last thing paid was interest or a penalty.
+    tell(ctx, number, book, before, has_ended and isinstance(book, Book2))
 
 
 def write_rows(ctx: Context, number: int, book: Book, numbers: Iterable[int]) -> None:

@@ -8,11 +8,12 @@ from dataclasses import dataclass
 from typing import Final, TypeAlias
 
 from protocol.contracts.members.records import MEMBER
+from protocol.contracts.registry.upgrades import get_versions
 from protocol.finance.day_count import RATE_UNIT
 from protocol.finance.provisioning import CLASSES_MAX
 from protocol.finance.schedule import ROWS_MAX
 from protocol.types import Address, ContractId
-from protocol.vm.context import fail
+from protocol.vm.context import Context, fail
 from protocol.vm.contract import compute_contract_address
 from protocol.vm.keys import KeyPart, data_key, uint_key
 from protocol.vm.kinds import (
@@ -64,6 +65,7 @@ NO_EVENT: Final = 3109
 NOT_REVERSIBLE: Final = 3110
 NOTHING: Final = 3111
 TOO_MUCH: Final = 3112
+VALUE_DAY: Final = 3113
 
 APPLIED: Final = 1
 APPROVED: Final = 2
@@ -90,6 +92,8 @@ FRESH_DAYS: Final = 30
 """Days after another loan in which what is paid may have been paid with it."""
 REPLAY_EVENTS_MAX: Final = 400
 """Events after the oldest one that a reversal can do over."""
+BACKDATE_DAYS_MAX: Final = 31
+"""Days by which the value date of a payment may lie before today."""
 OFFER_DAYS: Final = 30
 """Days for which an approval waits for the borrower."""
 DAY_NEVER: Final = (1 << 32) - 1
@@ -436,7 +440,35 @@ LENT: Final[Table[tuple[int, int]]] = Table(
     (Field("principal", POSITIVE),),
     doc="When a member was paid out a loan; who pays a loan with another gets no better score for it.",
 )
+SEQUELS: Final[Table[tuple[int, int, int, int]]] = Table(
+    ID,
+    18,
+    "sequel",
+    (uint_key("loan", 32),),
+    (
+        Field("day", U32, "up to which version 1 has kept the loan; 0: its rows are of version 2"),
+        Field("events", U32, "that it had then"),
+        Field("diverted", AMOUNT, "paid in time for the next row that can be late, and used for older debts"),
+    ),
+    doc="What version 2 keeps of a loan beside its state, from when it first looks at it.",
+)
 TOTAL_STATE: Final = Fields(TOTALS.fields)
+
+
+def get_version(ctx: Context) -> int:
+    """Return the version of lending that this block runs."""
+    return ctx.registry.by_id[ID].version
+
+
+def get_next_version(view: View) -> int:
+    """Return the version that the block after a state runs: for queries, never within a block."""
+    return dict(get_versions(view)).get(ID, 1)
+
+
+def get_sequel(view: View, number: int, state: State) -> tuple[int, int, int]:
+    """Return (day, events, diverted) of a loan with this stored state."""
+    row = SEQUELS.get(view, SEQUELS.key(number))
+    return (state.as_of, state.events, 0) if row is None else row[1:]
 
 
 def pack_exact(value: int) -> bytes:

@@ -12,9 +12,10 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts.lending.applying import get_own
 from protocol.contracts.lending.book import Book, is_held_back
+from protocol.contracts.lending.book_2 import Book2, cut_interest
 from protocol.contracts.lending.deciding import get_committee_actor
-from protocol.contracts.lending.posting import load_book, post_change, write_rows
-from protocol.contracts.lending.product import get_product
+from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
+from protocol.contracts.lending.product import Product, get_product, get_terms
 from protocol.contracts.lending.records import (
     ACTIVE,
     ARCHIVE,
@@ -36,10 +37,11 @@ from protocol.contracts.lending.records import (
     put_state,
 )
 from protocol.contracts.lending.telling import tell
-from protocol.contracts.lending.terms import pay_rows
+from protocol.contracts.lending.terms import find_due_day, pay_rows, shorten_grace
 from protocol.contracts.members.records import MEMBER, get_member
 from protocol.finance.day_count import ACCRUAL_UNIT
-from protocol.money import Rounding, check_amount, mul_div
+from protocol.finance.schedule import round_interest
+from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import EventType
@@ -74,21 +76,19 @@ def reschedule(ctx: Context, number: int) -> Value:
     """
     view, today = ctx.view, ctx.environment.day
     loan = get_loan(view, number, ACTIVE)
-    get_committee_actor(ctx, get_product(view, loan.product), get_member(view, loan.member))
+    product = get_terms(view, loan)
+    get_committee_actor(ctx, product, get_member(view, loan.member))
     plan = PLANS.get(view, PLANS.key(number))
     if plan is None:
         fail(NOTHING, "lending.plan", None, number)
     PLANS.delete(view, PLANS.key(number))
     book, before = load_book(ctx, number, loan)
-    state, product = book.state, book.product
+    state = book.state
     numbers = range(state.unpaid_n, state.due_n)
     unpaid = sum([book.row(n).interest - book.row(n).interest_paid for n in numbers])
     state.undue += unpaid * ACCRUAL_UNIT
     state.interest_charged -= unpaid
-    carried = mul_div(state.undue, 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
-    made = pay_rows(ctx.view, product, state.principal_out, plan[1], today)
-    first = len([n for n in range(plan[1]) if is_held_back(product, n, plan[1])])
-    rows = [_carry(row, carried, n == first) if n <= first else row for n, row in enumerate(made)]
+    rows = _make_rows(ctx, product, book, plan[1])
     write_rows(ctx, number, book, sorted(book.changed))
     _replace_rows(ctx, number, loan.rows, loan.reschedules, rows)
     interest = check_amount(state.interest_charged + sum([row.interest for row in rows]))
@@ -102,8 +102,7 @@ def reschedule(ctx: Context, number: int) -> Value:
     put_loan(view, number, loan)
     state.due_n = state.unpaid_n = state.late_n = 0
     state.held_class, state.sealed = state.loan_class, state.events
-    new = Book(product, loan, state, rows.__getitem__)
-    new.begin()
+    new = begin_book(ctx, number, product, loan, state, rows)
     put_state(view, number, loan.product, state)
     put_origin(view, number, state)
     post_change(ctx, loan.product, product, before, state, b"", 0, number)
@@ -112,13 +111,29 @@ def reschedule(ctx: Context, number: int) -> Value:
     return plan[1]
 
 
+def _make_rows(ctx: Context, product: Product, book: Book, count: int) -> list[Instalment]:
+    """Make rows for all that is owed.
+
+    *Rule*: from version 2 on, grace, free rows and the cap are those of the loan, less what it has used.
+    """
+    today, start, free_until = ctx.environment.day, book.loan.start, 0
+    if isinstance(book, Book2):
+        free_until = find_due_day(product, start, product.interest_free)
+        product = replace(shorten_grace(product, start, today), cap_bp=0)
+    made = pay_rows(ctx, product, book.state.principal_out, count, today, free_until)
+    first = len([n for n in range(count) if is_held_back(product, n, count)])
+    carried = round_interest(book.state.undue)
+    rows = [_carry(row, carried, n == first) if n <= first else row for n, row in enumerate(made)]
+    if isinstance(book, Book2):
+        rows = cut_interest(rows, book.count_room())
+    return [replace(row, base_interest=row.interest, base_deferred=row.deferred) for row in rows]
+
+
 def _carry(row: Instalment, amount: int, is_due: bool) -> Instalment:
     """Return a row with interest from before: due with it, or with a later one."""
     if is_due:
-        interest = check_amount(row.interest + amount)
-        return replace(row, interest=interest, base_interest=interest)
-    deferred = check_amount(row.deferred + amount)
-    return replace(row, deferred=deferred, base_deferred=deferred)
+        return replace(row, interest=check_amount(row.interest + amount))
+    return replace(row, deferred=check_amount(row.deferred + amount))
 
 
 def _replace_rows(ctx: Context, number: int, count: int, earlier: int, rows: list[Instalment]) -> None:

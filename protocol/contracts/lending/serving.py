@@ -1,8 +1,9 @@
-"""Repayments: taken from whoever pays, given back when too much, and reversed as if they had never been.
+"""Repayments: taken from whoever pays, given back when too much, reversed, or counted from an earlier day.
 
 *Source*: contracts.md D10, D20, 5.10.
 """
 
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
@@ -11,18 +12,22 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_acc
 from protocol.contracts.lending.ageing import wake
 from protocol.contracts.lending.applying import get_own
 from protocol.contracts.lending.book import Book, reset
+from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.posting import (
     add_event,
     count_loan,
     load_book,
     post_change,
     save_book,
+    save_state,
     write_rows,
 )
 from protocol.contracts.lending.product import Product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     ACTIVE,
+    BACKDATE_DAYS_MAX,
     CLOSED,
+    COMMITTEE,
     EVENTS,
     FORGIVEN,
     ID,
@@ -37,18 +42,23 @@ from protocol.contracts.lending.records import (
     REPLAY_EVENTS_MAX,
     TAKEN,
     TOO_MUCH,
+    VALUE_DAY,
     WAIVED,
+    EventRow,
     Instalment,
     Loan,
     State,
     get_instalment,
     get_loan,
     get_origin,
+    get_sequel,
     get_state,
+    get_version,
     put_loan,
     put_state,
 )
 from protocol.contracts.lending.telling import tell
+from protocol.contracts.lending.terms import find_due_day
 from protocol.contracts.members.records import MEMBER, get_member
 from protocol.contracts.members.standing import bind
 from protocol.contracts.security import doors as security
@@ -56,6 +66,7 @@ from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import EventType
 from protocol.vm.kinds import AMOUNT, U32, Field
+from protocol.vm.view import View
 
 _OF_LOAN: Final = (Field("loan", LOAN), Field("member", MEMBER))
 REPAID: Final = EventType(
@@ -77,6 +88,13 @@ REVERSED: Final = EventType(
 )
 FORGAVE: Final = EventType(
     ID, 8, "forgave", (*_OF_LOAN, Field("amount", AMOUNT)), "Penalties or interest were forgiven."
+)
+BACKDATED: Final = EventType(
+    ID,
+    19,
+    "backdated",
+    (*_OF_LOAN, Field("event", U32), Field("days", U32, "by which it counts earlier than it did")),
+    "A payment counts from the day on which the money was taken, and what came after it was done over.",
 )
 
 
@@ -150,7 +168,7 @@ def waive(ctx: Context, number: int, of_interest: bool, amount: int) -> Value:
     return owed()
 
 
-# --- reversal
+# --- doing a history over
 
 
 def reverse(ctx: Context, number: int, event: int) -> Value:
@@ -166,14 +184,62 @@ def reverse(ctx: Context, number: int, event: int) -> Value:
     """
     view, loan = ctx.view, get_loan(ctx.view, number, ACTIVE, CLOSED)
     before = get_state(view, number)
-    key = EVENTS.key(number, event)
-    row = EVENTS.get(view, key)
+    row = _get_payment(view, number, event, before)
+    EVENTS.put(view, EVENTS.key(number, event), (*row[:5], True))
+    book = _do_over(ctx, number, loan, before, -row[3])
+    target = account_key(Address(row[4]), MEMBER_FREE, book.product.asset)
+    open_account(view, target)
+    if isinstance(book, Book2):
+        save_state(ctx, number, book, before, target, -row[3])
+    else:
+        put_state(view, number, loan.product, book.state)
+        post_change(ctx, loan.product, book.product, before, book.state, target, -row[3], number)
+        tell(ctx, number, book, before)
+    ctx.emit(REVERSED, number, loan.member, event, row[3])
+    return book.count_payoff()
+
+
+def backdate(ctx: Context, number: int, event: int, day: int) -> Value:
+    """Let a payment count from the earlier day on which its money was taken; returns what now pays off.
+
+    Rules: 1. the difference is posted today: no day of the ledger changes. 2. nobody dates his own loan.
+
+    Raises:
+        CallFailed: VALUE_DAY; COMMITTEE; what `reverse` raises.
+    """
+    view, today = ctx.view, ctx.environment.day
+    loan = get_loan(view, number, ACTIVE, CLOSED)
+    if ctx.actor == get_member(view, loan.member).account:
+        fail(COMMITTEE, "lending.own_loan", None, number)
+    before = get_state(view, number)
+    event = event or before.events
+    row = _get_payment(view, number, event, before)
+    most = min(BACKDATE_DAYS_MAX, today - get_origin(view, number).as_of)
+    if today - day > most:
+        fail(VALUE_DAY, "lending.days_back", most, today - day)
+    if day > row[2]:
+        fail(VALUE_DAY, "lending.days_later", 0, day - row[2])
+    EVENTS.put(view, EVENTS.key(number, event), (*row[:2], day, *row[3:]))
+    book = _do_over(ctx, number, loan, before, 0)
+    save_state(ctx, number, book, before, b"", 0)
+    ctx.emit(BACKDATED, number, loan.member, event, row[2] - day)
+    return book.count_payoff()
+
+
+def _get_payment(view: View, number: int, event: int, state: State) -> EventRow:
+    """Return a payment after which all can be done over."""
+    row = EVENTS.get(view, EVENTS.key(number, event))
     if row is None or row[1] != PAID or row[5]:
         fail(NO_EVENT, "lending.event", None, event)
-    count = before.events - before.sealed
-    if event <= before.sealed or count > REPLAY_EVENTS_MAX:
+    count = state.events - state.sealed
+    if event <= state.sealed or count > REPLAY_EVENTS_MAX:
         fail(NOT_REVERSIBLE, "lending.replay", REPLAY_EVENTS_MAX, count)
-    EVENTS.put(view, key, (*row[:5], True))
+    return row
+
+
+def _do_over(ctx: Context, number: int, loan: Loan, before: State, more: int) -> Book:
+    """Write the rows of a loan as its events are now, which pay so much more; open it again if it owes."""
+    view = ctx.view
     product = get_terms(view, loan)
     book = _replay(ctx, number, product, loan, before)
     write_rows(ctx, number, book, range(loan.rows))
@@ -185,13 +251,14 @@ def reverse(ctx: Context, number: int, event: int) -> Value:
         count_loan(ctx, loan.product, 1)
         security.register(ctx, number, loan.member, product.asset, product.guarantors_max, product.collateral)
         security.bind(ctx, number)
-    target = account_key(Address(row[4]), MEMBER_FREE, product.asset)
-    open_account(view, target)
-    put_state(view, number, loan.product, book.state)
-    post_change(ctx, loan.product, product, before, book.state, target, -row[3], number)
-    tell(ctx, number, book, before)
-    ctx.emit(REVERSED, number, loan.member, event, row[3])
-    return book.count_payoff()
+    # A call seals payments and leaves the origin, so that they are missing here.
+    if _count_paid(book.state) != _count_paid(before) + more:
+        fail(NOT_REVERSIBLE, "lending.called_in", None, number)
+    return book
+
+
+def _count_paid(state: State) -> int:
+    return state.interest_paid + state.penalty_paid + state.advance - state.principal_out
 
 
 def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: State) -> Book:
@@ -202,21 +269,39 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         return reset(get_instalment(view, number, n))
 
     state = get_origin(view, number)
-    book = Book(product, loan, state, load)
+    book, events = Book(product, loan, state, load), _read_events(view, number, stored)
+    if get_version(ctx) > 1:
+        if any(book.row(n).due_day != find_due_day(product, state.as_of, n + 1) for n in range(loan.rows)):
+            fail(NOT_REVERSIBLE, "lending.called_in", None, number)
+        # Each version does over the days that were its own.
+        old_until = get_sequel(view, number, stored)[:2]
+        events = sorted(events)
+        _replay_events(book, [one for one in events if one[:2] <= old_until], old_until[0])
+        events = [one for one in events if one[:2] > old_until]
+        book = Book2(product, loan, state, book.row, old_until[0] > 0)
+    _replay_events(book, events, ctx.environment.day)
+    state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
+    return book
+
+
+def _read_events(view: View, number: int, stored: State) -> Iterable[tuple[int, int, int, int]]:
+    """Read (day, event, kind, amount) of what still counts, each as it is needed."""
     for event in range(stored.sealed + 1, stored.events + 1):
         row = EVENTS.get(view, EVENTS.key(number, event))
         assert row is not None, "events have no gaps"
         _, kind, day, amount, _, is_reversed = row
-        if is_reversed:
-            continue
+        if not is_reversed:
+            yield day, event, kind, amount
+
+
+def _replay_events(book: Book, events: Iterable[tuple[int, int, int, int]], last_day: int) -> None:
+    for day, event, kind, amount in events:
         book.settle(day)
         if kind in (PAID, TAKEN):
             book.pay(amount)
         else:
             _replay_gift(book, event, kind, amount)
-    book.settle(ctx.environment.day)
-    state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
-    return book
+    book.settle(last_day)
 
 
 def _replay_gift(book: Book, event: int, kind: int, amount: int) -> None:

@@ -13,7 +13,7 @@ LATE_DAYS = 30
 """Days past due beyond which a borrower stands for nobody."""
 
 
-def tell(ctx: Context, number: int, book: Book, before: State) -> None:
+def tell(ctx: Context, number: int, book: Book, before: State, has_ended: bool = False) -> None:
     """Tell what has changed of a loan that was written."""
     loan, state = book.loan, book.state
     if loan.status not in (ACTIVE, CLOSED):
@@ -25,7 +25,7 @@ def tell(ctx: Context, number: int, book: Book, before: State) -> None:
         security.mark_late(ctx, number, late > LATE_DAYS)
         if state.notices == len(NOTICE_DAYS) > before.notices:
             _judge_guarantors(ctx, number, False)
-    elif before.principal_out:
+    elif has_ended or before.principal_out:
         _judge_guarantors(ctx, number, True)
         security.release(ctx, number)
     overdue = book.count_overdue()

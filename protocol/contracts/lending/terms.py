@@ -5,26 +5,18 @@ Pure: knows no member and no ledger.
 *Source*: contracts.md D19, 5.10.
 """
 
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from typing import Final
 
 from protocol import codec, crypto
-from protocol.contracts.lending.book import is_held_back
 from protocol.contracts.lending.product import Product
-from protocol.contracts.lending.records import TERMS, Instalment
+from protocol.contracts.lending.records import TERMS, Instalment, get_version
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.annual_rate import Flow, find_effective_rate, is_effective_rate
-from protocol.finance.day_count import DayCount, count_parts
-from protocol.finance.schedule import (
-    Method,
-    PeriodUnit,
-    Row,
-    Terms,
-    build_schedule,
-    compute_interest,
-)
+from protocol.finance.day_count import DayCount
+from protocol.finance.schedule import Method, PeriodUnit, Terms, add_periods, build_with_deferred
 from protocol.money import Rounding, mul_div, split_by_weight
-from protocol.vm.context import fail
+from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
 YEAR_DAYS: Final = 366
@@ -33,23 +25,27 @@ ROW_GAS: Final = 100
 FLOW_GAS: Final = 40
 FRACTION_GAS: Final = 300
 """Of each flow, and of each part of a year that flows are away from a whole one, in a check of a rate."""
+_UNROUNDED: Final = (Method.BULLET, Method.CUSTOM)
 _PERIODS_A_YEAR: Final = {PeriodUnit.DAYS: 365, PeriodUnit.WEEKS: 52, PeriodUnit.MONTHS: 12}
 
 
 def pay_rows(
-    view: View, product: Product, principal: int, rows: int, start_day: int
+    ctx: Context, product: Product, principal: int, rows: int, start_day: int, free_until_day: int = 0
 ) -> tuple[Instalment, ...]:
-    """Pay for the rows of a loan and make them, as `make_rows` does."""
-    view.charge(ROW_GAS * rows)
-    return make_rows(product, principal, rows, start_day)
+    """Pay for the rows of a loan and make them by the version that runs, as `make_rows` does."""
+    ctx.view.charge(ROW_GAS * rows)
+    return make_rows(product, principal, rows, start_day, get_version(ctx), free_until_day)
 
 
-def make_rows(product: Product, principal: int, rows: int, start_day: int) -> tuple[Instalment, ...]:
+def make_rows(
+    product: Product, principal: int, rows: int, start_day: int, version: int = 1, free_until_day: int = 0
+) -> tuple[Instalment, ...]:
     """Make the rows of a loan that is paid out on a day.
 
     Raises:
         CallFailed: LIMIT or OVERFLOW when there is no such schedule; TERMS when its interest passes the cap.
     """
+    is_rounded = version > 1 and rows > product.grace_principal + 1 and product.method not in _UNROUNDED
     terms = Terms(
         principal,
         product.rate_ppm,
@@ -59,46 +55,51 @@ def make_rows(product: Product, principal: int, rows: int, start_day: int) -> tu
         PeriodUnit(product.period_unit),
         product.every,
         start_day,
-        instalment_unit=min(product.instalment_unit, principal),
+        instalment_unit=product.instalment_unit if is_rounded else min(product.instalment_unit, principal),
         grace_principal=min(product.grace_principal, rows - 1),
         grace_interest=min(product.grace_interest, rows - 1),
         interest_free=min(product.interest_free, rows),
         balloon=mul_div(principal, product.balloon_bp, WHOLE_BP, Rounding.FLOOR),
         custom=split_by_weight(principal, product.custom_bp) if product.custom_bp else (),
         is_smooth=product.is_smooth,
+        free_until_day=free_until_day,
+        version=version,
     )
-    made = build_schedule(terms)
+    made = build_with_deferred(terms)
     if product.cap_bp:
-        interest = sum([row.interest for row in made])
+        interest = sum([row.interest for row, _ in made])
         cap = mul_div(principal, product.cap_bp, WHOLE_BP, Rounding.FLOOR)
         if interest > cap:
             fail(TERMS, "lending.cap", cap, interest)
-    deferred = _list_deferred(product, terms, made)
     return tuple(
         [
             Instalment(r.due_day, r.principal, r.interest, d, r.principal, r.interest, d, 0, 0, 0)
-            for r, d in zip(made, deferred, strict=True)
+            for r, d in made
         ]
     )
 
 
-def _list_deferred(product: Product, terms: Terms, rows: tuple[Row, ...]) -> list[int]:
-    """List what interest has arisen and is not due when each row is."""
-    found: list[int] = []
-    deferred, left, before = 0, terms.principal, terms.start_day
-    held = len([n for n in range(terms.rows) if is_held_back(product, n, terms.rows)])
-    for n, row in enumerate(rows):
-        if n >= held:
-            deferred = 0
-        elif terms.method is Method.FLAT:
-            deferred = rows[held].interest * (n + 1) // (held + 1)
-        elif n >= terms.interest_free:
-            deferred += compute_interest(
-                left, terms.rate_ppm, count_parts(before, row.due_day, terms.day_count)
-            )
-        found.append(deferred)
-        left, before = left - row.principal, row.due_day
-    return found
+def find_due_day(product: Product, start_day: int, row: int) -> int:
+    """Return the day on which a row, counted from 1, of a schedule that begins on a day falls due."""
+    return add_periods(start_day, PeriodUnit(product.period_unit), row * product.every)
+
+
+def shorten_grace(product: Product, start_day: int, day: int) -> Product:
+    """Return a product with the grace and the free rows that are left for a schedule made on a later day.
+
+    *Rule*: they end on the days on which they ended for the loan as it was paid out.
+    """
+
+    def count_left(rows: int) -> int:
+        end = find_due_day(product, start_day, rows)
+        return next(n for n in range(rows + 1) if find_due_day(product, day, n + 1) > end)
+
+    return replace(
+        product,
+        grace_principal=count_left(product.grace_principal),
+        grace_interest=count_left(product.grace_interest),
+        interest_free=count_left(product.interest_free),
+    )
 
 
 def compute_fee(product: Product, principal: int) -> int:

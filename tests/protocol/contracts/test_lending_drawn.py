@@ -9,6 +9,7 @@ import pytest
 
 from protocol.contracts.credit.doors import collect_facts, compute_for
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.product import get_product
 from protocol.finance.allocation import FutureRule
 from protocol.finance.schedule import PeriodUnit
@@ -88,6 +89,8 @@ class Drawn(Strict):
         }
         person, chosen = made[action]
         self._count(action, self.code(person, chosen))
+        if action == "pay" and self.running.by_id[l.ID] is VERSION_2 and random.random() < 0.4:
+            self._count("backdate", self.code(OFFICER, call(20, loan, 0, self.day - random.randint(0, 20))))
         if action == "plan":
             self._count("reschedule", self.code(COMMITTEE1, call(18, loan)))
 
@@ -119,7 +122,9 @@ class Drawn(Strict):
 def run_history(seed: int, steps: int) -> dict[str, int]:
     """Let three members borrow, pay and forget for so many steps; returns what was done how often."""
     bank = Drawn(Random(seed))
-    for _ in range(steps):
+    for step in range(steps):
+        if step == seed % 3 * steps // 2:  # from the start, halfway, or never
+            bank.take(VERSION_2)
         bank.act()
         for _ in range(bank.random.choice((0, 0, 1, 3))):
             bank.run(seconds=bank.random.choice((1, 5, 16)) * DAY)
@@ -132,7 +137,7 @@ def test_sums_are_those_of_the_loans_after_every_block_whatever_a_product_says()
     for seed in range(SEEDS):
         for action, count in run_history(seed, STEPS).items():
             done[action] = done.get(action, 0) + count
-    assert all(done.get(action) for action in ("lend", "pay", "due", "refund", "reverse")), done
+    assert all(done.get(action) for action in ("lend", "pay", "due", "refund", "reverse", "backdate")), done
 
 
 @pytest.mark.nightly
@@ -151,7 +156,9 @@ def lend_twice(random: Random, **fixed: Any) -> tuple[Lender, Lender]:
     if terms["period_unit"] == PeriodUnit.DAYS:
         terms |= {"fee_flat": 0, "fee_bp": 0}  # else some cost more a year than a rate says
     banks = Lender(**terms), Lender(**terms)
+    versions = random.choice(((), (VERSION_2,), (VERSION_2,)))
     for bank in banks:
+        bank.take(*versions)
         assert bank.borrow(ALICE, 120_000, terms["rows_max"]) == 1
     return banks
 

@@ -12,7 +12,7 @@ from protocol.contracts.lending.terms import check_rate, compute_fee, compute_ra
 from protocol.errors import CallFailed, Code
 from protocol.finance.annual_rate import RATE_MAX_PPM as ANNUAL_MAX_PPM
 from protocol.finance.annual_rate import TOLERANCE_PPM
-from protocol.finance.schedule import Method
+from protocol.finance.schedule import LEVEL_METHODS, Method
 from protocol.vm.view import MemoryState, View
 from tests.protocol.contracts.test_lending import PRODUCT
 from tests.protocol.drawn_products import ADDONS_PPM, draw_loan, draw_product, draw_start
@@ -33,7 +33,9 @@ def draw(random: Random) -> tuple[Product, int, int, int]:
     return Product(**values), *draw_loan(random, terms), draw_start(random)
 
 
-def check_rows(product: Product, principal: int, start: int, rows: tuple[Instalment, ...]) -> None:
+def check_rows(
+    product: Product, principal: int, start: int, rows: tuple[Instalment, ...], version: int
+) -> None:
     """What contracts.md 9 asks of every loan."""
     assert sum(row.principal for row in rows) == principal
     assert min(min(row.principal, row.interest, row.deferred) for row in rows) >= 0
@@ -43,7 +45,15 @@ def check_rows(product: Product, principal: int, start: int, rows: tuple[Instalm
     assert not any(row.interest for row in rows[:held])
     if product.interest_free >= len(rows) or not product.rate_ppm:
         assert not any(row.interest or row.deferred for row in rows)
-    assert all(row.deferred == 0 for row in rows[held:]) or product.method == Method.BULLET
+    carries = version > 1 and product.method in LEVEL_METHODS
+    cleared = [row for row in rows[held:] if row.principal or not carries]
+    assert all(row.deferred == 0 for row in cleared) or product.method == Method.BULLET
+    assert rows[-1].deferred == 0
+    if carries:
+        level = {r.principal + r.interest for r in rows[max(product.grace_principal, held + 1) : -1]}
+        unit = product.instalment_unit
+        if level and rows[-1].principal:
+            assert max(level) - min(level) <= (unit if unit > 1 else 0) and not any(n % unit for n in level)
     others = [row.principal + row.interest for row in rows[product.grace_principal : -1]]
     if others and product.method not in AT_ANY_DAY:
         assert rows[-1].principal <= 2 * max(others), (product, rows)
@@ -69,20 +79,20 @@ def check_cost(product: Product, principal: int, rows: tuple[Instalment, ...]) -
     return rate is not None
 
 
-def check_loans(seed: int, count: int) -> Counter[str]:
+def check_loans(seed: int, count: int, version: int) -> Counter[str]:
     """Draw so many loans of as many products, and check each; returns what came of them."""
     random, done = Random(seed), Counter[str]()
     for _ in range(count):
         product, principal, wanted, start = draw(random)
         try:
-            rows = make_rows(product, principal, wanted, start)
+            rows = make_rows(product, principal, wanted, start, version)
         except CallFailed as failed:
             assert failed.code == Code.LIMIT and failed.reason is not None
             assert failed.reason.rule in ("schedule.last_instalment", "schedule.instalment_unit"), failed
             done["refused"] += 1
             continue
         assert len(rows) == wanted
-        check_rows(product, principal, start, rows)
+        check_rows(product, principal, start, rows, version)
         done["made" if check_cost(product, principal, rows) else "no rate"] += 1
         done[Method(product.method).name] += 1
     assert done["refused"] < count // 20 and done["no rate"] < count // 20, done
@@ -90,11 +100,12 @@ def check_loans(seed: int, count: int) -> Counter[str]:
     return done
 
 
-def test_loans_of_every_product_repay_what_was_lent_and_cost_what_is_said() -> None:
-    check_loans(LOANS, LOANS_CI)
+@pytest.mark.parametrize("version", [1, 2])
+def test_loans_of_every_product_repay_what_was_lent_and_cost_what_is_said(version: int) -> None:
+    check_loans(LOANS, LOANS_CI, version)
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("seed", range(PARTS))
 def test_a_hundred_thousand_loans_of_every_product(seed: int) -> None:
-    check_loans(seed, LOANS // PARTS)
+    check_loans(seed, LOANS // PARTS, 1 + seed % 2)

@@ -1,0 +1,184 @@
+"""lending, version 2, beside a plain model that walks day by day in fractions and shares no code with it."""
+
+from dataclasses import dataclass, replace
+from fractions import Fraction
+from random import Random
+from typing import Any
+
+import pytest
+
+from protocol.contracts.lending import records as l
+from protocol.contracts.lending.book import Book, empty_state
+from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.terms import make_rows
+from protocol.errors import CallFailed
+from protocol.finance.allocation import FutureRule
+from protocol.finance.day_count import DayCount
+from protocol.finance.schedule import Method
+from tests.protocol.contracts.test_lending import PRODUCT
+from tests.protocol.drawn_products import draw_product, draw_start
+
+HISTORIES = 150
+MANY = pytest.mark.parametrize("count", [HISTORIES, pytest.param(5_000, marks=pytest.mark.nightly)])
+
+
+@dataclass
+class Debt:
+    day: int
+    principal: int
+    interest: int
+    agreed: int
+
+
+class Model:
+    """A loan at ACT/365 with daily interest, a daily penalty and a cap, paid in the usual order."""
+
+    def __init__(self, book: Book) -> None:
+        rows = [book.row(n) for n in range(book.loan.rows)]
+        self.terms, self.day, self.out = book.product, book.loan.start, book.loan.principal
+        self.coming = [Debt(row.due_day, row.principal, row.interest, row.principal) for row in rows]
+        self.fallen: list[Debt] = []
+        self.rate = Fraction(self.terms.rate_ppm, 365_000_000)
+        self.cap, self.agreed = self.out * self.terms.cap_bp // 10_000, book.loan.interest
+        self.running = self.fine = Fraction(0)
+        self.charged = self.last_interest = self.fined = self.fine_paid = self.kept = 0
+
+    def count_due(self) -> int:
+        return self.fined - self.fine_paid + sum(debt.principal + debt.interest for debt in self.fallen)
+
+    def count_payoff(self) -> int:
+        later = sum(debt.principal for debt in self.coming) + round(self.running)
+        return max(self.count_due() + later - self.kept, 0)
+
+    def sleep(self) -> None:
+        late = sum(debt.principal for debt in self.fallen if self.day > debt.day + self.terms.grace_days)
+        self.day += 1
+        self.fine += Fraction(late * self.terms.penalty_ppm, 1_000_000)
+        self.fined = max(self.fined, min(round(self.fine), self.cap - max(self.agreed, self.charged)))
+        if not self.coming:
+            return
+        self.running = min(
+            self.running + self.out * self.rate, Fraction(self.cap - self.charged - self.fined)
+        )
+        if self.coming[0].day == self.day:
+            self.last_interest, self.running = round(self.running), Fraction(0)
+            self.charged += self.last_interest
+            self.fallen.append(replace(self.coming.pop(0), interest=self.last_interest))
+            self.pay(0)
+
+    def take(self, owed: int) -> int:
+        part = min(owed, self.kept)
+        self.kept -= part
+        return part
+
+    def pay(self, amount: int) -> None:
+        self.kept += amount
+        self.fine_paid += self.take(self.fined - self.fine_paid)
+        for is_today in (False, True):
+            debts = [debt for debt in self.fallen if (debt.day == self.day) == is_today]
+            for debt in debts:
+                debt.interest -= self.take(debt.interest)
+            for debt in debts:
+                debt.principal -= self.take(debt.principal)
+        self.out = sum(debt.principal for debt in self.fallen + self.coming)
+        if not (self.kept and self.coming and self.out):
+            return
+        is_more = self.kept > self.coming[0].principal + self.coming[0].interest
+        is_payoff = self.kept + is_more * (self.last_interest + self.fined) >= self.out
+        if is_payoff or self.terms.early_rule != FutureRule.NEXT:
+            self.out -= self.take(self.out)
+            self.spread()
+
+    def spread(self) -> None:
+        left, day, running = self.out, self.day, self.running
+        room, whole = self.cap - self.charged - self.fined, sum(debt.agreed for debt in self.coming)
+        for n, debt in enumerate(self.coming, 1):
+            interest = round(running + left * self.rate * (debt.day - day))
+            part = debt.principal + debt.interest - interest
+            if self.terms.early_rule == FutureRule.REDUCE_INSTALMENT:
+                part = self.out * sum(one.agreed for one in self.coming[:n]) // whole - self.out + left
+            debt.principal = left if n == len(self.coming) else min(max(part, 0), left)
+            debt.interest = min(interest, room)
+            left, day, running, room = left - debt.principal, debt.day, Fraction(0), room - debt.interest
+
+
+def lend(random: Random, kind: type[Book], terms: dict[str, Any]) -> Book:
+    """Return a drawn loan whose cap is often just above its interest."""
+    product = Product(**(PRODUCT | terms))
+    principal, start = random.randint(50_000, 5_000_000), draw_start(random)
+    rows = make_rows(product, principal, product.rows_max, start, 2)
+    interest = sum(row.interest for row in rows)
+    product = replace(product, cap_bp=interest * 10_000 // principal + random.choice((1, 50, 10_000)))
+    loan = l.Loan(1, 1, l.ACTIVE, principal, len(rows), interest, 0, 0, "", 0, 0, start, b"", 0, 0, 0, 0, 0)
+    book = kind(product, loan, empty_state(principal, start), rows.__getitem__)
+    book.begin()
+    return book
+
+
+def draw_amount(random: Random, book: Book, old_payoff: int) -> int:
+    usual = (book.loan.principal + book.loan.interest) // book.loan.rows
+    amounts = (usual, book.count_due(), book.count_due() - 1, random.randint(1, 2 * usual))
+    return max(old_payoff if random.random() < 0.08 else random.choice(amounts), 1)
+
+
+def agrees(seed: int, kind: type[Book]) -> bool:
+    random = Random(seed)
+    terms = {
+        "is_daily": True,
+        "day_count": DayCount.ACT_365F,
+        "method": random.choice((Method.EQUAL_INSTALMENT, Method.EQUAL_PRINCIPAL)),
+        "rate_ppm": random.randint(0, 400_000),
+        "rows_max": random.randint(1, 14),
+        "early_rule": random.choice(list(FutureRule)),
+        "grace_days": random.choice((0, 3)),
+        "penalty_ppm": random.choice((0, 700)),
+    }
+    book = lend(random, kind, terms)
+    model = Model(book)
+    while payoff := model.count_payoff():
+        for _ in range(random.choice((0, 1, 9, 29, 30, 31, 100))):
+            model.sleep()
+        book.settle(model.day)
+        amount = draw_amount(random, book, payoff)
+        book.pay(amount)
+        model.pay(amount)
+        if (book.count_due(), book.count_payoff()) != (model.count_due(), model.count_payoff()):
+            return False
+    return book.is_settled()
+
+
+@MANY
+def test_what_is_due_and_what_pays_off_are_the_model_s(count: int) -> None:
+    assert [seed for seed in range(count) if not agrees(seed, Book2)] == []
+
+
+def test_the_model_finds_version_1_out() -> None:
+    assert not all(agrees(seed, Book) for seed in range(20))
+
+
+@MANY
+def test_any_product_keeps_its_cap_and_looking_changes_nothing(count: int) -> None:
+    refused = 0
+    for seed in range(count):
+        random = Random(seed)
+        terms = draw_product(random)
+        try:
+            book, watched = (lend(Random(seed), Book2, terms) for _ in range(2))
+        except CallFailed:
+            refused += 1
+            continue
+        most, paid = book.loan.principal * (10_000 + book.product.cap_bp) // 10_000, 0
+        while payoff := book.count_payoff():
+            day = book.state.as_of + random.choice((0, 1, 9, 30, 100, 400))
+            for seen in sorted(random.randint(book.state.as_of, day) for _ in range(4)):
+                watched.settle(seen)
+                assert paid + watched.count_payoff() <= most, seed
+            amount = draw_amount(random, book, payoff)
+            paid += amount
+            for one in (book, watched):
+                one.settle(day)
+                one.pay(amount)
+            assert (book.state, book.changed) == (watched.state, watched.changed), seed
+        assert book.is_settled() and not book.state.accrued and paid - book.state.advance <= most, seed
+    assert refused < count // 20

@@ -7,6 +7,24 @@ from typing import Final
 
 COMMAND_SENTENCES: Final = (
     # What was typed
+    ("save the file", "保存文件"),
+    ("read the file", "读取文件"),
+    ("save what was signed", "保存已签名的业务"),
+    ("its content is damaged", "文件内容已损坏"),
+    (
+        "restore it from a backup, or: coop connect URL --replace",
+        "请从备份恢复，或输入：coop connect URL --replace",
+    ),
+    ("remove it, then: coop --as {} key use ACCOUNT", "请删除这个文件，再输入：coop --as {} key use 账号"),
+    (
+        "see in coop statement whether it was done; then remove the file",
+        "请先用 coop statement 查看是否已入账，再删除这个文件",
+    ),
+    ("{} is no public key, and no key here has that name", "{} 不是公钥，本机也没有这个名称的密钥"),
+    (
+        "copy 0x and 66 signs from what its owner sees with: coop key show",
+        "请抄全 0x 和后面的 66 个字符；本人可以这样查看：coop key show",
+    ),
     ("read the token", "读取令牌"),
     ("Not connected: there is no token in that file", "未连接：这份文件中没有令牌"),
     (

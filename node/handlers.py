@@ -125,6 +125,7 @@ class NodeHandlers:
             take_samples(parts, warnings),
             record.number,
             record.engine.name.lower(),
+            parts.clock.wall_ms(),
         )
 
     def peers(self) -> Peers:

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.rpc.amounts import BadAmount, parse_amount
+from node.typed_input import fits_currency, read_amount, straighten
 from protocol import crypto
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (
@@ -45,15 +45,15 @@ class Asset:
     decimals: int
 
 
-def find_asset(client: RpcClient, symbol: str | None) -> Asset:
-    """Return the asset with a symbol, or the first one of the chain.
+def find_asset(client: RpcClient, symbol: str | None, amount: str = "") -> Asset:
+    """Return the asset with a symbol; without one, the first that a typed amount can be of.
 
     Raises:
         Failure: there is none.
     """
     found: list[dict[str, Any]] = client.call("assets_assets", after=0)["value"]
-    for item in found:
-        if symbol is None or item["symbol"] == symbol.upper():
+    for item in sorted(found, key=lambda item: not fits_currency(amount, item["symbol"])):
+        if not symbol or item["symbol"] == straighten(symbol).upper():
             return Asset(int(item["asset"]), str(item["symbol"]), int(item["decimals"]))
     names = ", ".join(str(item["symbol"]) for item in found) or "none"
     raise Failure(
@@ -68,16 +68,11 @@ def read_typed_amount(client: RpcClient, text: str, symbol: str | None) -> tuple
     """Read an amount in display units, with or without its currency.
 
     Raises:
-        Failure: not an amount, or of no asset here.
+        BadInput: not an amount.
+        Failure: no asset has the symbol.
     """
-    letters = "".join(char for char in text if char.isascii() and char.isalpha())
-    asset = find_asset(client, symbol or letters or None)
-    try:
-        return parse_amount(text, asset.decimals, asset.symbol), asset
-    except BadAmount as bad:
-        raise Failure(
-            "The amount cannot be read.", f"{bad}.", "type it as in 25 or 25.50 or 25CNY", "cli.bad_amount"
-        ) from None
+    asset = find_asset(client, symbol, text)
+    return read_amount(text, asset.decimals, asset.symbol), asset
 
 
 def build_transfer(
@@ -107,12 +102,14 @@ def read_time(client: RpcClient, genesis: Genesis) -> int:
 
 
 def read_clock(client: RpcClient, genesis: Genesis) -> int:
-    """Return the time, Unix seconds, from which a transaction's life counts."""
-    return compute_clock(read_time(client, genesis))
+    """Return the time, Unix seconds, from which a transaction's life counts.
 
-
-def compute_clock(now: int) -> int:
-    """Return from when a transaction's life counts: the newest block may be as old as the chain idles."""
+    On a chain of development it is the clock of the node: after a stop the newest block is of any age.
+    """
+    if genesis.is_dev and (clock_ms := client.call("node_getStatus").get("clock")):
+        return max(int(clock_ms) // 1_000, read_time(client, genesis))
+    # An older node tells no clock, and its newest block may be as old as the chain idles.
+    now = read_time(client, genesis)
     is_moved = now > time.time() + EXPIRY_SECONDS
     return now + HEARTBEAT_BLOCK_SECONDS if is_moved else now
 

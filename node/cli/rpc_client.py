@@ -5,6 +5,7 @@ Answers are believed in form only: what they say about money is proved elsewhere
 
 import http.client
 import itertools
+import re
 import socket
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
@@ -16,6 +17,9 @@ from node.cli.terminal import Exit, Failure, failure_of_rpc, slug_of
 
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
 NOT_YOURS: Final = "rpc.not_yours"
+WRONG_KEY: Final = "signin.wrong_key"
+FIND_KEY: Final = "member_findKey"
+"""Its refusal is of the key that it was asked about, not of the caller's."""
 
 ASK_ANOTHER: Final = frozenset(
     {"rpc.unreachable", "rpc.unusable", "node.not_ready", "node.unreachable", "node.timeout"}
@@ -51,6 +55,7 @@ class RpcClient:
         timeout: seconds that an answer may take; read when the connection is made.
         find_spare: returns a client of another gateway when this one fails, None when there is none left. It
             gets the same call, and all later ones.
+        sign_in_again: gives the proof of another key when the account has the first no longer, or None.
     """
 
     def __init__(
@@ -65,6 +70,7 @@ class RpcClient:
         kind = http.client.HTTPSConnection if address.is_secure else http.client.HTTPConnection
         self.url = url
         self.find_spare: Callable[[], RpcClient | None] = lambda: None
+        self.sign_in_again: Callable[[str], str | None] = lambda host: None
         self._spare: RpcClient | None = None
         self.timeout = timeout
         self._connection = kind(address.host, address.port, timeout=min(timeout, CONNECT_SECONDS))
@@ -105,15 +111,21 @@ class RpcClient:
         body = msgspec.json.encode(
             {"jsonrpc": "2.0", "method": method, "params": params, "id": next(self._ids)}
         )
-        answer = self._post(body, sends="submit" in method)
+        sends = "submit" in method
+        answer = self._post(body, sends=sends)
         if self._sign_in is not None and _slug_of(answer) == NOT_YOURS:
             sign_in, self._sign_in = self._sign_in, None
             self._headers["Authorization"] = f"Member {sign_in(self._host)}"
-            answer = self._post(body, sends="submit" in method)
+            answer = self._post(body, sends=sends)
+        while (
+            _slug_of(answer) == WRONG_KEY and method != FIND_KEY and (proof := self.sign_in_again(self._host))
+        ):
+            self._headers["Authorization"] = f"Member {proof}"
+            answer = self._post(body, sends=sends)
         if isinstance(answer, dict) and isinstance(answer.get("error"), dict):
             raise failure_of_rpc(answer["error"], self._language)
         if not isinstance(answer, dict) or "result" not in answer:
-            raise self._unusable("its answer is not JSON-RPC")
+            raise self._unusable("its answer is not JSON-RPC", sends)
         return answer["result"]
 
     def get(self, path: str) -> bytes:
@@ -155,23 +167,25 @@ class RpcClient:
             ) from None
         if len(data) > ANSWER_BYTES_MAX:
             self._connection.close()  # what is left of the answer would stand before the next one
-            raise self._unusable(f"its answer has more than {ANSWER_BYTES_MAX:,} bytes, the limit")
+            raise self._unusable(f"its answer has more than {ANSWER_BYTES_MAX:,} bytes, the limit", sends)
         return response.status, data
 
     def _post(self, body: bytes, *, sends: bool) -> Any:
         status, data = self._request("POST", self._path, body, sends=sends)
         try:
             return msgspec.json.decode(data)
-        except msgspec.DecodeError:
-            raise self._unusable(f"HTTP {status}, and no JSON") from None
+        except (msgspec.DecodeError, UnicodeDecodeError):
+            raise self._unusable(f"HTTP {status}, and no JSON", sends) from None
 
-    def _unusable(self, why: str) -> Failure:
+    def _unusable(self, why: str, sends: bool) -> Failure:
+        """A proxy that answers with a page of its own may have passed the transaction on."""
         return Failure(
             "The node's answer cannot be used.",
             f"{self.url}: {why}.",
             "check the address: is a coopd gateway there?",
             "rpc.unusable",
-            Exit.UNREACHABLE,
+            Exit.UNKNOWN if sends else Exit.UNREACHABLE,
+            is_applied_unknown=sends,
         )
 
 
@@ -192,7 +206,8 @@ def _read_address(url: str) -> _Address:
     try:
         parts = urlsplit(url if "://" in url else f"http://{url}")
         host = (parts.hostname or "").encode("idna").decode("ascii")
-        if host and parts.scheme in ("http", "https"):
+        is_plain = re.fullmatch("[!-~]*", host + parts.path)  # Nothing else may stand in a request.
+        if host and is_plain and parts.scheme in ("http", "https"):
             return _Address(parts.scheme == "https", host, parts.port, parts.path)
     except ValueError:
         pass  # a port or a name that cannot be

@@ -184,6 +184,7 @@ class Status:
         warnings: one sentence each.
         epoch: that certifies the next block.
         protocol: its engine, raft or bft.
+        clock_ms: what time it is on this node.
     """
 
     operator: str
@@ -205,6 +206,7 @@ class Status:
     samples: tuple[Sample, ...] = ()
     epoch: int = 0
     protocol: str = ""
+    clock_ms: int = 0
 
     def to_value(self) -> Value:
         """Return the fields."""
@@ -228,6 +230,7 @@ class Status:
             tuple((s.name, s.micro, s.labels) for s in self.samples),
             self.epoch,
             self.protocol,
+            self.clock_ms,
         )
 
 
@@ -476,7 +479,7 @@ def _read_verdict(value: Value) -> Verdict:
 
 
 def _read_status(value: Value) -> Status:
-    fields = Reader(value, "status", 19)
+    fields = Reader(value, "status", 20)
     return Status(
         fields.text(64),
         fields.text(64),
@@ -497,6 +500,7 @@ def _read_status(value: Value) -> Status:
         fields.records(SAMPLES_MAX, _read_sample),
         fields.uint(32),
         fields.text(32),
+        fields.integer(0, INT64_MAX),
     )
 
 

@@ -22,6 +22,7 @@ import msgspec
 
 from node.errors import OperationError, disk_errors
 from node.files import sync, wipe, write_new, write_over
+from node.typed_input import BadInput, decode_text
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, read_phrase
 from protocol.crypto import SecretKey, is_public_key, public_key_of
@@ -218,8 +219,9 @@ class Keyring:
                 raise _refused("missing", what, why, f"name one of them, or: coop key new {name}") from None
             self._check_folder()
         try:
+            document = decode_text(document, name).encode()
             return msgspec.json.decode(document, type=_KeyFile), document
-        except (msgspec.MsgspecError, UnicodeDecodeError):
+        except (msgspec.MsgspecError, BadInput):
             raise _malformed("it is no key file of this program") from None
 
     def _file(self, name: str) -> Path:

@@ -4,26 +4,32 @@ What is done is a program of calls (`typed.py` reads them). Everything is tried 
 is signed, so a refusal costs nothing; what is shown afterwards is what the proven receipt says.
 """
 
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any, Final
 
 from node.catalog import fill
 from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
-from node.cli.member.member_session import known_contracts, session
+from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.outbox import Outbox, Record, Standing, Unanswered, calls_of
 from node.cli.member.proving import prove
+from node.cli.member.receipts import Proven
+from node.cli.member.signers import is_signer, not_opened, not_signer, note_new_keys
 from node.cli.member.typed import Words, read_words, words_of
-from node.cli.payments import build_transaction, compute_clock, read_time, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
+from node.cli.payments import build_transaction, read_clock, read_time, send, sign_transaction
+from node.cli.rpc_client import WRONG_KEY, RpcClient
+from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
+from node.errors import OperationError
 from node.rpc.amounts import format_amount
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from node.rpc.values import AMOUNT_NAMES, camel, kind_json, plain_json
 from protocol import codec
-from protocol.addresses import format_address, format_tx_id, parse_address
+from protocol.addresses import format_address, parse_address
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
-from protocol.chain.transaction import SignedTransaction
+from protocol.chain.transaction import SignedTransaction, Transaction
 from protocol.codec import Value
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
@@ -37,6 +43,9 @@ BOOKS: Final = "ledger"
 LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 """Rows of one list that are fetched: a node that never ends it fills no memory."""
 
+EQUAL_SECONDS: Final = 12 * 3_600
+"""So long a transaction without an answer holds up an equal one; what a script pays each day goes on."""
+
 DIGESTS: Final = frozenset({"hash", "public key", "tag"})
 
 
@@ -49,6 +58,11 @@ class Actor:
     client: RpcClient
     genesis: Genesis
     words: Words
+
+    @property
+    def account(self) -> str:
+        """Return the address as it is written."""
+        return session.home.write_address(self.address)
 
 
 def open_actor() -> Actor:
@@ -73,67 +87,200 @@ def number_of_member(words: Words, who: str) -> int:
     Raises:
         Failure: whoever it is has not applied.
     """
-    try:
-        return words.member(who)
-    except ValueError:
-        raise Failure(
-            "There is no such member.",
-            f"{who[:40]} has not applied.",
-            "apply with: coop apply",
-            "cli.nothing",
-        ) from None
+    return words.member(who)
 
 
 def act(
-    actor: Actor, calls: tuple[Value, ...], *, dry_run: bool = False, keep: Callable[[], None] | None = None
+    actor: Actor,
+    calls: tuple[Value, ...],
+    *,
+    dry_run: bool = False,
+    keep: Callable[[], None] | None = None,
+    said: str = "",
 ) -> dict[str, Any]:
     """Run a program of one actor; returns the receipt as JSON-RPC writes it, with `proven` and its file.
 
     Args:
         keep: saves what the member must still have when no answer comes; called before anything is sent.
+        said: what will happen, in a sentence; without it the calls are described.
 
     Raises:
         Failure: refused with rule, limit and actual value; or the outcome is unknown.
     """
-    client, genesis, now = actor.client, actor.genesis, compute_clock(actor.words.now)
-    terms = find_gas_terms(actor)
-    built = build_transaction(genesis, actor.address, calls, now=now)
-    trial = client.call("tx_simulate", tx="0x" + terms.apply(built, terms.trial_gas).encode().hex())
-    if not trial["ok"]:
-        raise failure_of(trial, actor.words)
+    terms = find_gas_terms(actor, will_sign=not dry_run)
+    if not dry_run:
+        check_not_twice(actor, (actor.address,), calls)
+    trial = try_out(actor, calls, terms)
+    if said := said or _say_program(calls, actor.words):
+        session.terminal.note(said)
     if dry_run:
         return {**trial, "proven": False}
-    gas = terms.choose_limit(int(trial["gas"]))
-    say_fee(terms, gas, actor.words)
-    session.terminal.confirm("Sign and send?")
-    secret = session.home.keyring.load(actor.name, session.passphrase(actor.name))
-    signed = sign_transaction(genesis, terms.apply(built, gas), secret)
+    signed = sign(actor, calls, terms, terms.choose_limit(int(trial["gas"])))
     if keep is not None:
         keep()
+    note_new_keys(actor.client, calls)
     return deliver(actor, signed)
+
+
+def _say_program(calls: tuple[Value, ...], words: Words) -> str:
+    """Say what is about to be signed, to somebody who will be asked."""
+    return "" if session.terminal.yes else "\n".join([describe_call(call, words) for call in calls])
+
+
+def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
+    """Return the receipt that a program would have.
+
+    Raises:
+        Failure: it would be refused.
+    """
+
+    def simulate(now: int, **at: int) -> Any:
+        tx = terms.apply(
+            build_transaction(actor.genesis, actor.address, calls, now=now), gas or terms.trial_gas
+        )
+        return actor.client.call("tx_simulate", tx="0x" + tx.encode().hex(), **at)
+
+    try:
+        trial: dict[str, Any] = simulate(actor.words.now)
+    except Failure as failure:
+        if slug_of(failure) not in ("tx.expired", "tx.expiry_too_far"):
+            raise
+        # A trial runs at the time of the newest block, which after a stop is far from ours.
+        head = actor.client.call("chain_getHeader", block="latest")
+        trial = simulate(head["time"] // 1_000, at=head["height"])
+    if not trial["ok"]:
+        raise failure_of(trial, actor.words)
+    return trial
+
+
+def check_not_twice(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
+    """Warn before a program that equals one without an answer; who is not asked must say `--again`.
+
+    Raises:
+        Failure: cli.twice.
+    """
+    outbox, terminal = Outbox(session.home), session.terminal
+    for one in outbox.load(actor.address):
+        if one.record.is_told or not one.is_like(actors, calls, session.command):
+            continue
+        standing = one.ask_standing(actor.client)
+        if standing in (Standing.EXPIRED, Standing.FAILED):
+            outbox.remove(one.signed.id)
+            continue
+        is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
+        why = say("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
+        why += say("is still open.", "还没有结果。") if is_open else say("was done.", "已经入账。")
+        is_recent = time.time() - one.record.signed_at <= EQUAL_SECONDS
+        is_unheard = terminal.yes or terminal.quiet or terminal.json
+        if is_unheard and is_recent and not session.again and outbox.is_abandoned(one.signed.id):
+            raise Failure(
+                say("Nothing new was signed: it could be done twice.", "没有再次签名，以免重复办理。"),
+                why,
+                say("add --again if you mean both; else: ", "确实要再办一笔，请加 --again；否则输入：")
+                + cure,
+                "cli.twice",
+                Exit.UNKNOWN if is_open else Exit.REFUSED,
+                is_applied_unknown=is_open,
+            )
+        warning = say(
+            "Warning: {why} This is a second one. For the first: ",
+            "注意：{why}现在签的是第二笔。查看第一笔：",
+            why=why,
+        )
+        terminal.note(warning + cure)
+
+
+def sign(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
+    """Ask, and sign; the life of the transaction begins once the member has answered."""
+    say_fee(terms, gas, actor.words)
+    session.terminal.confirm("Sign and send?")
+    secret = session.load_key(actor.name)
+    built = build_transaction(
+        actor.genesis, actor.address, calls, now=read_clock(actor.client, actor.genesis)
+    )
+    return sign_transaction(actor.genesis, terms.apply(built, gas), secret)
 
 
 def deliver(actor: Actor, signed: SignedTransaction) -> dict[str, Any]:
     """Send what is signed, and prove its receipt; returns and raises as `act` does."""
-    client = actor.client
-    session.terminal.note(session.terminal.translate(f"sent      {format_tx_id(signed.id)}  waiting"))
-    receipt = send(client, signed)
-    if not receipt["ok"]:
-        raise failure_of(receipt, actor.words)
-    _, file = prove(client, signed.id, "0x" + signed.raw.hex(), session.home.epochs())
+    receipt, _, file = send_once(actor, signed)
     return {**receipt, "proven": True, "file": str(file)}
 
 
-def find_gas_terms(actor: Actor) -> GasTerms:
+def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], Proven, Path]:
+    """Save what is signed, send it, and prove its receipt; returns that, what it proves, and its file."""
+    record = Record(
+        "0x" + signed.raw.hex(), actor.name, actor.account, session.command, actor.words.height(), time.time()
+    )
+    outbox, one = Outbox(session.home), Unanswered(signed, record)
+    with outbox.awaiting(one):
+        session.terminal.note(session.terminal.translate(f"sent      {one.ref}  waiting"))
+        try:
+            receipt = send(actor.client, signed)
+        except Failure as failure:
+            if failure.is_applied_unknown:
+                raise leave_open(failure, one) from None
+            outbox.remove(signed.id)
+            raise
+        return receipt, *settle(actor.words, one, receipt)
+
+
+def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Proven, Path]:
+    """Prove and save the receipt that a node has given, and take its transaction out of the outbox.
+
+    Raises:
+        Failure: the program has failed; or there is no proof, and the transaction stays.
+    """
+    outbox = Outbox(session.home)
+    if not receipt["ok"]:
+        outbox.remove(one.signed.id)
+        raise failure_of(receipt, words)
+    try:
+        proven = prove(words.client, one.signed.id, one.record.transaction, session.home.epochs())
+    except (Failure, OperationError) as error:
+        said = say(
+            "committed {ref}, says the node, at height {height:,}; but its receipt:",
+            "服务器说 {ref} 已入账（账页 {height:,}），但回执有问题：",
+            **receipt,
+        )
+        session.terminal.note(said)
+        failure = error if isinstance(error, Failure) else failure_of_error(error)
+        if slug_of(failure) == WRONG_KEY:  # It has replaced this key, which reads nothing any more.
+            outbox.remove(one.signed.id)
+        elif failure.label.startswith("member."):  # This folder has something to accept or to repair.
+            outbox.mark_told(one)
+        else:
+            raise leave_open(failure, one) from None
+        failure.is_applied_unknown = True
+        raise failure from None
+    outbox.remove(one.signed.id)
+    return proven
+
+
+def leave_open(failure: Failure, one: Unanswered) -> Failure:
+    """Return a failure as one after which a transaction may still be done, with the one safe way on."""
+    do = say(
+        "do not sign it anew; this sends the very same one: ", "请不要再付一次。原样重发，只会办理一次："
+    )
+    do += f"coop tx resend {one.ref}"
+    return Failure(failure.what, failure.why, do, failure.label, Exit.UNKNOWN, is_applied_unknown=True)
+
+
+def find_gas_terms(actor: Actor, *, will_sign: bool = False) -> GasTerms:
     """Ask what gas costs now, and whether the sponsor who was named pays for it.
 
     Raises:
-        Failure: he pays for nothing of this member.
+        Failure: he pays for nothing of this member; there is no account; the key that will sign is not its.
     """
+    account = actor.client.call("auth_account", address=actor.account)["value"]
+    if account is None:
+        raise not_opened(actor.address)
+    if will_sign and not is_signer(actor.name, actor.address, account["policy"]):
+        raise not_signer(actor.name, actor.address)
     if session.sponsor is not None:
         payer = session.home.find_address(session.sponsor)
         return GasTerms(payer, min(_find_free_gas(actor, payer), _find_granted_gas(actor, payer)))
-    free = _find_free_gas(actor, actor.address)
+    free = int(account["freeGas"])
     fee = None if free >= TRIAL_GAS_BOUGHT else actor.client.call("auth_fee")["value"]
     return GasTerms(0, free) if fee is None else GasTerms(0, free, fee["price"], fee["asset"])
 
@@ -162,20 +309,33 @@ def say_fee(terms: GasTerms, gas_limit: int, words: Words) -> None:
     """Say before it is signed what the gas of a program costs, when it costs anything."""
     fee = terms.compute_fee(gas_limit)
     if fee:
-        asset = words.asset(terms.asset)
-        shown = format_amount(fee, asset.decimals, asset.symbol)
-        session.terminal.note(f"fee       {shown}, for {gas_limit - terms.free:,} gas above what is free")
+        said = say(
+            "fee       {fee}, for {gas:,} gas above what is free",
+            "手续费 {fee}（超出免费额度的部分）",
+            fee=words.show_amount(fee, terms.asset),
+            gas=gas_limit - terms.free,
+        )
+        session.terminal.note(said)
 
 
 def act_and_show(
-    calls: list[tuple[str, list[str]]], *, dry_run: bool = False, keep: Callable[[], None] | None = None
+    calls: list[tuple[str, list[str]]],
+    *,
+    dry_run: bool = False,
+    keep: Callable[[], None] | None = None,
+    said: str = "",
 ) -> dict[str, Any]:
     """Read calls as they are typed, run them as one program, and show what happened."""
     actor = open_actor()
     program = tuple([actor.words.read_call(name, texts, actor.address) for name, texts in calls])
-    receipt = act(actor, program, dry_run=dry_run, keep=keep)
+    receipt = act(actor, program, dry_run=dry_run, keep=keep, said=said)
     show_receipt(receipt, actor.words)
     return receipt
+
+
+def describe_calls(tx: Transaction, words: Words) -> list[str]:
+    """Write the calls of a transaction, one a line."""
+    return [describe_call(call, words) for call in calls_of(tx) if isinstance(call, tuple) and call[0] != 0]
 
 
 def show_receipt(receipt: dict[str, Any], words: Words) -> None:

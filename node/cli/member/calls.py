@@ -5,7 +5,7 @@ from typing import Annotated, Any
 from cyclopts import Parameter
 
 from node.cli.member.acting import act, open_actor, open_words, show_field, show_receipt, show_value
-from node.cli.member.member_session import known_contracts, session
+from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.typed import Words, explain_kind, find_contract, find_method
 from node.cli.terminal import Exit, Failure
 from node.rpc.values import camel, kind_json
@@ -98,12 +98,12 @@ def show_answer(kind: Kind, value: Any, words: Words, asset: Value = None) -> li
     if isinstance(kind, Maybe):
         kind = kind.kind
     if value is None:
-        return ["nothing"]
+        return [say("nothing", "没有")]
     match kind:
         case Many(kind=Fields() as inner):
-            return [" | ".join(_record(inner, item, words, asset)) for item in value] or ["none"]
+            return [" | ".join(_record(inner, item, words, asset)) for item in value] or [say("none", "没有")]
         case Many(kind=inner):
-            return [show_value(inner, item, words, asset) for item in value] or ["none"]
+            return [show_value(inner, item, words, asset) for item in value] or [say("none", "没有")]
         case Fields():
             return _record(kind, value, words, asset)
         case _:

@@ -1,7 +1,5 @@
 """Cash over the counter, and payments that wait or come back every month."""
 
-from typing import Any
-
 from cyclopts import App
 
 from node.cli.member.acting import (
@@ -11,18 +9,25 @@ from node.cli.member.acting import (
     ask,
     ask_all,
     describe_receipt,
+    find_gas_terms,
+    list_calls,
+    name_of,
     open_actor,
+    try_out,
 )
-from node.cli.member.member_session import session
-from node.cli.member.typed import NOTHING, find_method, pin_program
+from node.cli.member.member_session import say, session
+from node.cli.member.typed import NOTHING, Words, find_method, make_call, pin_program
 from node.cli.payments import read_typed_amount
-from node.cli.terminal import Exit, Failure
-from node.rpc.amounts import format_amount
+from node.cli.terminal import Exit, Failure, slug_of
+from node.rpc.values import from_hex
+from node.typed_input import fold_name
 from protocol import codec
 from protocol.addresses import format_address
 from protocol.codec import Value
+from protocol.money import SECONDS_PER_DAY
+from protocol.params import JOB_AHEAD_SECONDS_MAX
 from protocol.types import Address
-from protocol.vm.program import literal
+from protocol.vm.program import TAG_RESULT, Operator
 
 cash_app = App(name="cash", help="Cash at the counter: for cashiers, and for members who want some.")
 escrow_app = App(name="escrow", help="Money set aside until what was agreed has happened.")
@@ -33,7 +38,12 @@ NO_PARAMETERS = codec.encode(())
 DEBIT = 0
 EACH_DAY = 1
 UNITS = {"once": 0, "day": EACH_DAY, "week": 2, "month": 3}
-STATES = {0: "waits", 1: "in quarantine"}
+CHINESE_UNITS = ("一次", "每天", "每周", "每月")
+STATES = {0: ("waits", "等待中"), 1: ("in quarantine", "因出错停用")}
+GRANT_SPARE_SECONDS = 30 * SECONDS_PER_DAY
+"""A grant outlives its order: the last payment runs after its time, and is tried again when it fails."""
+ORDER_TRIES = 3
+"""Somebody else can take the number of a grant between its trial and its block."""
 
 
 @cash_app.command(name="in")
@@ -111,7 +121,7 @@ def refund(hold: int, /, *, dry_run: bool = False) -> None:
 @order_app.command(name="create")
 def create_order(
     payee: str, amount: str, first: str, /, *, every: str = "month", until: str = "", memo: str = NOTHING,
-    currency: str = "",
+    currency: str = "", dry_run: bool = False,
 ) -> None:  # fmt: skip
     """Let the chain pay somebody again and again: a grant to yourself says how much, a job says when.
 
@@ -123,11 +133,27 @@ def create_order(
         until: Date of the last one; without end if not said.
         memo: For the payee; everybody can read it.
         currency: Its symbol; that of the co-op without it.
+        dry_run: Sign and send nothing; show what would happen.
     """
-    minor, asset = read_typed_amount(session.client(), amount, currency or None)
-    shown = format_amount(minor, asset.decimals, asset.symbol)
-    said = f"Pay {shown} to {payee} each {every}, first on {first}"
-    make_order("assets.transfer", [payee, currency, amount, memo], said, first, every, until)
+    words, unit = open_actor().words, _read_unit(every)
+    minor, asset = read_typed_amount(words.client, amount, currency)
+    texts = (
+        "Pay {amount} to {name} each {en}, first on {day}",
+        "自 {day} 起，将{zh}自动付给 {name} {amount}。",
+    )
+    if unit == UNITS["once"]:
+        texts = ("Pay {amount} to {name} once, on {day}", "将于 {day} 自动付给 {name} {amount}。")
+    said = say(
+        *texts,
+        amount=words.show_amount(minor, asset.number),
+        name=name_of(session.home.find_address(payee)),
+        day=words.show_time(words.seconds(first)),
+        en=list(UNITS)[unit],
+        zh=CHINESE_UNITS[unit],
+    )
+    make_order(
+        "assets.transfer", [payee, asset.symbol, amount, memo], said, first, every, until, dry_run=dry_run
+    )
 
 
 def make_order(
@@ -140,6 +166,7 @@ def make_order(
     *,
     asset: int | None = None,
     to: Address | None = None,
+    dry_run: bool = False,
 ) -> None:
     """Let the chain call a method that pays an amount, again and again.
 
@@ -158,8 +185,7 @@ def make_order(
         known[field.name] = words.read(field, text, known)
     minor = known["amount"]
     payment = (contract.id, method.id, [known[field.name] for field in method.arguments[1:]])
-    ends = words.seconds(until) if until else 0
-    session.terminal.note(said)
+    ends = words.last_second(until) if until else 0
     place_order(
         actor,
         payment,
@@ -168,6 +194,8 @@ def make_order(
         words.seconds(first),
         unit,
         ends,
+        said=said,
+        dry_run=dry_run,
     )
 
 
@@ -181,8 +209,10 @@ def place_order(
     ends: int,
     *,
     per_period: bool = True,
+    said: str = "",
+    dry_run: bool = False,
 ) -> None:
-    """Grant oneself a method within caps, and schedule a job that calls it by this grant.
+    """Grant oneself a method within caps, and schedule a job that calls it by this grant: both, or neither.
 
     Args:
         payment: contract, method, and its arguments after the payer.
@@ -192,20 +222,54 @@ def place_order(
             for; else one cap holds for all, and one run is enough for all that was missed.
     """
     me, (contract, method, values) = actor.address, payment
-    create, schedule = find_method("grants.create"), find_method("sched.create")
+    _check_times(actor.words, first, ends)
     period = (1, 1, 0) if per_period else (0, 1, 0)
-    terms: list[Any] = [me, me, ((contract, method),), caps, payees, None, ends, period, 0]
-    grant_call = (create[0].id, create[1].id, 0, tuple([literal(value) for value in terms]))
-    granted = act(actor, (grant_call,))
-    grant = int(granted["results"][0])
-    program = pin_program(((contract, method, (0, grant), (me, *values)),))
-    job: list[Any] = [me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS]
-    made = act(actor, ((schedule[0].id, schedule[1].id, 0, tuple(job)),))
-    lines = [*describe_receipt(granted, actor.words)[:-1], *describe_receipt(made, actor.words)]
-    session.terminal.show({"grant": grant, "job": made["results"][0]}, "\n".join(lines))
+    uses, expires = 1 if unit == UNITS["once"] else None, ends and ends + GRANT_SPARE_SECONDS
+    granting = make_call(
+        "grants.create", me, me, ((contract, method),), caps, payees, uses, expires, period, 0
+    )
+    for tries_left in reversed(range(ORDER_TRIES)):
+        # The job names its grant by number, so the program asserts that it gets the number of the trial.
+        grant = int(try_out(actor, (granting,), find_gas_terms(actor))["results"][0])
+        program = pin_program(((contract, method, (0, grant), (me, *values)),))
+        job = make_call("sched.create", me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS)
+        is_that_grant = (0, 0, int(Operator.EQ), (TAG_RESULT, 0), grant, 0)
+        try:
+            made = act(actor, (granting, job, is_that_grant), said=said, dry_run=dry_run)
+            break
+        except Failure as failure:
+            if slug_of(failure) != "program.assertion" or not tries_left:
+                raise
+    session.terminal.show(
+        {"grant": grant, "job": made["results"][1]}, "\n".join(describe_receipt(made, actor.words))
+    )
+
+
+def _check_times(words: Words, first: int, ends: int) -> None:
+    latest = words.now + JOB_AHEAD_SECONDS_MAX
+    if first <= words.now:
+        texts = ("{first} is past: it is {now} now.", "{first} 已经过去，现在是 {now}。")
+    elif first > latest:
+        texts = ("{first} is too far ahead: the latest is {latest}.", "{first} 太远，最晚是 {latest}。")
+    elif ends and ends < first:
+        texts = (
+            "it would end on {ends}, before it begins on {first}.",
+            "结束时间 {ends} 早于开始时间 {first}。",
+        )
+    else:
+        return
+    times = {"first": first, "now": words.now, "latest": latest, "ends": ends}
+    why = say(*texts, **{name: words.show_time(time) for name, time in times.items()})
+    raise Failure(
+        "No order was made.", why, say("type another date", "请换一个日期"), "cli.bad_date", Exit.USAGE
+    )
 
 
 def _read_unit(every: str) -> int:
+    every = fold_name(every)
+    for unit, word in enumerate(CHINESE_UNITS):
+        if every in (word, word.removeprefix("每")):
+            return unit
     if every not in UNITS:
         raise Failure(
             "No order was made.",
@@ -227,17 +291,39 @@ def list_orders() -> None:
         for job in ask_all(actor.client, "sched_byOwner", owner=account)
     ]
     lines = [
-        f"order {row['job']}   next {actor.words.show_time(row['due'])}   "
-        f"{STATES.get(row['state'], '-')}   {row['runs']} runs"
+        say(
+            "order {job}   next {time}   {word}   {runs} runs",
+            "{job} 号自动转账   下次 {time}   {word}   已执行 {runs} 次",
+            time=actor.words.show_time(row["due"]),
+            word=say(*STATES.get(row["state"], ("-", "-"))),
+            **row,
+        )
         for row in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or "no standing orders")
+    session.terminal.show(rows, "\n".join(lines) or say("no standing orders", "没有自动转账"))
 
 
 @order_app.command(name="cancel")
 def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
     """End a standing order."""
-    act_and_show([("sched.cancel", [str(order)])], dry_run=dry_run)
+    calls = [("grants.revoke", [str(grant)]) for grant in _list_own_grants(open_actor(), order)]
+    act_and_show([("sched.cancel", [str(order)]), *calls], dry_run=dry_run)
+
+
+def _list_own_grants(actor: Actor, order: int) -> list[int]:
+    """List the grants to oneself that an order uses, and no other order."""
+    client = actor.client
+    used: dict[int, set[int]] = {job: set() for job in ask_all(client, "sched_byOwner", owner=actor.account)}
+    for job, grants in used.items():
+        for call in list_calls(from_hex(ask(client, "sched_program", job=job))):
+            match call:
+                case (_, _, (_, int(grant)), _):
+                    grants.add(grant)
+    alone = used.pop(order, set()).difference(*used.values())
+    given, held = (
+        ask_all(client, f"grants_by{side}", address=actor.account) for side in ("Grantor", "Grantee")
+    )
+    return sorted(alone.intersection(given, held))
 
 
 @order_app.command(name="retry")

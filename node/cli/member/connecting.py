@@ -5,10 +5,11 @@ from typing import Any
 
 from node.cli.member.gateways import check_chain, look_at
 from node.cli.member.member_home import Connection
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import read_token
 from node.errors import disk_errors
+from node.typed_input import straighten
 from protocol.chain.genesis import Genesis, decode_genesis
 
 
@@ -21,6 +22,7 @@ def connect(url: str, /, *others: str, replace: bool = False, token_file: Path |
         replace: Pin this chain in place of the one before.
         token_file: File with the token of the first node, when it is not on this machine.
     """
+    url, others = straighten(url), tuple(map(straighten, others))
     token = None if token_file is None else _read_token_file(token_file)
     connection = Connection(url, token, tuple(dict.fromkeys(one for one in others if one != url)))
     genesis = _fetch_genesis(connection)
@@ -34,9 +36,17 @@ def connect(url: str, /, *others: str, replace: bool = False, token_file: Path |
     operators = ", ".join(validator.operator for validator in genesis.epoch.validators)
     session.terminal.show(
         {"chain": genesis.name, "genesisHash": genesis_hash[2:], "url": url, "others": states},
-        f"Connected to {genesis.name} at {url}\n"
-        f"  fingerprint {fingerprint}   compare it with what the co-operative published\n"
-        f"  operators   {operators}\n" + "".join(f"  {_write(state)}\n" for state in states),
+        say(
+            "Connected to {name} at {url}\n"
+            "  fingerprint {fingerprint}   compare it with what the co-operative published\n"
+            "  operators   {operators}\n",
+            "已连接 {name}（{url}）\n  校验码 {fingerprint}   请与本社公布的核对\n  运营方 {operators}\n",
+            name=genesis.name,
+            url=url,
+            fingerprint=fingerprint,
+            operators=operators,
+        )
+        + "".join(f"  {_write(state)}\n" for state in states),
     )
 
 
@@ -116,11 +126,12 @@ def _describe(connection: Connection, url: str) -> dict[str, Any]:
 
 
 def _write(state: dict[str, Any]) -> str:
-    is_chinese = session.terminal.language == "zh"
     if "error" in state:
-        return f"{state['url']}   {'没有应答' if is_chinese else 'does not answer'}"
+        return say("{url}   does not answer", "{url}   没有应答", **state)
     if not state.get("sameChain", True):
-        return f"{state['url']}   {'属于另一条链' if is_chinese else 'serves another chain'}"
-    height, ready, late = ("高度", "就绪", "未就绪") if is_chinese else ("height", "ready", "not ready")
-    condition = ready if state["ready"] else late
-    return f"{state['url']}   {state['operator']}   {height} {state['height']:,}   {condition}"
+        return say("{url}   serves another chain", "{url}   属于另一本账", **state)
+    condition = say("ready", "就绪") if state["ready"] else say("not ready", "未就绪")
+    return (
+        say("{url}   {operator}   height {height:,}   ", "{url}   {operator}   账页 {height:,}   ", **state)
+        + condition
+    )

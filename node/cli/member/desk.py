@@ -8,14 +8,23 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.acting import Actor, act, act_and_show, deliver, open_actor, show_receipt
+from node.cli.member.acting import (
+    Actor,
+    act,
+    act_and_show,
+    check_not_twice,
+    deliver,
+    open_actor,
+    show_receipt,
+)
 from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
 from node.cli.member.member_session import say, session
+from node.cli.member.outbox import calls_of
 from node.cli.member.papers import find_entries, open_vault
 from node.cli.member.printed_letter import PrintedLetter
 from node.cli.member.typed import NOTHING, make_call, split_call
-from node.cli.payments import compute_clock, make_signature, read_typed_amount
+from node.cli.payments import make_signature, read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
 from node.rpc.amounts import format_amount
@@ -231,11 +240,12 @@ def _serve(calls: list[list[str]], member: int | None) -> None:
     def make_calls(own: int) -> tuple[Value, ...]:
         return tuple([actor.words.read_call(name, texts, card.account, own) for name, *texts in calls])
 
-    tx = card.build(actor.address, make_calls, COUNTER_GAS, compute_clock(actor.words.now))
+    tx = card.build(actor.address, make_calls, COUNTER_GAS, read_clock(actor.client, actor.genesis))
     show_receipt(_countersign(actor, card.sign(tx)), actor.words)
 
 
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
+    check_not_twice(actor, half.tx.actors, calls_of(half.tx))
     session.terminal.confirm("Sign and send?")
     secret = session.home.keyring.load(actor.name, session.passphrase(actor.name))
     signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))

@@ -5,15 +5,16 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.acting import Actor, act, ask, open_actor, show_receipt
-from node.cli.member.member_session import session
-from node.cli.member.typed import make_call
+from node.cli.member.acting import Actor, act, open_actor, show_receipt
+from node.cli.member.member_session import say, session
+from node.cli.member.signers import not_opened
+from node.cli.member.typed import make_call, read_plain
 from node.cli.terminal import Exit, Failure
 from node.rpc.values import from_hex, to_hex
+from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number
 from protocol import p256
 from protocol.addresses import format_address
-from protocol.codec import Value
 
 KEY_LEAF: Final = 0
 _KINDS: Final = {
@@ -43,7 +44,7 @@ def link() -> None:
 @device_app.command(name="ls")
 def list_devices() -> None:
     """List the keys that sign for you, with their check numbers."""
-    keys = [key for kind, key, *_ in _list_leaves(open_actor()) if kind == KEY_LEAF]
+    keys = [key for kind, key, *_ in list_leaves(open_actor()) if kind == KEY_LEAF]
     rows = [
         {"check": compute_check_number(key), "kind": _KINDS[p256.SCHEMES.get(key[0], 0)], "key": to_hex(key)}
         for key in keys
@@ -54,31 +55,34 @@ def list_devices() -> None:
 
 
 @device_app.command
-def add(key: str, /) -> None:
+def add(key: str, /, *, dry_run: bool = False) -> None:
     """Let a phone or browser sign for you, alone.
 
     Args:
         key: As the page shows it.
+        dry_run: Sign and send nothing; show what would happen.
     """
-    if not re.fullmatch(r"0x[12][23][0-9a-f]{64}", key.strip().lower()):
+    key = fold_name(key).replace(" ", "")
+    if not re.fullmatch(r"0x[12][23][0-9a-f]{64}", key):
         raise _refused("this is not the key of a browser.", "copy all of it from the page: 0x and 66 signs")
-    actor, public_key = open_actor(), from_hex(key.strip())
+    actor, public_key = open_actor(), from_hex(key)
     check = compute_check_number(public_key)
     said = f"The device with the check number {check} will be able to spend all your money."
-    session.terminal.note(session.terminal.translate(said))
-    leaves, new = _list_leaves(actor), (KEY_LEAF, public_key, 1)
-    _set_leaves(actor, leaves if new in leaves else [*leaves, new])
+    leaves, new = list_leaves(actor), (KEY_LEAF, public_key, 1)
+    _set_leaves(actor, leaves if new in leaves else [*leaves, new], session.terminal.translate(said), dry_run)
 
 
 @device_app.command
-def remove(check: str, /) -> None:
+def remove(check: str, /, *, dry_run: bool = False) -> None:
     """Let a phone or browser sign for you no longer.
 
     Args:
         check: Its check number: see coop device ls.
+        dry_run: Sign and send nothing; show what would happen.
     """
+    check = fold_name(check).replace(" ", "")
     actor = open_actor()
-    own, leaves = session.home.keyring.entry(actor.name).public_key, _list_leaves(actor)
+    own, leaves = session.home.keyring.entry(actor.name).public_key, list_leaves(actor)
     kept = [
         (kind, key, *rest)
         for kind, key, *rest in leaves
@@ -86,28 +90,31 @@ def remove(check: str, /) -> None:
     ]
     if kept == leaves:
         raise _refused(f"no other device has the check number {check[:20]}.", "see: coop device ls")
-    _set_leaves(actor, kept)
+    said = say(
+        "The device with the check number {n} will sign no longer.",
+        "校验码为 {n} 的设备将不能再代您签名。",
+        n=check,
+    )
+    _set_leaves(actor, kept, said, dry_run)
 
 
-def _list_leaves(actor: Actor) -> list[Any]:
-    address = format_address(actor.address, session.home.chain().hrp)
-    policy = ask(actor.client, "auth_account", address=address)["policy"]
+def list_leaves(actor: Actor) -> list[Any]:
+    """List the leaves of the account's policy, of which each is enough alone."""
+    account = actor.client.call("auth_account", address=actor.account)["value"]
+    if account is None:
+        raise not_opened(actor.address)
+    policy = account["policy"]
     if policy is None:
         return [(KEY_LEAF, session.home.keyring.entry(actor.name).public_key, 1)]
     threshold, leaves = policy
     if threshold != 1:
         raise _refused("several keys sign for this account together.", "see: coop multisig --help")
-    return list(map(_read_value, leaves))
+    return list(map(read_plain, leaves))
 
 
-def _read_value(given: Any) -> Value:
-    if isinstance(given, list):
-        return tuple(map(_read_value, given))
-    return from_hex(given) if isinstance(given, str) and given.startswith("0x") else given
-
-
-def _set_leaves(actor: Actor, leaves: list[Any]) -> None:
-    show_receipt(act(actor, (make_call("auth.set_policy", actor.address, (1, tuple(leaves))),)), actor.words)
+def _set_leaves(actor: Actor, leaves: list[Any], said: str, dry_run: bool) -> None:
+    call = make_call("auth.set_policy", actor.address, (1, tuple(leaves)))
+    show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 
 
 def _refused(why: str, do: str) -> Failure:

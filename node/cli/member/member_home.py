@@ -1,31 +1,48 @@
 """What a member's program keeps on disk: the chain it is pinned to, its epochs, contacts, keys, receipts.
 
 The genesis document is pinned once, at `coop connect`; from then on no node can pass off another chain. It
-does not talk to a node.
+does not talk to a node. A file that is missing counts as empty; one that cannot be read is refused, and so is
+never written over.
 """
 
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from difflib import get_close_matches
-from functools import cached_property
+from functools import cached_property, lru_cache
 from pathlib import Path
+from typing import Final, TypeVar
 
 import msgspec
 
 from node.cli.member.epoch_chain import EpochChain, Seen
 from node.cli.member.receipts import Bundle
 from node.cli.terminal import Exit, Failure
-from node.errors import OperationError
+from node.errors import OperationError, disk_errors
 from node.files import write_whole
+from node.typed_input import (
+    BadInput,
+    decode_json,
+    decode_text,
+    find_name,
+    fold_name,
+    read_file,
+    read_text_file,
+)
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, find_wallet
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address, parse_address
 from protocol.chain.evidence import Evidence
 from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.contracts.policies import address_of_key
+from protocol.crypto import is_public_key
 from protocol.errors import Rejected
-from protocol.types import Address, TxId
+from protocol.types import Address, PublicKey, TxId
+
+T = TypeVar("T")
+
+EVIDENCE_FILE: Final = "evidence.json"
+CONTACTS_FILE: Final = "contacts.json"
 
 
 class Connection(msgspec.Struct, frozen=True):
@@ -80,11 +97,19 @@ class MemberHome:
                 "check the address; to change the chain on purpose: coop connect URL --replace",
                 "member.other_chain",
             )
-        self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         if file.exists() and file.read_bytes() != document:
             (self.path / "epochs.json").unlink(missing_ok=True)
-        write_whole(file, document)
-        write_whole(self.path / CONNECTION_FILE, msgspec.json.encode(connection))
+        self._write(file, document)
+        self._write(self.path / CONNECTION_FILE, msgspec.json.encode(connection))
+
+    def is_connected(self) -> bool:
+        """Tell whether a chain is pinned."""
+        return (self.path / "genesis.bin").exists()
+
+    def _write(self, file: Path, data: bytes) -> None:
+        with disk_errors("member.disk", "save the file"):
+            file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            write_whole(file, data)
 
     def connection(self) -> Connection:
         """Return where the node is.
@@ -92,10 +117,9 @@ class MemberHome:
         Raises:
             Failure: not connected yet.
         """
-        try:
-            return msgspec.json.decode((self.path / CONNECTION_FILE).read_bytes(), type=Connection)
-        except (FileNotFoundError, msgspec.MsgspecError, UnicodeDecodeError):
-            raise _not_connected(self.path) from None
+        if not (self.path / CONNECTION_FILE).exists():
+            raise _not_connected(self.path)
+        return _load_json(self.path / CONNECTION_FILE, Connection)
 
     def chain(self) -> Chain:
         """Return the chain that is pinned.
@@ -103,10 +127,13 @@ class MemberHome:
         Raises:
             Failure: not connected yet.
         """
+        if not self.is_connected():
+            raise _not_connected(self.path)
+        file = self.path / "genesis.bin"
         try:
-            return Chain(decode_genesis((self.path / "genesis.bin").read_bytes()))
-        except (FileNotFoundError, Rejected):
-            raise _not_connected(self.path) from None
+            return _decode_chain(read_file(file, file.stat().st_size))
+        except Rejected:
+            raise _damaged(file, "restore it from a backup, or: coop connect URL --replace") from None
 
     def epochs(self) -> EpochChain:
         """Return the epochs that were proved before, proved again.
@@ -115,11 +142,11 @@ class MemberHome:
             Failure: not connected yet, or what was remembered does not hold.
         """
         genesis, file = self.chain().genesis, self.path / "epochs.json"
-        try:
-            return EpochChain.restore(genesis, msgspec.json.decode(file.read_bytes(), type=Seen))
-        except FileNotFoundError:
+        if not file.exists():
             return EpochChain(genesis)
-        except (OSError, msgspec.MsgspecError, UnicodeDecodeError, Rejected) as broken:
+        try:
+            return EpochChain.restore(genesis, _load_json(file, Seen))
+        except (BadInput, Rejected) as broken:
             raise Failure(
                 "What was proved of this chain before cannot be read.",
                 f"{file}: {broken}.",
@@ -129,43 +156,53 @@ class MemberHome:
 
     def save_epochs(self, epochs: EpochChain) -> None:
         """Remember what is proved of the chain's epochs."""
-        write_whole(
+        self._write(
             self.path / "epochs.json", msgspec.json.format(msgspec.json.encode(epochs.remember())) + b"\n"
         )
 
     def evidence(self) -> list[str]:
         """Return the evidence of a fork that was seen, as 0x-hex."""
-        try:
-            return msgspec.json.decode((self.path / "evidence.json").read_bytes(), type=list[str])
-        except (FileNotFoundError, msgspec.MsgspecError, UnicodeDecodeError):
-            return []
+        file = self.path / EVIDENCE_FILE
+        return _load_json(file, list[str]) if file.exists() else []
 
     def save_evidence(self, evidence: Sequence[Evidence]) -> None:
-        """Keep evidence of a fork beside what was kept before."""
-        kept = dict.fromkeys([*self.evidence(), *["0x" + one.encode().hex() for one in evidence]])
-        write_whole(self.path / "evidence.json", msgspec.json.encode(list(kept)) + b"\n")
+        """Keep evidence of a fork beside what was kept before; a file that cannot be read is put aside."""
+        file = self.path / EVIDENCE_FILE
+        try:
+            before = self.evidence()
+        except BadInput:
+            file.rename(file.with_name(f"evidence.unread-{file.stat().st_mtime_ns}.json"))
+            before = []
+        kept = dict.fromkeys([*before, *["0x" + one.encode().hex() for one in evidence]])
+        self._write(file, msgspec.json.encode(list(kept)) + b"\n")
 
     def contacts(self) -> dict[str, str]:
         """Return names and addresses."""
-        try:
-            return msgspec.json.decode((self.path / "contacts.json").read_bytes(), type=dict[str, str])
-        except (FileNotFoundError, msgspec.MsgspecError, UnicodeDecodeError):
-            return {}
+        file = self.path / CONTACTS_FILE
+        return _load_json(file, dict[str, str]) if file.exists() else {}
 
     def save_contacts(self, contacts: dict[str, str]) -> None:
         """Replace names and addresses."""
-        self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
-        write_whole(self.path / "contacts.json", msgspec.json.format(msgspec.json.encode(contacts)))
+        self._write(self.path / CONTACTS_FILE, msgspec.json.format(msgspec.json.encode(contacts)))
+
+    def write_address(self, address: Address) -> str:
+        """Write an address as this chain does."""
+        return format_address(address, self.chain().hrp)
 
     def account_of(self, name: str) -> Address:
-        """Return for which account a key signs: the one that it has claimed, else the one made from it."""
-        with suppress(FileNotFoundError):
-            return parse_address(self._account_file(name).read_text(encoding="utf-8").strip())[1]
-        return address_of_key(self.keyring.entry(name).public_key)
+        """Return for which account a key signs: the one that it was given, else the one made from it."""
+        file = self._account_file(name)
+        if not file.exists():
+            return address_of_key(self.keyring.entry(name).public_key)
+        try:
+            return parse_address(read_text_file(file).strip())[1]
+        except Rejected:
+            raise _damaged(file, f"remove it, then: coop --as {name} key use ACCOUNT") from None
 
     def save_account(self, name: str, account: Address) -> None:
         """Remember for which account a key signs."""
-        write_whole(self._account_file(name), format_address(account, self.chain().hrp).encode())
+        self._write(self._account_file(name), self.write_address(account).encode())
+        vars(self).pop("_own_keys", None)
 
     def _account_file(self, name: str) -> Path:
         return self.path / f"account-{self.keyring.entry(name).public_key.hex()[:16]}.txt"
@@ -177,14 +214,16 @@ class MemberHome:
             Failure: nobody by that name, or an address of another network.
         """
         chain = self.chain()
-        known = self.contacts().get(who)
-        if known is None and who in self.keyring.names():
-            return self.account_of(who)
+        contacts, keys, plain = self.contacts(), self.keyring.names(), fold_name(who).replace(" ", "")
+        name = None if is_address(who) else find_name(who, [*contacts, *keys])  # No name hides an address.
+        if name is not None and name not in contacts:
+            return self.account_of(name)
         try:
-            hrp, address = parse_address(known or who)
+            hrp, address = parse_address(plain if name is None else contacts[name].strip())
         except Rejected as rejected:
-            if known is None and not who.lower().startswith((HRP_MAIN + "1", HRP_TEST + "1")):
-                close = get_close_matches(who, sorted({*self.contacts(), *self.keyring.names()}))
+            if name is None and not plain.startswith((HRP_MAIN + "1", HRP_TEST + "1")):
+                names = {fold_name(known): known for known in (*contacts, *keys)}
+                close = [names[near] for near in get_close_matches(fold_name(who), sorted(names))]
                 raise Failure(
                     f"There is nobody called {who[:40]} here.",
                     f"the closest: {', '.join(close)}." if close else "no contact or key has that name.",
@@ -196,6 +235,7 @@ class MemberHome:
                 f"{rejected.detail}.",
                 "copy it again; a typing error is likely",
                 "E1130 auth.bad_address",
+                Exit.USAGE,
             ) from None
         if hrp != chain.hrp:
             raise Failure(
@@ -208,20 +248,59 @@ class MemberHome:
 
     def name_of(self, address: Address) -> str:
         """Return what to call an address: the name of a contact or of an own key, or the short form."""
-        text = format_address(address, self.chain().hrp)
-        for name, known in self.contacts().items():
-            if known == text:
-                return name
-        return self._own_names.get(address) or shorten(text)
+        text = self.write_address(address)
+        with suppress(BadInput):  # What was done is shown all the same.
+            for name, known in self.contacts().items():
+                if known == text and name.strip() and not is_address(name):
+                    return name
+        return next(iter(self.list_keys_of(address)), shorten(text))
+
+    def list_keys_of(self, account: Address) -> list[str]:
+        """List the keys of this folder that act for an account, or did."""
+        return [name for name, (_, address) in self._own_keys.items() if address == account]
+
+    def name_of_key(self, public_key: bytes) -> str | None:
+        """Return the name that a key has in this folder."""
+        return next((name for name, (key, _) in self._own_keys.items() if key == public_key), None)
+
+    def find_public_key(self, text: str) -> PublicKey:
+        """Return a public key that is typed out, or that of a key of this folder.
+
+        Raises:
+            Failure: it is neither.
+        """
+        if name := find_name(text, self.keyring.names()):
+            return self.keyring.entry(name).public_key
+        with suppress(ValueError):
+            key = bytes.fromhex(fold_name(text).replace(" ", "").removeprefix("0x"))
+            if is_public_key(key):
+                return PublicKey(key)
+        raise Failure(
+            "Nothing was signed.",
+            f"{text[:70]!r} is no public key, and no key here has that name.",
+            "copy 0x and 66 signs from what its owner sees with: coop key show",
+            "cli.bad_key",
+            Exit.USAGE,
+        )
 
     @cached_property
-    def _own_names(self) -> dict[Address, str]:
-        """Names of the keys of this folder by address, read once; a damaged key stays without a name."""
-        names = {}
+    def _own_keys(self) -> dict[str, tuple[PublicKey, Address]]:
+        """The keys of this folder with their accounts, read once; a damaged key is left out."""
+        keys = {}
         for name in self.keyring.names():
             with suppress(OperationError):
-                names[self.account_of(name)] = name
-        return names
+                keys[name] = self.keyring.entry(name).public_key, self.account_of(name)
+        return keys
+
+    def prefer_key(self, name: str) -> None:
+        """Let a key act without `--as`, unless one of another account does so, or could."""
+        same, chosen = self.list_keys_of(self.account_of(name)), self._load_chosen_key()
+        if chosen in same or (chosen is None and len(same) == len(self.keyring.names())):
+            self._write(self.path / DEFAULT_KEY_FILE, name.encode())
+
+    def _load_chosen_key(self) -> str | None:
+        file = self.path / DEFAULT_KEY_FILE
+        return find_name(read_text_file(file), self.keyring.names()) if file.exists() else None
 
     def pick_key(self, name: str | None) -> str:
         """Return the name of the key to act with: the one named, the only one, or the one that was chosen.
@@ -231,11 +310,10 @@ class MemberHome:
         """
         names = self.keyring.names()
         if name is not None:
-            return name
+            return find_name(name, names) or name
         if len(names) == 1:
             return names[0]
-        file = self.path / DEFAULT_KEY_FILE
-        if file.exists() and (chosen := file.read_text(encoding="utf-8").strip()) in names:
+        if chosen := self._load_chosen_key():
             return chosen
         if not names:
             raise Failure(
@@ -255,16 +333,17 @@ class MemberHome:
 
     def save_receipt(self, tx_id: TxId, bundle: Bundle) -> Path:
         """Save a receipt; returns the file."""
-        folder = self.path / "receipts"
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-        file = folder / f"{tx_id.hex()}.json"
-        write_whole(file, msgspec.json.format(msgspec.json.encode(bundle)) + b"\n")
+        file = self.receipt_file(tx_id)
+        self._write(file, msgspec.json.format(msgspec.json.encode(bundle)) + b"\n")
         return file
 
     def newest_receipt(self) -> Path:
         """Return the receipt that was saved last; a path that does not exist when there is none."""
-        saved = (self.path / "receipts").glob("*.json")
-        return max(saved, key=lambda file: file.stat().st_mtime_ns, default=self.path / "receipts" / "none")
+        return next(iter(self.list_receipts()), self.path / "receipts" / "none")
+
+    def list_receipts(self) -> list[Path]:
+        """List the receipts that were saved, the newest first."""
+        return sorted((self.path / "receipts").glob("*.json"), key=lambda file: -file.stat().st_mtime_ns)
 
     def receipt_file(self, tx_id: TxId) -> Path:
         """Return where the receipt of a transaction is saved."""
@@ -274,6 +353,31 @@ class MemberHome:
 def shorten(address: str) -> str:
     """Shorten an address for people: its beginning and its last four characters."""
     return f"{address[:11]}...{address[-4:]}"
+
+
+def is_address(text: str) -> bool:
+    """Tell whether a text is an address, whatever its case and spaces."""
+    try:
+        parse_address(fold_name(text).replace(" ", ""))
+    except Rejected:
+        return False
+    return True
+
+
+@lru_cache(1)
+def _decode_chain(document: bytes) -> Chain:
+    return Chain(decode_genesis(document))
+
+
+def _load_json(file: Path, shape: type[T]) -> T:
+    """Read a file that grows with use, so that no size of it is a wrong one."""
+    with disk_errors("member.disk", "read the file"):
+        data = file.read_bytes()
+    return decode_json(decode_text(data, str(file)), shape, str(file))
+
+
+def _damaged(file: Path, do: str) -> BadInput:
+    return BadInput("cli.bad_file", f"{file} cannot be read.", "its content is damaged.", do)
 
 
 def _not_connected(path: Path) -> Failure:

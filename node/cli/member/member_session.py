@@ -11,7 +11,8 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
 from node.rpc.sign_in import sign_proof
 from protocol.contracts import REGISTRY
-from protocol.types import Address
+from protocol.crypto import SecretKey
+from protocol.types import Address, PublicKey
 from protocol.vm.contract import Registry
 
 SIGNED_IN_SECONDS: Final = 3_600
@@ -19,17 +20,27 @@ SIGNED_IN_SECONDS: Final = 3_600
 
 
 class Session:
-    """What the flags of this run say."""
+    """What the flags of this run say.
+
+    Attributes:
+        again: sign even what equals a transaction without an answer.
+        command: digest of the words that were typed.
+    """
 
     def __init__(self) -> None:
         self.terminal = Terminal(language=default_language())
         self.home = MemberHome(None)
         self.rpc: str | None = None
         self.acts_as: str | None = None
+        self.account: str | None = None
+        self.again = False
+        self.command = ""
         self.sponsor: str | None = None
         self.has_plugins = False
         self._contracts: Registry | None = None
         self._proofs: dict[str, str] = {}
+        self._readers: list[str] = []
+        self._passphrases: dict[PublicKey, str] = {}
         self._gateways: dict[Connection, Gateways] = {}
 
     def client(self) -> RpcClient:
@@ -45,26 +56,40 @@ class Session:
         """Return a client of one gateway; a token is shown to the node alone that it is of."""
         token = connection.token if url == connection.url else None
         token = token or find_own_token(url, self.home.path / "genesis.bin")
-        return RpcClient(url, token, self.terminal.language, sign_in=None if token else self._sign_in)
+        client = RpcClient(url, token, self.terminal.language, sign_in=None if token else self._sign_in)
+        client.sign_in_again = self._sign_in_again
+        return client
 
     def _sign_in(self, host: str) -> str:
         """Return a proof for a gateway that the key which acts is here now; one for all of this run."""
         if host not in self._proofs:
-            name, address = self.me()
-            secret = self.home.keyring.load(name, self.passphrase(name))
-            genesis_hash = self.home.chain().genesis.compute_hash()
-            expires = int(time.time()) + SIGNED_IN_SECONDS
-            self._proofs[host] = sign_proof(secret, genesis_hash, host, address, expires)
+            self._proofs[host] = self._make_proof(host, *self.me())
         return self._proofs[host]
 
+    def _sign_in_again(self, host: str) -> str | None:
+        """Return a proof by another key of the same account: a rotation's receipt is for the new one."""
+        first, address = self.me()
+        for name in self.home.list_keys_of(address):
+            if name != first and name not in self._readers:
+                self._readers.append(name)
+                self._proofs[host] = self._make_proof(host, name, address)
+                return self._proofs[host]
+        return None
+
+    def _make_proof(self, host: str, name: str, address: Address) -> str:
+        genesis_hash, expires = self.home.chain().genesis.compute_hash(), int(time.time()) + SIGNED_IN_SECONDS
+        return sign_proof(self.load_key(name), genesis_hash, host, address, expires)
+
     def me(self) -> tuple[str, Address]:
-        """Return name and address of the key that acts.
+        """Return the name of the key that acts, and the account for which it does.
 
         Raises:
             Failure: there is none, or one must be named.
         """
         name = self.home.pick_key(self.acts_as)
-        return name, self.home.account_of(name)
+        return name, self.home.account_of(name) if self.account is None else self.home.find_address(
+            self.account
+        )
 
     def load_plugins(self, names: tuple[str, ...]) -> None:
         """Load contracts of the co-op's own, each `name==version`, to call them by name.
@@ -97,10 +122,18 @@ class Session:
         ]
 
     def passphrase(self, name: str) -> str | None:
-        """Ask for the passphrase of a key that is sealed."""
-        if not self.home.keyring.entry(name).encrypted:
+        """Ask for the passphrase of a key that is sealed, once a run."""
+        entry = self.home.keyring.entry(name)
+        if not entry.encrypted:
             return None
-        return self.terminal.secret(f"passphrase of {name}: ")
+        if entry.public_key not in self._passphrases:
+            asked = say("passphrase of {name}: ", "请输入密钥 {name} 的密码（不显示）: ", name=name)
+            self._passphrases[entry.public_key] = self.terminal.secret(asked)
+        return self._passphrases[entry.public_key]
+
+    def load_key(self, name: str) -> SecretKey:
+        """Open a key of this folder."""
+        return self.home.keyring.load(name, self.passphrase(name))
 
 
 session = Session()

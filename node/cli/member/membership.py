@@ -100,7 +100,7 @@ def show_member(who: str = "", /) -> None:
     """
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    number = number_of_member(words, who or session.me()[0])
+    number = number_of_member(words, who or session.home.write_address(session.me()[1]))
     member = ask(client, "members_member", member=number)
     holdings = ask_all(client, "shares_holdings", "class", member=number)
     offices = ask_all(client, "members_offices", "role", holder=member["account"])

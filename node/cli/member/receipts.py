@@ -14,6 +14,7 @@ import msgspec
 
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
 from node.job_proof import JobProof, verify_run
+from node.typed_input import BadInput, decode_text
 from protocol import crypto
 from protocol.addresses import format_tx_id
 from protocol.chain.block import Header
@@ -109,8 +110,8 @@ def decode_bundle(data: bytes) -> Bundle:
     if len(data) > BUNDLE_BYTES_MAX:
         raise Rejected(Code.TOO_LARGE, f"{len(data)} bytes, limit {BUNDLE_BYTES_MAX}")
     try:
-        bundle = msgspec.json.decode(data, type=Bundle)
-    except (msgspec.MsgspecError, UnicodeDecodeError):
+        bundle = msgspec.json.decode(decode_text(data, "receipt"), type=Bundle)
+    except (msgspec.MsgspecError, BadInput):
         raise Rejected(Code.MALFORMED, "not a receipt file of this program") from None
     if bundle.format != FORMAT:
         raise Rejected(Code.MALFORMED, f"format {bundle.format[:32]!r}, this program reads {FORMAT}")

@@ -5,12 +5,12 @@ from typing import Final, Literal
 from cyclopts import App
 
 from node.cli.member.acting import act, ask, ask_all, name_of, open_actor, show_receipt
-from node.cli.member.member_session import session
-from node.cli.member.typed import find_method
+from node.cli.member.member_session import say, session
+from node.cli.member.typed import make_call
+from node.typed_input import read_number
 from protocol.addresses import format_address, parse_address
 from protocol.contracts.periods import DAYS, MONTHS, ONCE, WEEKS
 from protocol.money import SECONDS_PER_DAY
-from protocol.vm.program import literal
 
 sponsor_app = App(name="sponsor", help="Pay for the gas of somebody else's programs.")
 
@@ -41,8 +41,7 @@ def give(
     actor = open_actor()
     words = actor.words
     today = (words.now + actor.genesis.utc_offset_seconds) // SECONDS_PER_DAY
-    ends = words.seconds(until) if until else 0
-    contract, method = find_method("grants.create")
+    ends = words.last_second(until) if until else 0
     terms = (
         actor.address,
         session.home.find_address(who),
@@ -52,9 +51,9 @@ def give(
         None,
         ends,
         (UNITS[every], 1, today),
-        gas,
+        read_number(gas, 1, name="--gas"),
     )
-    call = (contract.id, method.id, 0, tuple([literal(value) for value in terms]))
+    call = make_call("grants.create", *terms)
     show_receipt(act(actor, (call,), dry_run=dry_run), words)
 
 
@@ -70,12 +69,23 @@ def list_sponsored() -> None:
     rows = [ask(actor.client, "grants_grant", grant=number) for number in dict.fromkeys(numbers)]
     rows = [row for row in rows if int(row["gas"])]
     lines = [
-        f"grant {row['grant']}   {_show(row['grantor'])} pays for {_show(row['grantee'])}   "
-        f"{int(row['gasUsed']):,} of {int(row['gas']):,} gas used"
-        + (f", until {actor.words.show_time(row['expires'])}" if row["expires"] else "")
+        say(
+            "grant {grant}   {payer} pays for {user}   {used:,} of {gas:,} gas used",
+            "{grant} 号授权   {payer} 为 {user} 代付   额度 {gas:,}，已用 {used:,}",
+            grant=row["grant"],
+            payer=_show(row["grantor"]),
+            user=_show(row["grantee"]),
+            used=int(row["gasUsed"]),
+            gas=int(row["gas"]),
+        )
+        + (
+            say(", until {end}", "，{end} 截止", end=actor.words.show_time(row["expires"]))
+            if row["expires"]
+            else ""
+        )
         for row in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or "nobody pays for anybody")
+    session.terminal.show(rows, "\n".join(lines) or say("nobody pays for anybody", "没有代付"))
 
 
 @sponsor_app.command

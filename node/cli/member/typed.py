@@ -8,6 +8,7 @@ import datetime
 import hashlib
 import re
 import shlex
+import unicodedata
 from contextlib import suppress
 from difflib import get_close_matches
 from functools import cache
@@ -17,17 +18,29 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.member_home import MemberHome
-from node.cli.member.member_session import known_contracts, session
+from node.cli.member.member_session import known_contracts, say, session
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
-from node.rpc.amounts import parse_amount
+from node.rpc.amounts import format_amount
 from node.rpc.values import AMOUNT_NAMES, camel, from_hex, kind_value
+from node.typed_input import (
+    BadInput,
+    find_name,
+    fold_name,
+    read_amount,
+    read_date,
+    read_moment,
+    read_number,
+    straighten,
+)
 from protocol import codec
-from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.contracts import NEWEST
+from protocol.contracts.policies import single_key_policy
 from protocol.errors import Rejected
+from protocol.money import SECONDS_PER_DAY
+from protocol.params import MEMO_BYTES_MAX
 from protocol.types import Address
 from protocol.vm.contract import Contract, Method
 from protocol.vm.kinds import (
@@ -50,10 +63,15 @@ from protocol.vm.program import NO_ACTOR, literal
 
 NOTHING: Final = "-"
 UNIT_SECONDS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}
+_CHINESE_UNITS: Final = {"秒": "s", "分钟": "m", "小时": "h", "天": "d", "周": "w"}
 PLAIN_KINDS: Final = (U8, U16, U32, U48, U63)
-_SPAN: Final = re.compile(r"(\+?)([0-9]{1,9})([smhdw])", re.ASCII)
+_SPAN: Final = re.compile(rf"(\+?)([0-9]{{1,9}}) ?([smhdw]|{'|'.join(_CHINESE_UNITS)})")
 _WORDS: Final = re.compile(r"(?:^|, )([0-9]+) ([A-Za-z][A-Za-z ]*)")
-_YES: Final = {"yes": True, "true": True, "no": False, "false": False}
+_YES: Final = {"yes": True, "true": True, "no": False, "false": False, "是": True, "否": False}
+
+
+class NoMember(Failure, ValueError):
+    """Somebody has not applied for membership."""
 
 
 class Words:
@@ -62,6 +80,9 @@ class Words:
     Args:
         now: time of the chain, Unix seconds, from which `+3d` counts.
         utc_offset_seconds: of the co-op's calendar.
+
+    Attributes:
+        usual_asset: is meant where none is named; without it, the first one of the chain.
     """
 
     def __init__(self, client: RpcClient, home: MemberHome, now: int, utc_offset_seconds: int) -> None:
@@ -69,7 +90,10 @@ class Words:
         self.home = home
         self.now = now
         self.zone = datetime.timezone(datetime.timedelta(seconds=utc_offset_seconds))
+        self.usual_asset: Asset | None = None
+        self._offset_seconds = utc_offset_seconds
         self._assets: dict[int, Asset] = {}
+        self._height = 0
 
     # --- calls
 
@@ -127,6 +151,9 @@ class Words:
             kind = kind.kind
         try:
             value = self._read(Field(field.name, kind, field.doc), text, known)
+        except (BadInput, NoMember) as bad:
+            why = f"{field.name}: {session.terminal.translate(bad.why)}"
+            raise Failure(bad.what, why, bad.do, "cli.usage", Exit.USAGE) from None
         except (ValueError, OSError, Rejected, msgspec.MsgspecError) as bad:
             raise _refused(f"{field.name}: {text[:60]!r} is no {kind.name} ({bad})", field.doc) from None
         if not kind.holds(value):
@@ -138,7 +165,7 @@ class Words:
             case Integer() as kind:
                 return self._integer(field, kind, text, known)
             case Flag():
-                return _YES.get(text.lower())
+                return _YES.get(fold_name(text))
             case Data(name="address"):
                 return self.home.find_address(text)
             case Data(name=name) if name.startswith("program"):
@@ -148,22 +175,28 @@ class Words:
             case Data(name="hash"):
                 return bytes(32) if text == NOTHING else read_digest(text)
             case Data(name="public key"):
-                return from_hex(text)
+                return from_hex(text) if text.startswith("0x") else self.home.find_public_key(text)
+            case Data(name="memo") if not text.startswith("0x"):
+                return read_memo(text)
             case Data():
                 return from_hex(text) if text.startswith("0x") else text.encode()
             case Many() | Fields():
                 return kind_value(field.kind, msgspec.json.decode(text), self.home.chain().hrp, field.name)
+            case Anything(name="policy") if not text.lstrip().startswith(("[", "{")):
+                return single_key_policy(self.home.find_public_key(text))
             case Anything():
-                return _plain(msgspec.json.decode(text))
+                return read_plain(msgspec.json.decode(text))
             case _:
-                return text
+                return unicodedata.normalize("NFC", text)
 
     def _integer(self, field: Field, kind: Integer, text: str, known: dict[str, Value]) -> int:
         if kind.name in AMOUNT_NAMES:
             asset = self.asset(known.get("asset"))
-            return 0 if text == "0" else parse_amount(text, asset.decimals, asset.symbol)
-        if text.isascii() and text.replace(",", "").isdecimal():
-            return int(text.replace(",", ""))
+            return read_amount(text, asset.decimals, asset.symbol, may_be_zero=True)
+        text = straighten(text)
+        is_date = kind.name == "seconds" and re.fullmatch("20[2-9][0-9][01][0-9][0-3][0-9]", text)
+        if re.fullmatch("[0-9][0-9,]*", text) and not (is_date and _is_day(text)):
+            return read_number(text, name=field.name)
         if kind.name == "asset" and not text:
             return self.asset().number
         if kind.name == "asset":
@@ -182,31 +215,56 @@ class Words:
                 )
             return find_method(f"{known_contracts().by_id[contract].name}.{text}")[1].id
         words = {word: number for number, word in (read_words(field.doc) or words_of(kind)).items()}
-        if text in words:
-            return words[text]
+        if word := find_name(text, words):
+            return words[word]
         raise ValueError("a whole number" if not words else f"one of {', '.join(words)}")
 
     def seconds(self, text: str) -> int:
         """Read a span such as 3d, a time from now on such as +3d, or a date of the co-op's calendar."""
-        span = _SPAN.fullmatch(text)
+        span = _SPAN.fullmatch(straighten(text).replace("D", "d").replace("H", "h").replace("W", "w"))
         if span:
-            return int(span[2]) * UNIT_SECONDS[span[3]] + (self.now if span[1] else 0)
-        return int(datetime.datetime.fromisoformat(text).replace(tzinfo=self.zone).timestamp())
+            return int(span[2]) * UNIT_SECONDS[_CHINESE_UNITS.get(span[3], span[3])] + (
+                self.now if span[1] else 0
+            )
+        return read_moment(text, self._offset_seconds, self.now)
+
+    def last_second(self, text: str) -> int:
+        """Read an end as `seconds` does; a day without a time belongs to it whole."""
+        return self.seconds(text) + (SECONDS_PER_DAY - 1 if _is_day(text) else 0)
 
     def member(self, who: str) -> int:
-        """Return the number of a member that is named by name, address or number."""
-        if who.isascii() and who.isdecimal():
-            return int(who)
-        address = format_address(self.home.find_address(who), self.home.chain().hrp)
-        found = self.client.call("members_byAccount", account=address)["value"]
+        """Return the number of a member that is named by name, address or number.
+
+        Raises:
+            NoMember: whoever it is has not applied.
+        """
+        if re.fullmatch("[0-9]+", straighten(who)):
+            return read_number(who)
+        address = self.home.find_address(who)
+        found = self.client.call("members_byAccount", account=self.home.write_address(address))["value"]
         if found is None:
-            raise ValueError(f"{who} is no member")
+            name = self.home.name_of(address)
+            why = say("{name} is no member yet.", "{name} 还不是社员。", name=name)
+            raise NoMember("There is no such member.", why, "apply with: coop apply", "cli.nothing")
         return int(found["member"])
 
     def asset(self, number: Value = None) -> Asset:
-        """Return an asset, or the first one of the chain."""
+        """Return an asset, or the usual one."""
         assets = self._all_assets()
-        return assets[number] if isinstance(number, int) and number in assets else next(iter(assets.values()))
+        if isinstance(number, int) and number in assets:
+            return assets[number]
+        return self.usual_asset or next(iter(assets.values()))
+
+    def height(self) -> int:
+        """Return a height that the chain has reached in this run."""
+        self._all_assets()
+        return self._height
+
+    def show_amount(self, minor: int, asset_number: Value = None) -> str:
+        """Write an amount with its currency."""
+        asset = self.asset(asset_number)
+        is_yuan = session.terminal.language == "zh" and asset.symbol == "CNY" and len(self._assets) == 1
+        return format_amount(minor, asset.decimals, "元" if is_yuan else asset.symbol)
 
     def find_asset(self, symbol: str) -> Asset:
         """Return the asset of a symbol, or the first one of the chain when none is named.
@@ -215,20 +273,54 @@ class Words:
             Failure: there is no such asset.
         """
         for asset in self._all_assets().values():
-            if symbol.upper() in ("", asset.symbol):
+            if straighten(symbol).upper() in ("", asset.symbol):
                 return asset
         raise _refused(f"there is no currency {symbol[:20]}", "see: coop query assets assets 0")
 
     def show_time(self, seconds: int) -> str:
         """Write a time as the co-op's calendar and clocks show it."""
-        return f"{datetime.datetime.fromtimestamp(seconds, self.zone):%Y-%m-%d %H:%M}"
+        try:
+            return f"{datetime.datetime.fromtimestamp(seconds, self.zone):%Y-%m-%d %H:%M}"
+        except (ValueError, OverflowError, OSError):
+            return f"{seconds:,}"  # beyond the calendar
 
     def _all_assets(self) -> dict[int, Asset]:
         if not self._assets:
-            for item in self.client.call("assets_assets", after=0)["value"]:
+            answer = self.client.call("assets_assets", after=0)
+            self._height = answer.get("height", 0)
+            for item in answer["value"]:
                 number = int(item["asset"])
                 self._assets[number] = Asset(number, str(item["symbol"]), int(item["decimals"]))
         return self._assets
+
+
+def _is_day(text: str) -> bool:
+    """Tell whether a text names a day, and no time of it."""
+    try:
+        read_date(text, datetime.date.today())
+    except BadInput:
+        return False
+    return True
+
+
+def read_memo(text: str) -> bytes:
+    """Return the bytes of a memo.
+
+    Raises:
+        Failure: it is too long.
+    """
+    memo = text.encode()
+    if len(memo) > MEMO_BYTES_MAX:
+        why = say(
+            "a memo has at most {most} bytes, yours has {has:,}.",
+            "附言最多 {most} 字节，这条有 {has:,} 字节；一个汉字占 3 字节。",
+            most=MEMO_BYTES_MAX,
+            has=len(memo),
+        )
+        raise Failure(
+            "Nothing was signed.", why, say("shorten it", "请写短一些"), "cli.long_memo", Exit.USAGE
+        )
+    return memo
 
 
 @cache
@@ -338,9 +430,12 @@ def explain_kind(kind: Kind) -> str:
             return kind.name
 
 
-def _plain(value: Any) -> Value:
+def read_plain(value: Any) -> Value:
+    """Return a value of JSON as one of a program: lists become tuples, 0x-hex bytes."""
+    if isinstance(value, float | dict):
+        raise ValueError("a whole number")
     if isinstance(value, list):
-        return tuple([_plain(item) for item in value])
+        return tuple([read_plain(item) for item in value])
     return from_hex(value) if isinstance(value, str) and value.startswith("0x") else value
 
 

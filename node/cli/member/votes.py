@@ -381,7 +381,7 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
             "This is no ballot.", f"{choice[:20]!r}.", "say yes, no or abstain", "cli.usage", Exit.USAGE
         )
     salt = secrets.token_bytes(32)
-    member = actor.words.member(actor.name)
+    member = actor.words.member(actor.account)
     commitment = compute_commitment(actor.genesis.compute_hash(), proposal, member, number, salt)
     file = _ballot_file(actor, proposal)
     before = file.read_bytes() if file.exists() else b""

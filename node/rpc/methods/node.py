@@ -28,7 +28,7 @@ class NodeInfo(Form):
 
 
 class NodeStatus(Form):
-    """How this node is now."""
+    """How this node is now; `time` is that of its newest block, `clock` its own, both in milliseconds."""
 
     operator: str
     version: str
@@ -47,6 +47,7 @@ class NodeStatus(Form):
     warnings: list[str]
     epoch: int
     protocol: str
+    clock: int
 
 
 class NodeLimits(Form):
@@ -124,6 +125,7 @@ async def get_status(call: Call, params: NoParams) -> NodeStatus:
         list(status.warnings),
         status.epoch,
         status.protocol,
+        status.clock_ms,
     )
 
 

@@ -9,6 +9,7 @@ from node.cli.member.cash import list_orders, retry_order
 from node.cli.terminal import Failure
 from protocol.params import JOB_RETRY_SECONDS
 from tests.node.cli.member.in_process import open_session
+from tests.node.cli.member.typing_member import Village
 from tests.node.job_chain import allow_self, order
 from tests.node.small_chain import SmallChain
 
@@ -34,3 +35,46 @@ def test_an_order_in_quarantine_is_shown_and_runs_again(
         retry_order(1)
         list_orders()
         assert "waits   8 runs" in capsys.readouterr().out
+
+
+def list_grants(typed: Village) -> list[int]:
+    return list(typed.json("--as bo query grants by_grantor bo")["value"])
+
+
+def test_an_order_that_is_refused_or_tried_leaves_no_grant(typed: Village) -> None:
+    for rest, why in (
+        ("2039-01-01", "is past"),
+        ("2141-01-01", "too far ahead"),
+        ("2041-02-30", "no day 30"),
+        ("01/04/2041", "can mean"),
+        ("2041-02-03 --until 2041-02-02", "before it begins"),
+    ):
+        code, text = typed(f"--as bo -y order create cy 5 {rest}")
+        assert code == 2 and why in text
+    for day in ("2040-1-2", "2040/01/02", "2.1.2040", "tomorrow", "２０４０年1月2日"):
+        assert "first on 2040-01-02 00:00" in typed.ok(f"--as bo order create cy 5 {day} --dry-run")
+    assert not typed.daemon.submitted
+
+
+def test_grant_and_order_come_and_go_together_when_somebody_takes_the_number(typed_at_node: Village) -> None:
+    typed, others = typed_at_node, ["ada"]
+
+    def come_between(method: str) -> bool:
+        if method == "node_getStatus" and others:
+            typed.daemon.commit(allow_self(typed.chain, others.pop()))
+        return False
+
+    typed.is_lost = come_between
+    first, second = (typed.json(f"--as bo -y order create cy {amount} tomorrow") for amount in (5, 6))
+    assert len(typed.daemon.submitted) == 3 and list_grants(typed) == [first["grant"], second["grant"]]
+    typed.ok(f"--as bo -y order cancel {first['job']}")
+    assert list_grants(typed) == [second["grant"]]
+
+
+def test_the_last_day_of_an_order_is_paid(typed: Village) -> None:
+    before = typed.balance("cy")
+    for amount, until in ((5, "2040-01-03"), (1, "2040-01-03T07:00")):
+        typed.ok(f"--as bo -y order create cy {amount} 2040-01-02T07:00 --every day --until {until}")
+    for _ in range(3):
+        typed.advance(86_400)
+    assert typed.balance("cy") == before + 1_200

@@ -8,9 +8,10 @@ from typing import Any
 
 import pytest
 
-from node.cli.coop import me, pay
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import Session, session
+from node.cli.member.overview import me
+from node.cli.member.paying import pay
 from node.cli.member.statements import show_statement
 from node.cli.terminal import Failure, Terminal
 from node.cluster.founding import demo_address, demo_phrase

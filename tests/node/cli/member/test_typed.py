@@ -96,7 +96,7 @@ def test_an_amount_is_one_of_the_asset_before_it(words: Words) -> None:
     assert words.read(amount, "25", {"asset": 1}) == 2_500 and words.read(amount, "25", {"asset": 2}) == 25
     with pytest.raises(Failure) as refused:
         words.read(amount, "25.5", {"asset": 2})
-    assert "COIN has 0 decimals" in refused.value.why
+    assert "the currency has 0" in refused.value.why
 
 
 @pytest.mark.parametrize(

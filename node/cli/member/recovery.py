@@ -1,0 +1,193 @@
+"""`coop recover`: an account whose key is lost gets a new one, through its guardian or two of the board."""
+
+from typing import Any
+
+from cyclopts import App
+
+from node.cli.member.acting import (
+    Actor,
+    act,
+    ask,
+    ask_all,
+    find_gas_terms,
+    name_of,
+    open_actor,
+    show_receipt,
+    try_out,
+)
+from node.cli.member.member_session import say, session
+from node.cli.member.names import use_account
+from node.cli.member.signers import ask_is_signer, list_policy_keys, not_signer
+from node.cli.member.typed import NOTHING, make_call
+from node.cli.rpc_client import NOT_YOURS
+from node.cli.terminal import Failure, slug_of
+from node.rpc.values import to_hex
+from node.typed_input import fold_name
+from node.wallet.letters import compute_check_number
+from protocol.addresses import parse_address
+from protocol.codec import Value
+from protocol.contracts.members.records import BOARD
+from protocol.contracts.recovery import DELAY_SECONDS
+from protocol.money import SECONDS_PER_DAY
+from protocol.types import Address
+
+recover_app = App(name="recover", help="A new key for an account whose key is lost.")
+
+
+@recover_app.command
+def guardian(who: str, /, *, board: bool = True, dry_run: bool = False) -> None:
+    """Say who may give your account a new key when you have lost yours.
+
+    Args:
+        who: Contact or address; none for nobody.
+        board: Two of the board may do it, too.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    named = None if fold_name(who) in (NOTHING, "none", "无") else session.home.find_address(who)
+    said = say(
+        "From now on your account can be recovered by {who}.",
+        "今后能找回您账户的将是：{who}。",
+        who=_say_who(named, board),
+    )
+    _act(actor, make_call("recovery.set_guardian", actor.address, named, board), said, dry_run)
+
+
+@recover_app.command
+def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) -> None:
+    """Give somebody's account a new key, as its guardian or as one of the board. It counts after seven days.
+
+    Args:
+        account: Contact or address.
+        key: The new public key, as coop key show prints it; or the name of a key of this machine.
+        paper: File with what it rests on; only its digest is sent.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    home, actor = session.home, open_actor()
+    address, new = home.find_address(account), home.find_public_key(key)
+    texts = [account, to_hex(new), "@" + paper.removeprefix("@") if paper else NOTHING]
+    said = say(
+        "In {days} days the key with the check number {check} will replace all keys of {name}.",
+        "{days} 天后，{name} 的账户将改用校验码为 {check} 的密钥，原有密钥全部作废。",
+        days=DELAY_SECONDS // SECONDS_PER_DAY,
+        check=compute_check_number(new),
+        name=home.name_of(address),
+    )
+    call = actor.words.read_call("recovery.start", texts, actor.address)
+    try:
+        try_out(actor, (call,), find_gas_terms(actor))  # Who the guardian is, the owner alone may read.
+    except Failure as failure:
+        roles = ask_all(actor.client, "auth_roles", address=actor.account)
+        if slug_of(failure) != "recovery.not_guardian" or BOARD not in roles:
+            raise
+        call = actor.words.read_call("recovery.attest", texts, actor.address)
+        said += say("\nBefore that, a second one of the board types: ", "\n在这之前，须由另一位理事输入：")
+        said += f"coop recover confirm {home.write_address(address)}"
+    _act(actor, call, said, dry_run)
+
+
+@recover_app.command
+def confirm(account: str, /, *, dry_run: bool = False) -> None:
+    """Confirm a recovery, as the second one of the board.
+
+    Args:
+        account: Contact or address.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor, address = open_actor(), session.home.find_address(account)
+    said = say("Confirm that {name} gets a new key.", "将确认为 {name} 更换密钥。", name=name_of(address))
+    try:
+        said = f"{_describe(actor, _ask_recovery(actor, address))}\n{said}"
+    except Failure as failure:
+        if slug_of(failure) != NOT_YOURS:
+            raise
+    _act(actor, make_call("recovery.confirm", address), said, dry_run)
+
+
+@recover_app.command
+def stop(account: str = "", /, *, dry_run: bool = False) -> None:
+    """Stop a recovery, with any key that the account has now.
+
+    Args:
+        account: Contact or address; yours without it.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    address = _find_account(actor, account)
+    said = say(
+        "Stop the recovery: {name} keeps the keys of today.",
+        "将停止找回 {name} 的账户，现有密钥不变。",
+        name=name_of(address),
+    )
+    _act(actor, make_call("recovery.cancel", actor.address, address), said, dry_run)
+
+
+@recover_app.command
+def finish(account: str = "", /, *, dry_run: bool = False) -> None:
+    """Go on with your account and its new key, after the seven days.
+
+    The co-op puts the key in force by itself; should that be late, any other member can type this, too.
+
+    Args:
+        account: Contact or address; yours without it.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    address = _find_account(actor, account)
+    if ask_is_signer(actor.client, actor.name, address):
+        return use_account(actor.name, address, dry_run=dry_run)
+    if account and actor.client.call("auth_account", address=actor.account)["value"] is None:
+        raise not_signer(actor.name, address)
+    said = say("End the recovery of {name}.", "将办结 {name} 的账户找回。", name=name_of(address))
+    _act(actor, make_call("recovery.finish", address), said, dry_run)
+
+
+@recover_app.command
+def show(account: str = "", /) -> None:
+    """Show who may recover an account, and whether a recovery waits.
+
+    Args:
+        account: Contact or address; yours without it.
+    """
+    actor = open_actor()
+    address = _find_account(actor, account)
+    who = ask(actor.client, "recovery_guardian", account=session.home.write_address(address))
+    named, waiting = who["guardian"] and parse_address(who["guardian"])[1], _ask_recovery(actor, address)
+    said = say(
+        "It can be recovered by {who}.", "能找回这个账户的：{who}。", who=_say_who(named, who["board"])
+    )
+    session.terminal.show({**who, "recovery": waiting}, f"{said}\n{_describe(actor, waiting)}")
+
+
+def _act(actor: Actor, call: Value, said: str, dry_run: bool) -> None:
+    show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
+
+
+def _find_account(actor: Actor, who: str) -> Address:
+    return session.home.find_address(who) if who else actor.address
+
+
+def _ask_recovery(actor: Actor, address: Address) -> Any:
+    return actor.client.call("recovery_recovery", account=session.home.write_address(address))["value"]
+
+
+def _say_who(named: Address | None, board: bool) -> str:
+    names = [say("the guardian ", "恢复联系人 ") + name_of(named)] if named else []
+    names += [say("two of the board", "两位理事")] if board else []
+    nobody = say(
+        "nobody: when its key is lost, all in it is lost", "没有人。密钥一旦丢失，账户里的钱就取不出来"
+    )
+    return say(", or by ", "，或").join(names) or nobody
+
+
+def _describe(actor: Actor, waiting: dict[str, Any] | None) -> str:
+    if waiting is None:
+        return say("No recovery waits.", "目前没有人在找回。")
+    said = say(
+        "{name} has begun a recovery: the key with the check number {check} counts from {time}.",
+        "{name} 已发起找回：校验码为 {check} 的密钥将于 {time} 生效。",
+        name=name_of(parse_address(waiting["begunBy"])[1]),
+        check=", ".join(map(compute_check_number, list_policy_keys(waiting["policy"]))),
+        time=actor.words.show_time(waiting["readyAt"]),
+    )
+    return said if waiting["confirmed"] else said + say(" It is not confirmed yet.", "还须另一位理事确认。")

@@ -1,0 +1,191 @@
+"""`coop tx`: where a transaction stands, and how one whose answer was lost comes to its end."""
+
+import os
+import re
+from pathlib import Path
+from typing import Any
+
+from cyclopts import App
+
+from node.cli.member.acting import describe_calls, leave_open, open_words, settle
+from node.cli.member.member_session import say, session
+from node.cli.member.outbox import FOLDER, Outbox, Standing, Unanswered
+from node.cli.member.receipts import load_bundle
+from node.cli.member.signers import label_of_refusal
+from node.cli.member.typed import Words
+from node.cli.payments import send
+from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Exit, Failure
+from node.rpc.values import from_hex
+from node.typed_input import straighten
+from protocol.addresses import format_tx_id, parse_tx_id
+from protocol.chain.transaction import SignedTransaction, decode_signed
+from protocol.types import Address, TxId
+
+tx_app = App(name="tx", help="Transactions.")
+
+_STATUS = {"pending": "等待入账", "committed": "已入账", "failed": "没有办成", "expired": "已过期"}
+
+
+@tx_app.command(name="show")
+def tx_show(tx_id: str, /) -> None:
+    """Show where a transaction stands."""
+    _show_state(session.client().call("tx_get", id=straighten(tx_id).lower()))
+
+
+@tx_app.command(name="wait")
+def tx_wait(tx_id: str, /, *, seconds: int = 20) -> None:
+    """Wait until a transaction is committed.
+
+    Args:
+        tx_id: Its id, tx1... or 0x...
+        seconds: How long to wait, up to 30.
+    """
+    wait_ms = 1_000 * min(30, max(1, seconds))
+    state = session.client().call("tx_get", id=straighten(tx_id).lower(), waitMs=wait_ms)
+    _show_state(state)
+    if state["status"] == "pending":
+        raise SystemExit(Exit.UNKNOWN)
+
+
+@tx_app.command(name="list")
+def tx_list() -> None:
+    """List what was signed here and has no answer yet, the newest first."""
+    waiting = _load_unanswered(_named_account())
+
+    def text() -> str:
+        if not waiting:
+            return _say_nothing_waits()
+        words = _open_words()
+        return "\n".join(f"{one.ref}\n{_describe(one.signed, words)}" for one in waiting)
+
+    session.terminal.show(
+        [{"id": one.ref, "key": one.record.key, "account": one.record.account} for one in waiting], text
+    )
+
+
+@tx_app.command(name="resend")
+def tx_resend(receipt: str = "", /) -> None:
+    """Send a transaction once more as it was signed; whatever is sent twice is done once.
+
+    Args:
+        receipt: Its id, or a receipt that was saved; without it, the newest that has no answer.
+    """
+    tx_id, account = _read_id(receipt), None if receipt else _named_account()
+    waiting = [one for one in _load_unanswered(account) if not receipt or one.signed.id == tx_id]
+    if waiting:
+        signed, found = waiting[0].signed, _resend(waiting[0])
+    else:
+        signed = _load_answered(session.home.receipt_file(tx_id) if tx_id else receipt, account)
+        if not receipt:
+            session.terminal.note(_say_nothing_waits() + say(" The newest receipt:", "最近一张回执："))
+        found = _fetch_receipt(session.client(), signed)
+    done = say(
+        "{ref} was done once, in block {height:,}", "{ref} 已入账（账页 {height:,}），只办理了一次", **found
+    )
+    if not found["ok"]:
+        done = say("{ref} has failed, in block {height:,}", "{ref} 没有办成（账页 {height:,}）", **found)
+    session.terminal.show(found, lambda: done if waiting else f"{done}\n{_describe(signed, _open_words())}")
+    if more := len(waiting[1:]):
+        session.terminal.note(
+            say("{n} more without an answer: coop tx resend", "还有 {n} 笔没有结果：coop tx resend", n=more)
+        )
+
+
+def _resend(one: Unanswered) -> dict[str, Any]:
+    """Bring a transaction to its end; one that is in a block is not sent, since it may have expired since."""
+    session.acts_as, session.account = one.record.key, one.record.account
+    try:
+        words = _open_words()
+        again = say("Without an answer so far: {ref}", "这笔业务此前没有结果：{ref}", ref=one.ref)
+        session.terminal.note(f"{again}\n{_describe(one.signed, words)}")
+        standing = one.ask_standing(words.client)
+        if standing is not Standing.EXPIRED:
+            receipt = (send if standing is Standing.OPEN else _fetch_receipt)(words.client, one.signed)
+    except Failure as failure:
+        raise leave_open(failure, one) from None  # A refusal of this copy says nothing of the first.
+    if standing is Standing.EXPIRED:
+        Outbox(session.home).remove(one.signed.id)
+        raise Failure(
+            say("It was not done, and never will be.", "这笔业务没有办理，以后也不会办理。"),
+            say("{ref} has expired in no block.", "{ref} 等待超时，没有入账。", ref=one.ref),
+            say("type the command again, if you still want it", "如果还要办理，请重新输入命令"),
+            label_of_refusal("tx.expired"),
+        )
+    settle(words, one, receipt)
+    return receipt
+
+
+def _fetch_receipt(client: RpcClient, signed: SignedTransaction) -> dict[str, Any]:
+    try:
+        found: dict[str, Any] = client.call("tx_getReceipt", id=format_tx_id(signed.id))["receipt"]
+    except Failure as failure:
+        if failure.code is Exit.UNREACHABLE:
+            raise
+        return send(client, signed)  # It is somebody else's, or this node is behind.
+    return found
+
+
+def _named_account() -> Address | None:
+    """Return the account that the flags name; without them, what any key of this folder signed is meant."""
+    return session.me()[1] if session.acts_as or session.account else None
+
+
+def _load_unanswered(account: Address | None) -> list[Unanswered]:
+    return Outbox(session.home).load(account) if (session.home.path / FOLDER).exists() else []
+
+
+def _load_answered(named: Path | str, account: Address | None) -> SignedTransaction:
+    """Return the transaction of a receipt: of the file that is named, or the newest of an account."""
+    for path in filter(os.path.isfile, [Path(named)] if named else session.home.list_receipts()):
+        bundle = load_bundle(path)
+        if bundle.job is None:
+            signed = decode_signed(from_hex(bundle.transaction), session.home.chain().genesis.compute_hash())
+            if account is None or account in signed.tx.actors:
+                return signed
+    raise Failure(
+        "Nothing was sent.",
+        f"{str(named)[-80:]!r} is no file." if named else _say_nothing_waits(),
+        f"look into {session.home.path / 'receipts'}",
+        "cli.no_receipt",
+        Exit.USAGE,
+    )
+
+
+def _read_id(text: str) -> TxId | None:
+    plain = straighten(text).lower()
+    if re.fullmatch(r"(0x)?[0-9a-f]{64}", plain):
+        return TxId(bytes.fromhex(plain[-64:]))
+    return parse_tx_id(plain) if re.fullmatch(r"tx1[0-9a-z]{20,}", plain) else None
+
+
+def _say_nothing_waits() -> str:
+    return say("Nothing waits for an answer.", "没有等待结果的业务。")
+
+
+def _open_words() -> Words:
+    return open_words(session.client(), session.home.chain().genesis)
+
+
+def _describe(signed: SignedTransaction, words: Words) -> str:
+    return "\n".join(f"  {line}" for line in describe_calls(signed.tx, words))
+
+
+def _show_state(state: dict[str, Any]) -> None:
+    def text() -> str:
+        status = state["status"]
+        line = say("{en:<10}", "{zh}  ", en=status, zh=_STATUS.get(status, status)) + str(state["id"])
+        if state["height"] is not None:
+            line += say("   height {height:,}, place {index}", "   账页 {height:,}，位置 {index}", **state)
+        if state.get("job") is not None:
+            line += say("   run of job {job:,}", "   定时任务 {job:,}", **state)
+        if not state.get("transaction") or not session.home.is_connected():
+            return line
+        raw, genesis_hash = from_hex(state["transaction"]["raw"]), session.home.chain().genesis.compute_hash()
+        return f"{line}\n{_describe(decode_signed(raw, genesis_hash), _open_words())}"
+
+    session.terminal.show(state, text)
+    if state["status"] in (Standing.COMMITTED, Standing.FAILED):
+        for one in _load_unanswered(None):
+            if one.signed.id == from_hex(state["id"]):
+                Outbox(session.home).mark_told(one)

@@ -13,7 +13,6 @@ OPERATION_SENTENCES: Final = (
     ("again", "再次输入"),
     ("recovery phrase", "恢复词"),
     ("run the command on a terminal", "请在终端上运行这条命令"),
-    ("it is no text in UTF-8", "不是 UTF-8 文字"),
     (
         "write it into that file, in one line, or name another file: passphrase_file in coopd.toml",
         "请把口令写进这个文件（一行），或在 coopd.toml 的 passphrase_file 中指定另一个文件",

@@ -70,7 +70,6 @@ SENTENCES: Final = (
     ("The setting {} is not accepted", "设置 {} 不被接受"),
     ("{} says {}; it must be {}", "{} 写的是 {}；应为 {}"),
     ("correct it, or remove it to take the default", "请更正，或删除以用默认值"),
-    ("it has {} bytes, limit {}", "它有 {} 字节，上限 {}"),
     ("check that it is the right file", "请确认是正确的文件"),
     ("check owner and mode of {}", "请检查 {} 的所有者和权限"),
     ("{} is not TOML", "{} 不是 TOML"),

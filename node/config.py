@@ -16,7 +16,7 @@ from types import MappingProxyType
 from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
-from node.files import decode_saved
+from node.typed_input import BadInput, read_text_file
 from protocol.crypto import is_public_key
 from protocol.params import BATCH_WINDOW_MS
 from protocol.types import Hash32, PublicKey
@@ -271,23 +271,12 @@ def read_token(path: Path) -> str | None:
 
 def _read_file(path: Path) -> dict[str, Any]:
     try:
-        data = path.read_bytes()
-    except FileNotFoundError:
-        return {}
-    except OSError as failure:
-        raise OperationError(
-            "config.unreadable", f"{path} cannot be read.", str(failure), f"check owner and mode of {path}"
-        ) from failure
-    if len(data) > CONFIG_BYTES_MAX:
-        raise OperationError(
-            "config.unreadable",
-            f"{path} cannot be read.",
-            f"it has {len(data)} bytes, limit {CONFIG_BYTES_MAX}.",
-            "check that it is the right file",
-        )
-    try:
-        return tomllib.loads(decode_saved(data))
-    except (tomllib.TOMLDecodeError, UnicodeDecodeError, RecursionError) as failure:
+        return tomllib.loads(read_text_file(path, CONFIG_BYTES_MAX))
+    except BadInput as bad:
+        if isinstance(bad.__cause__, FileNotFoundError):
+            return {}
+        raise bad.under("config.unreadable") from bad
+    except (ValueError, RecursionError) as failure:
         raise OperationError(
             "config.unreadable", f"{path} is not TOML.", f"{failure}.", "correct that line"
         ) from failure

@@ -28,19 +28,6 @@ def write_over(path: Path, data: bytes) -> None:
         os.fsync(former.fileno())
 
 
-def decode_saved(data: bytes) -> str:
-    """Return the text of a file as an editor saved it: in UTF-8 or UTF-16, with or without a byte-order mark.
-
-    Raises:
-        UnicodeDecodeError: it is in neither.
-    """
-    if data[:2] in (b"\xff\xfe", b"\xfe\xff"):
-        return data.decode("utf-16")
-    if b"\0" in data[:2]:
-        return data.decode("utf-16-be" if data[:1] == b"\0" else "utf-16-le")
-    return data.decode("utf-8-sig")
-
-
 def write_new(path: Path, data: bytes) -> None:
     """Put content under a name that nothing has; on disk when it returns.
 

@@ -22,9 +22,9 @@ from typing import Final
 
 from node.config import CONSENSUS_KEY, Config
 from node.errors import OperationError
-from node.files import decode_saved
 from node.log import get_logger
 from node.signer import Signer, has_signed, remove_record
+from node.typed_input import BadInput, read_passphrase_text
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EpochRecord
 from protocol.crypto import SecretKey
@@ -228,12 +228,11 @@ def read_passphrase_file(path: Path) -> str:
         OperationError: key.passphrase.
     """
     try:
-        return decode_saved(path.read_bytes()).rstrip("\r\n")
-    except (OSError, UnicodeDecodeError) as failure:
-        why = failure.strerror if isinstance(failure, OSError) else "it is no text in UTF-8"
+        return read_passphrase_text(path)
+    except BadInput as failure:
         raise OperationError(
             "key.passphrase",
             "The passphrase of the keys of this node cannot be read.",
-            f"{path}: {why}.",
+            f"{path}: {failure}.",
             "write it into that file, in one line, or name another file: passphrase_file in coopd.toml",
         ) from failure

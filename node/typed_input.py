@@ -38,6 +38,10 @@ class BadInput(OperationError, ValueError):
     def __str__(self) -> str:
         return self.why.removesuffix(".")
 
+    def under(self, slug: str) -> OperationError:
+        """Return the same three lines under the name that a kind of file has always had for them."""
+        return OperationError(slug, self.what, self.why, self.do)
+
 
 def straighten(text: str) -> str:
     """Return a text with plain digits, letters and signs for full-width ones, and single spaces."""
@@ -166,7 +170,7 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
     Raises:
         BadInput: not a number, more decimals than the asset has, another currency, zero or too large.
     """
-    found = re.fullmatch(_AMOUNT, straighten(text).upper())
+    found = _match_amount(text, currency)
     number = found and re.fullmatch(rf"(?P<whole>{_WHOLE})(?:\.(?P<part>[0-9]+))?", found["number"])
     if not found or not number:
         if meant := respell_amount(text):
@@ -175,26 +179,37 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
     if not fits_currency(text, currency):
         raise _bad_amount(f"{_quote(text)} names another currency than {currency or '-'}.")
     part = number["part"] or ""
+    if may_be_zero and not re.search("[1-9]", found["number"]):
+        return 0
     if len(part) > decimals:
         raise _bad_amount(f"{_quote(text)} has {len(part)} decimals, the currency has {decimals}.")
     minor = _bounded(number["whole"] + part.ljust(decimals, "0"), AMOUNT_MAX)
     if minor is None:
         raise _bad_amount(f"{_quote(text)} is not an amount: it is more than the books can hold.")
-    if not minor and not may_be_zero:
+    if not minor:
         raise _bad_amount("an amount must be above zero.")
     return minor
 
 
+def _match_amount(text: str, currency: str) -> re.Match[str] | None:
+    """Find the number and the units around it; a code may have digits, as CO2 has."""
+    plain, code = straighten(text).upper(), currency.upper()
+    if re.search("[A-Z]", code) and not code.isalpha():
+        before, after = code + " ", " " + code if code[0].isdecimal() else code
+        plain = plain.removeprefix(before).removesuffix(after).strip()
+    return re.fullmatch(_AMOUNT, plain)
+
+
 def fits_currency(text: str, currency: str) -> bool:
     """Tell whether a typed amount can be one of a currency: it names no other by code or sign."""
-    found = re.fullmatch(_AMOUNT, straighten(text).upper())
+    found = _match_amount(text, currency)
     units = filter(None, found.group("before", "after")) if found else ()
     return all(currency.upper() in (unit, *_SIGNS.get(unit, ())) for unit in units)
 
 
 def respell_amount(text: str) -> str | None:
     """Return an amount that has a decimal comma, or points between thousands, as it must be typed here."""
-    found = re.fullmatch(_AMOUNT, straighten(text).upper())
+    found = _match_amount(text, "")
     if found is None or not re.fullmatch(_DECIMAL_COMMA, found["number"]):
         return None
     return re.sub("[. ]", "", found["number"]).replace(",", ".")
@@ -325,6 +340,15 @@ def read_text_file(path: Path, bytes_max: int = FILE_BYTES_MAX) -> str:
         BadInput: as `read_file` and `decode_text`.
     """
     return decode_text(read_file(path, bytes_max), str(path))
+
+
+def read_passphrase_text(path: Path) -> str:
+    """Read a passphrase from a file: neither a mark nor the end of its line is part of it, spaces are.
+
+    Raises:
+        BadInput: as `read_text_file`.
+    """
+    return read_text_file(path).rstrip("\n")
 
 
 def read_json_file(path: Path, shape: type[T], bytes_max: int = FILE_BYTES_MAX) -> T:

@@ -13,6 +13,7 @@ from node.backup.folder import KEYS, BackupFolder
 from node.config import CONSENSUS_KEY, NODE_KEY, Config
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
+from node.typed_input import BadInput, read_passphrase_text
 from node.wallet.keyring import Keyring
 
 NAMES = (NODE_KEY, CONSENSUS_KEY)
@@ -73,8 +74,8 @@ def read_passphrase_file(path: Path) -> str:
         OperationError: backup.keys.
     """
     try:
-        text = path.read_text(encoding="utf-8-sig").rstrip("\r\n")
-    except (OSError, UnicodeDecodeError):
+        text = read_passphrase_text(path)
+    except BadInput:
         text = ""
     if not text:
         raise OperationError(

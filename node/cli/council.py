@@ -18,6 +18,7 @@ from node.cli.rpc_client import RpcClient
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.rpc.failure import failure_of_receipt
+from node.typed_input import read_json_file
 from node.wallet.keyring import Keyring
 from protocol import codec
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
@@ -99,9 +100,9 @@ def read_council(home: Path) -> Council:
     """
     path = home / "account.json"
     try:
-        account = msgspec.json.decode(path.read_bytes(), type=Account)
+        account = read_json_file(path, Account)
         keys = tuple(bytes.fromhex(key) for key in account.keys)
-    except (OSError, ValueError, msgspec.MsgspecError):
+    except ValueError:
         raise Failure(
             "Nothing was signed: the keys of the council are not here.",
             f"{path} is missing or cannot be read.",

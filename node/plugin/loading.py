@@ -19,6 +19,7 @@ from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
 from node.plugin.lint import lint
+from node.typed_input import read_text_file
 from protocol import codec, crypto
 from protocol.contracts import BUILTINS, REGISTRY
 from protocol.crypto import Domain
@@ -101,7 +102,7 @@ def find_project(folder: Path) -> Source:
         OperationError: plugin.malformed.
     """
     try:
-        project = tomllib.loads((folder / PROJECT_FILE).read_text("utf-8"))["project"]
+        project = tomllib.loads(read_text_file(folder / PROJECT_FILE))["project"]
         points: dict[str, str] = project["entry-points"][GROUP]
         entries = [(text.partition(":")[0], text.partition(":")[2]) for text in points.values()]
         name, version = str(project["name"]), str(project["version"])

@@ -6,11 +6,14 @@ A parameter that begins with `req-` and is not known makes the whole request unu
 """
 
 import re
+import unicodedata
 from dataclasses import dataclass
 from typing import Final
 from urllib.parse import unquote
 
+from node.books.memo_text import show_line
 from protocol.addresses import parse_address
+from protocol.codec import is_text
 from protocol.errors import Rejected
 
 URI_CHARS_MAX: Final = 1_024
@@ -80,10 +83,12 @@ def _read_query(query: str) -> dict[str, str]:
                 raise BadPaymentUri(f"it demands {name[:20]!r}, which this program does not know")
             continue
         try:
-            text = unquote(raw, errors="strict")
+            text = unicodedata.normalize("NFC", unquote(raw, errors="strict"))
         except UnicodeDecodeError:
             raise BadPaymentUri(f"{name} is not UTF-8") from None
-        if not separator or name in values or not 0 < len(text) <= TEXT_CHARS_MAX or not text.isprintable():
+        # The payer reads it before signing: beyond the rule of the chain, nothing may turn the line around.
+        is_plain = is_text(text, 4 * TEXT_CHARS_MAX) and show_line(text) == text
+        if not separator or name in values or not 0 < len(text) <= TEXT_CHARS_MAX or not is_plain:
             raise BadPaymentUri(f"{name} is empty, twice there, too long or not printable")
         values[name] = text
     return values

@@ -10,8 +10,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final, Protocol, TypeAlias
 
-from node.rpc.amounts import BadAmount, format_amount, parse_amount
+from node.rpc.amounts import format_amount
 from node.terms.coop import Coop
+from node.typed_input import BadInput, fold_name, read_amount, respell_amount, straighten
 from protocol.codec import Value
 from protocol.elections.decision import DENOMINATOR_MAX, WHOLE_BP, Part
 from protocol.types import Address
@@ -34,13 +35,10 @@ _UNITS: Final = {
     "秒": "second", "分钟": "minute", "小时": "hour", "天": "day", "日": "day", "周": "week",
     "个月": "month", "月": "month", "年": "year",
 }  # fmt: skip
-_WHOLE: Final = r"(?:[0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,12})"
+_WHOLE: Final = r"(?:[0-9]{1,3}(?:,[0-9]{3}){1,6}|[0-9]{1,12})"
 _SPAN: Final = re.compile(rf"({_WHOLE}) ?([^\W\d]+)")
 _PERCENT: Final = re.compile(rf"({_WHOLE})(?:\.([0-9]+))? ?(%|times?|倍)")
 _SHARES: Final = re.compile(rf"({_WHOLE}) (?:shares?|股)")
-_TWO_WAYS: Final = re.compile(
-    r"[0-9]{1,3}(?:\.[0-9]{3})+,[0-9]+|[0-9]+,[0-9]{1,2}|[0-9]{1,3}(?:\.[0-9]{3}){2,}"
-)
 _GROUPED: Final = re.compile(r"(?<=[0-9])[ '](?=[0-9]{3}(?![0-9]))")
 _YES: Final = {"yes": True, "true": True, "是": True, "no": False, "false": False, "否": False}
 
@@ -63,7 +61,7 @@ def read_text(written: Any) -> str:
     """Return a text or a number as it was typed, with plain digits and signs."""
     if isinstance(written, bool) or not isinstance(written, str | int):
         raise Unreadable("a text")
-    return unicodedata.normalize("NFKC", str(written)).strip()
+    return straighten(str(written))
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,17 +121,11 @@ class Money:
             return (1,)
         if shares := _SHARES.fullmatch(text):
             return (int(shares[1].replace(",", "")) * coop.share_price,)
-        if text.upper().startswith(currency.symbol):
-            text = text[len(currency.symbol) :].strip()
-        if _TWO_WAYS.fullmatch(text):
-            whole, _, part = text.replace(".", "").partition(",")
-            right = f"{whole}{'.' if part else ''}{part}"
+        if right := respell_amount(text):
             raise Unreadable(f'"{right}": as it stands it can be read in two ways')
-        if re.fullmatch(r"0(\.0*)?", text):
-            return (0,)
         try:
-            return (parse_amount(text, currency.decimals, currency.symbol),)
-        except BadAmount:
+            return (read_amount(text, currency.decimals, currency.symbol, may_be_zero=True),)
+        except BadInput:
             digits = (
                 f"with at most {currency.decimals} digits after the point" if currency.decimals else "whole"
             )
@@ -352,10 +344,10 @@ class Named:
         text = read_text(written)
         if text == self.nothing:
             return (0,)
-        if text.isdecimal() and int(text) in known.values():
+        if text in map(str, known.values()):
             return (int(text),)
         for name, number in known.items():
-            if text.casefold() == name.casefold():
+            if fold_name(text) == fold_name(name):
                 return (number,)
         raise Unreadable(f"one of: {', '.join(known) or 'none is there'}")
 

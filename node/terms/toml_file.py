@@ -10,11 +10,8 @@ import unicodedata
 from pathlib import Path
 from typing import Any, Final, TypeAlias
 
-from node.errors import OperationError, disk_errors
-from node.files import decode_saved
-
-FILE_BYTES_MAX: Final = 1_000_000
-"""Bytes of the largest file that is read."""
+from node.errors import OperationError
+from node.typed_input import BadInput, read_text_file
 
 KeyPath: TypeAlias = tuple[str | int, ...]
 """Where a value stands, as in ("loans", 0, "rate")."""
@@ -63,43 +60,20 @@ def read_toml_file(path: Path) -> TomlFile:
     Raises:
         OperationError: `terms.file`: it cannot be read; `terms.toml`: it is not TOML.
     """
-    with disk_errors("terms.file", f"read {path.name}"):
-        data = path.read_bytes()
-    if len(data) > FILE_BYTES_MAX:
-        raise OperationError(
-            "terms.file",
-            f"{path.name} cannot be read.",
-            f"it has {len(data)} bytes, limit {FILE_BYTES_MAX}.",
-            "check that it is the right file",
-        )
-    return TomlFile(path.name, decode_text(path.name, data))
-
-
-def decode_text(name: str, data: bytes) -> str:
-    """Return the text of a file in UTF-8 or UTF-16.
-
-    Raises:
-        OperationError: `terms.file`: it is in neither.
-    """
     try:
-        return decode_saved(data)
-    except UnicodeDecodeError as failure:
-        raise OperationError(
-            "terms.file",
-            f"{name} cannot be read.",
-            f"line {data.count(10, 0, failure.start) + 1} has a sign that is not UTF-8.",
-            "save it again as UTF-8",
-        ) from failure
+        return TomlFile(path.name, read_text_file(path))
+    except BadInput as bad:
+        raise bad.under("terms.file") from bad
 
 
 def _parse(name: str, text: str) -> dict[str, Any]:
     try:
         # A fraction stays the text that was typed: no amount ever is a binary fraction.
         return tomllib.loads(text, parse_float=str)
-    except (tomllib.TOMLDecodeError, RecursionError) as failure:
+    except (ValueError, RecursionError) as failure:
         try:
             return tomllib.loads(_straighten(text), parse_float=str)
-        except (tomllib.TOMLDecodeError, RecursionError):
+        except (ValueError, RecursionError):
             raise OperationError(
                 "terms.toml", f"{name} is not TOML.", f"{failure}.", "correct that line"
             ) from failure

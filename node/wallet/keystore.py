@@ -28,6 +28,7 @@ from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurv
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from node.errors import OperationError
+from node.typed_input import BadInput, decode_text
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 
@@ -145,8 +146,8 @@ def _read(document: bytes) -> _Crypto:
     if len(document) > DOCUMENT_BYTES_MAX:
         raise _malformed(f"it is longer than {DOCUMENT_BYTES_MAX:,} bytes")
     try:
-        return msgspec.json.decode(document, type=_Document).crypto
-    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return msgspec.json.decode(decode_text(document, "key"), type=_Document).crypto
+    except (msgspec.MsgspecError, BadInput):
         raise _malformed("it is no Web3 Secret Storage document of version 3 with aes-128-ctr") from None
 
 

@@ -7,13 +7,15 @@ wrong without repeating any, and keeps the words out of texts and logs. What bec
 Source: BIP-39.
 """
 
+import io
+import re
 import secrets
-import unicodedata
 from enum import Enum
 from functools import cache
-from typing import TYPE_CHECKING, Final, NoReturn
+from typing import TYPE_CHECKING, BinaryIO, Final, NoReturn
 
 from node.errors import OperationError
+from node.typed_input import FILE_BYTES_MAX, decode_text, fold_name
 
 if TYPE_CHECKING:
     from mnemonic import Mnemonic
@@ -21,6 +23,9 @@ if TYPE_CHECKING:
 WORD_COUNTS: Final = (12, 15, 18, 21, 24)
 NEW_PHRASE_WORDS: Final = 12
 """128 bits of chance: as strong as the curve itself, and half as much to write down as 24 words."""
+_HAN: Final = "[\u4e00-\u9fff]"
+_WORDS_A_STEP: Final = 3
+"""A longer phrase has at least so many words more."""
 
 
 class Language(Enum):
@@ -66,16 +71,12 @@ def phrase_of(entropy: bytes, language: Language = Language.ENGLISH) -> Phrase:
 
 
 def read_phrase(text: str) -> Phrase:
-    """Read what a person typed: any spacing, any case; Chinese words also without spaces.
+    """Read what a person typed: any spacing and case, with commas or numbers; Chinese also without spaces.
 
     Raises:
         OperationError: phrase.word_count, phrase.word or phrase.checksum; positions are named, words never.
     """
-    text = unicodedata.normalize("NFKD", text).lower()
-    words = text.split()
-    language = Language.ENGLISH if text.isascii() else Language.CHINESE
-    if language is Language.CHINESE:
-        words = list("".join(words))  # every word of the list is one character
+    words, language = _split(text)
     if len(words) not in WORD_COUNTS:
         raise _refused("word_count", f"it has {len(words)} words.", "type all 12, 15, 18, 21 or 24 words")
     book = _book(language)
@@ -88,6 +89,38 @@ def read_phrase(text: str) -> Phrase:
     if not book.check(joined):
         raise _refused("checksum", "all words are known, but they do not fit together.", "check their order")
     return Phrase(joined, language)
+
+
+def read_piped_phrase(stream: BinaryIO) -> str:
+    """Return the text of a phrase that comes from a file or a program, in any number of lines.
+
+    What follows a whole phrase in the first line is left unread, such as a script's passphrase, unless it
+    goes on with words: the first half of one long phrase in sixteen is a phrase itself, of another key.
+
+    Raises:
+        BadInput: it is no text.
+    """
+    data = stream.readline(FILE_BYTES_MAX)
+    words, language = _split(data.decode(errors="replace"))
+    if isinstance(stream, io.BufferedReader) and _book(language).check(" ".join(words)):
+        lines = dict.fromkeys(
+            stream.peek().decode(errors="replace").splitlines()
+        )  # A passphrase comes twice.
+        following, _ = _split(" ".join(lines))
+        if sum(word in _book(language).wordlist for word in following) < _WORDS_A_STEP:
+            return " ".join(words)
+    return decode_text(data + stream.read(FILE_BYTES_MAX), "stdin")
+
+
+def _split(text: str) -> tuple[list[str], Language]:
+    """Return the words of a text, in the order of their numbers where each has one: cards have columns."""
+    text = fold_name(text)
+    is_chinese = len(re.findall(_HAN, text)) > len(re.findall("[a-z]+", text))
+    word = rf"{_HAN}|[a-z]+" if is_chinese else r"[^\W\d_]+"  # Every Chinese word is one character.
+    found = [(int(number or 0), one) for number, one in re.findall(rf"(?:([0-9]{{1,2}})\W*)?({word})", text)]
+    if sorted(number for number, _ in found) == list(range(1, len(found) + 1)):
+        found.sort()
+    return [one for _, one in found], Language.CHINESE if is_chinese else Language.ENGLISH
 
 
 def _refused(kind: str, why: str, do: str) -> OperationError:

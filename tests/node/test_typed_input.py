@@ -10,6 +10,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from node import keychain
+from node.backup import keys
+from node.cli.operator import found_alone
+from node.cli.operator.init import init
+from node.cli.session import session
 from node.cli.terminal import Exit, failure_of_error, in_language
 from node.typed_input import (
     FILE_BYTES_MAX,
@@ -119,7 +124,8 @@ def test_a_refused_amount_names_its_cause(cause: str, texts: list[str]) -> None:
 def test_amounts_and_numbers_at_their_bounds() -> None:
     assert read_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
     assert "more than" in refusal(read_amount, str(AMOUNT_MAX + 1), 0)
-    assert read_amount("0.00", 2, may_be_zero=True) == 0
+    assert {read_amount(text, 0, "CO2") for text in ("CO2 500", "500co2", "500 CO2")} == {500}
+    assert read_amount("0.00", 0, may_be_zero=True) == 0
     assert [read_number(text, 1, 1_200) for text in (1, "１，２００")] == [1, 1_200]
     for text in (-1, 0, 1_201, "1.5", "9" * 5_000):
         assert "from 1 to 1,200" in refusal(read_number, text, 1, 1_200, "--limit")
@@ -165,6 +171,21 @@ def test_files_that_are_missing_too_large_or_too_deep(tmp_path: Path) -> None:
     assert "something else" in refusal(read_json_file, path, list)
     path.write_text("[" * (FILE_BYTES_MAX + 1))
     assert "more than 1,000,000 bytes" in refusal(read_text_file, path)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_all_commands_read_the_same_passphrase_from_a_file(encoding: str, tmp_path: Path) -> None:
+    (tmp_path / "word").write_bytes("密码 １ \r\n".encode(encoding))
+    for read in (found_alone._read_passphrase, keychain.read_passphrase_file, keys.read_passphrase_file):
+        assert read(tmp_path / "word") == "密码 １ "
+
+
+def test_a_mistyped_founding_document_leaves_no_half_made_node(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session, "home", tmp_path / "node")
+    assert "No such file" in refusal(lambda: init(genesis=tmp_path / "genesis.bim"))
+    assert not (tmp_path / "node").exists()
 
 
 @given(st.text('0129-/.,: TZ+年月日点元¥\udc80"[') | st.text(), st.binary())

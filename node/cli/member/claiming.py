@@ -10,8 +10,9 @@ from node.cli.member.member_session import session
 from node.cli.member.papers import read_secret
 from node.cli.payments import build_transaction, make_signature, read_time
 from node.cli.terminal import Exit, Failure
-from node.files import decode_saved, write_new
+from node.files import write_new
 from node.rpc.values import to_hex
+from node.typed_input import BadInput, read_text_file
 from node.wallet.letters import (
     CLAIM_LANE,
     Claim,
@@ -140,10 +141,10 @@ def claim_account(
 def offer_file(file: Path) -> None:
     """Hand to the gateway what `coop claim --out` has written, however a mail has wrapped its lines."""
     try:
-        txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(decode_saved(file.read_bytes()).split()))
+        txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(read_text_file(file).split()))
         why = "it holds no claim"
-    except (OSError, UnicodeError) as error:
-        txs, why = [], getattr(error, "strerror", "it holds no claim")
+    except BadInput as error:
+        txs, why = [], str(error)
     if not txs:
         raise Failure(
             "Nothing was signed.",

@@ -16,12 +16,13 @@ from node.cli.operator.place import BOARD_FILE, own_secrets
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import CONFIG_FILE, Config
-from node.errors import OperationError, disk_errors
+from node.errors import OperationError
 from node.files import write_whole
 from node.founding.faults import FoundingRefused
 from node.founding.sitting import Sitting, prepare, write_folder
 from node.founding.summary import describe_founding
 from node.founding.words import say
+from node.typed_input import read_passphrase_text
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
 from node.wallet.phrase import Language, Phrase, new_phrase
@@ -130,8 +131,7 @@ def _put_aside(path: Path) -> None:
 def _read_passphrase(file: Path | None) -> str:
     terminal = session.terminal
     if file is not None:
-        with disk_errors("found.disk", "read the passphrase"):
-            return file.read_text(encoding="utf-8").rstrip("\r\n")
+        return read_passphrase_text(file)
     if terminal.yes or not sys.stdin.isatty():
         raise Failure(
             "Nothing was founded: your keys need a passphrase.",

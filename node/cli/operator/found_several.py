@@ -24,6 +24,7 @@ from node.founding.words import say
 from node.founding.writing import find_lost, write_founding
 from node.terms.form import BadTerms
 from node.terms.toml_file import read_toml_file
+from node.typed_input import read_text_file
 from node.wallet.keyring import Keyring
 from protocol.types import PublicKey
 
@@ -42,7 +43,7 @@ def begin(
     if file.exists():
         known = _place_fee(read_toml_file(file).table)
         text = _fill_up(known)
-        if text == file.read_text(encoding="utf-8"):
+        if text == read_text_file(file):
             done = "complete"
         else:
             write_whole(file.with_suffix(".before.toml"), file.read_bytes())

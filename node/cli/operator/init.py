@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
+from node.typed_input import read_file
+from protocol.chain.genesis import GENESIS_BYTES_MAX
 
 if TYPE_CHECKING:
     from protocol.crypto import SecretKey
@@ -29,9 +31,10 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
             "start the node: coopd run",
             "init.exists",
         )
+    document = None if genesis is None else read_file(genesis, GENESIS_BYTES_MAX)
     keys = make_node_folder(replace(config, operator=name))
-    if genesis is not None:
-        config.genesis_path.write_bytes(genesis.read_bytes())
+    if document is not None:
+        config.genesis_path.write_bytes(document)
     following = (
         "Next: coopd run"
         if genesis is not None

@@ -65,3 +65,10 @@ def test_any_text_is_refused_or_read(text: str) -> None:
             parse_payment_uri(candidate)
         except BadPaymentUri:
             pass
+
+
+def test_a_memo_may_hold_what_keyboards_type() -> None:
+    for memo in ("肥料\u3000七月", "\U0001f469\u200d\U0001f33e", "5\u00a0kg"):
+        assert parse_payment_uri(f"coop:{ADDRESS}?memo={memo}").memo == memo
+    with pytest.raises(BadPaymentUri):
+        parse_payment_uri(f"coop:{ADDRESS}?memo=\u202e00.52")

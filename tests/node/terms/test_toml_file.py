@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 
 from node.errors import OperationError
-from node.terms.toml_file import FILE_BYTES_MAX, TomlFile, read_toml_file
+from node.terms.toml_file import TomlFile, read_toml_file
+from node.typed_input import FILE_BYTES_MAX
 
 TEXT = """name = "学费贷款"
 # a comment
@@ -60,7 +61,7 @@ def test_a_file_at_the_limit_is_read_and_one_above_is_not(tmp_path: Path) -> Non
     file.write_bytes(b"#" * FILE_BYTES_MAX)
     assert read_toml_file(file).table == {}
     file.write_bytes(b"#" * (FILE_BYTES_MAX + 1))
-    with pytest.raises(OperationError, match="limit 1000000"):
+    with pytest.raises(OperationError, match="more than 1,000,000 bytes"):
         read_toml_file(file)
 
 
@@ -69,6 +70,7 @@ def test_a_file_at_the_limit_is_read_and_one_above_is_not(tmp_path: Path) -> Non
     [
         (b"a = 1\nb = 2 3\n", "terms.toml", "line 2"),
         ("a = 1\nname = 'Z\xfcrich'\n".encode("latin-1"), "terms.file", "line 2"),
+        pytest.param(b"a = " + b"9" * 5_000, "terms.toml", "digits", id="5,000 digits"),
         (b"a = 1\na = 2\n", "terms.toml", "line 2"),
     ],
 )

@@ -1,6 +1,7 @@
 """Phrases against the vectors of BIP-39, and what a person who mistypes is told."""
 
 import copy
+import io
 import json
 from pathlib import Path
 
@@ -9,7 +10,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.errors import OperationError
-from node.wallet.phrase import WORD_COUNTS, Language, Phrase, new_phrase, phrase_of, read_phrase
+from node.wallet.phrase import (
+    WORD_COUNTS,
+    Language,
+    Phrase,
+    new_phrase,
+    phrase_of,
+    read_phrase,
+    read_piped_phrase,
+)
 
 VECTORS = Path(__file__).resolve().parents[2] / "vectors"
 ENGLISH = "legal winner thank year wave sausage worth useful legal winner thank yellow"
@@ -49,6 +58,34 @@ def test_a_new_phrase_can_be_typed_in_again(language: Language, word_count: int)
     assert len(phrase.reveal().split()) == word_count
     assert read_phrase(phrase.reveal()).seed() == phrase.seed()
     assert new_phrase(language, word_count).reveal() != phrase.reveal()
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be"])
+@pytest.mark.parametrize("language", Language)
+def test_a_phrase_as_people_write_it_down(encoding: str, language: Language) -> None:
+    words = phrase_of(bytes(range(16)), language).reveal().split()
+    for text in (
+        "\r\n".join(words),
+        ", ".join(words) + ".\n",
+        "“" + "、".join(words) + "”\n",
+        " ".join(f"{number}. {word}" for number, word in enumerate(words, 1)),
+        "\n".join(f"{row + 1}) {words[row]}\t{row + 7}) {words[row + 6]}" for row in range(6)),
+    ):
+        assert read_phrase(read_piped_phrase(pipe(text.encode(encoding)))).reveal().split() == words
+
+
+def pipe(data: bytes) -> io.BufferedReader:
+    return io.BufferedReader(io.BytesIO(data))
+
+
+def test_a_whole_phrase_in_one_line_ends_there_unless_more_words_follow() -> None:
+    script = pipe(f"{ENGLISH}\nsecret\nsecret\n".encode())
+    assert read_piped_phrase(script).split() == ENGLISH.split() and script.read() == b"secret\nsecret\n"
+    assert len(read_piped_phrase(pipe(f"{ENGLISH}\n\n{ENGLISH}\n".encode())).split()) == 24
+
+
+def test_one_foreign_letter_is_one_wrong_word() -> None:
+    assert "word 3." in refuse(ENGLISH.replace("thank", "thänk", 1)).why
 
 
 def test_what_is_wrong_is_named_by_position_only() -> None:

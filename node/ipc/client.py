@@ -1,13 +1,13 @@
 """The gateway's side of the socket (asyncio): asks the daemon, hears of commits, reconnects by itself.
 
-Submissions that arrive within one turn of the loop travel as one request, because the daemon checks
-signatures in batches.
+Submissions of one round of the loop travel as one request, because the daemon checks signatures in batches;
+so do single ones of rounds that follow each other.
 """
 
 import asyncio
 import itertools
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Coroutine
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Final
 
@@ -29,6 +29,10 @@ from protocol.types import Height
 
 ANSWER_TIMEOUT_SECONDS: Final = 10
 RECONNECT_SECONDS: Final = 0.1
+QUESTIONS_MAX: Final = 8
+"""Requests at the daemon that are no submissions; further ones wait here, and not in front of a payment."""
+SINGLES_MAX: Final = 32
+"""Single submissions that are gathered into one request."""
 _READ_BYTES: Final = 256 * 1024
 
 
@@ -55,6 +59,7 @@ class DaemonClient:
         self._ids = itertools.cycle(range(1, 1 << 32))
         self._batch: list[tuple[bytes, asyncio.Future[Verdict]]] = []
         self._flushes: set[asyncio.Task[None]] = set()
+        self._questions = asyncio.Semaphore(QUESTIONS_MAX)
 
     @property
     def is_connected(self) -> bool:
@@ -82,16 +87,16 @@ class DaemonClient:
             DaemonUnreachable: there is no connection, it broke, or no answer came in time.
             Rejected: the daemon refused.
         """
-        if self._writer is None:
-            raise DaemonUnreachable("no connection", sent=False)
         request_id = next(self._ids)
-        waiting: asyncio.Future[Answer] = asyncio.get_running_loop().create_future()
-        self._waiting[request_id] = waiting
+        place = nullcontext() if isinstance(request, Submit) else self._questions
         try:
-            self._writer.write(encode_message(request_id, request))
-            async with asyncio.timeout(ANSWER_TIMEOUT_SECONDS):
+            async with asyncio.timeout(ANSWER_TIMEOUT_SECONDS), place:
+                if self._writer is None:
+                    raise DaemonUnreachable("no connection", sent=False)
+                waiting = self._waiting[request_id] = asyncio.get_running_loop().create_future()
+                self._writer.write(encode_message(request_id, request))
                 await self._writer.drain()
-                answer = await waiting
+                answer: Answer = await waiting
         except (TimeoutError, OSError) as failure:
             raise DaemonUnreachable(str(failure) or "no answer in time", sent=True) from failure
         finally:
@@ -100,19 +105,16 @@ class DaemonClient:
             raise Rejected(answer.code, answer.detail)
         return answer
 
-    async def submit(self, raw: bytes) -> Verdict:
+    def submit(self, raw: bytes) -> asyncio.Future[Verdict]:
         """Submit one transaction, together with those that others submit at this moment.
 
-        Raises:
-            DaemonUnreachable: see `sent`.
+        The verdict may fail with `DaemonUnreachable`.
         """
         verdict: asyncio.Future[Verdict] = asyncio.get_running_loop().create_future()
         self._batch.append((raw, verdict))
         if len(self._batch) == 1:
-            task = asyncio.create_task(self._flush())
-            self._flushes.add(task)
-            task.add_done_callback(self._flushes.discard)
-        return await verdict
+            self._start(self._flush())
+        return verdict
 
     async def submit_many(self, raws: tuple[bytes, ...]) -> tuple[Verdict, ...]:
         """Submit transactions in this order.
@@ -124,8 +126,23 @@ class DaemonClient:
         assert isinstance(answer, Submitted)
         return answer.verdicts
 
+    def _start(self, sending: Coroutine[None, None, None]) -> None:
+        task = asyncio.create_task(sending)
+        self._flushes.add(task)
+        task.add_done_callback(self._flushes.discard)
+
     async def _flush(self) -> None:
+        singles = 0
+        while len(self._batch) == singles + 1 <= SINGLES_MAX:
+            singles += 1
+            await asyncio.sleep(0)
         batch, self._batch = self._batch, []
+        # Apart, since a busy daemon holds the answer to a large request back for longer.
+        for part in (batch[:singles], batch[singles:]):
+            if part:
+                self._start(self._send(part))
+
+    async def _send(self, batch: list[tuple[bytes, asyncio.Future[Verdict]]]) -> None:
         for start in range(0, len(batch), SUBMIT_TXS_MAX):
             part = batch[start : start + SUBMIT_TXS_MAX]
             try:

@@ -9,7 +9,7 @@ Rules:
     4. Who shows no token is anonymous, with smaller limits, or a member with a proof (`sign_in.py`; whether
        it holds is not judged here). What either may read is in `readers.py`. Who is seen to come from
        elsewhere needs the token, unless the operator has opened the gateway.
-    5. What changes anything is a POST of application/json; nothing has an effect by GET.
+    5. What changes anything is a POST of JSON; nothing has an effect by GET.
 
 *Source*: reliability.md 3.
 """
@@ -19,6 +19,8 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
+from functools import lru_cache
+from ipaddress import IPv6Address, ip_address
 from typing import Final
 
 from node.config import is_loopback
@@ -26,6 +28,8 @@ from node.rpc.sign_in import SCHEME, Proof
 
 LOCAL_NAMES: Final = frozenset({"localhost", "127.0.0.1", "[::1]"})
 _PROXY_HEADERS: Final = ("forwarded", "x-forwarded-for", "x-real-ip")
+JSON_TYPES: Final = ("application/json", "application/json-rpc", "application/jsonrequest")
+"""A browser sends none of them to another origin without asking it first."""
 
 
 class Trust(Enum):
@@ -128,7 +132,7 @@ def judge(
     origin = headers.get("origin")
     if origin is not None and not _is_own_origin(origin, host, door):
         return _OTHER_ORIGIN
-    if needs_json and headers.get("content-type", "").partition(";")[0].strip().lower() != "application/json":
+    if needs_json and headers.get("content-type", "").partition(";")[0].strip().lower() not in JSON_TYPES:
         return _NO_JSON
     is_near = is_loopback(client_host) and not any(name in headers for name in _PROXY_HEADERS)
     if shown is None:
@@ -143,6 +147,29 @@ def judge(
     if wanted and scheme.lower() == "bearer" and hmac.compare_digest(token.encode(), wanted.encode()):
         return Trust.TRUSTED
     return _WRONG_TOKEN
+
+
+def find_address(headers: Mapping[str, str], client_host: str) -> str:
+    """Return where a caller is, for sharing the gateway fairly and never for trust.
+
+    A proxy on this machine is believed in the last address that it names: the caller wrote those before.
+    """
+    told = headers.get("x-forwarded-for") or headers.get("x-real-ip")
+    if told and is_loopback(client_host):
+        return _read_network(told.rpartition(",")[2].strip()[:64]) or client_host
+    return _read_network(client_host) or client_host
+
+
+@lru_cache(1_024)
+def _read_network(text: str) -> str | None:
+    """Return an address; of IPv6 the first 64 bits, since one household has all the rest."""
+    try:
+        address = ip_address(text)
+    except ValueError:
+        return None
+    if isinstance(address, IPv6Address):
+        return str(address.ipv4_mapped or IPv6Address(int(address) >> 64 << 64))
+    return text
 
 
 def name_of(host: str) -> str:

@@ -3,12 +3,11 @@
 Params are typed by a `msgspec.Struct` and come by name or by position. Anything a client sends gives an error
 object, never an exception; an exception of a method itself is our bug and becomes -32603. It knows neither
 HTTP nor what a method does. All calls of one body get the same context, which is how a batch reads at one
-height.
+height. They begin in their order, in turns with other bodies; what they wait for, they wait for together.
 
 *Source*: JSON-RPC 2.0 specification; interfaces.md 5.
 """
 
-import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum
@@ -17,12 +16,22 @@ from typing import Any, Final, Generic, TypeVar
 import msgspec
 
 from node.rpc.failure import RpcFailure, error_object, failure_of
-from node.rpc.json_text import BadJson, parse_json
+from node.rpc.json_text import BadJson, count_values, parse_json, write_json
+from node.rpc.visits import Work
 from protocol.errors import Rejected, VersionsMissing
 
 ID_CHARS_MAX: Final = 128
 METHOD_CHARS_MAX: Final = 64
-INTEGER_ID_MAX: Final = (1 << 53) - 1
+DETAIL_CHARS_MAX: Final = 300
+INTEGER_ID_MIN: Final = -(1 << 63)
+INTEGER_ID_MAX: Final = (1 << 64) - 1
+BODY_VALUES_MAX: Final = 10_000
+"""JSON values in one body; a full batch of payments has 600."""
+BATCH_ANSWER_BYTES_MAX: Final = 10 * 1024 * 1024
+BATCH_WORK_MS_MAX: Final = 5_000
+"""Once a batch is beyond either, its further calls are refused. A call that has begun is answered whole."""
+_VALUE_BYTES: Final = 100
+"""Memory of a parsed value, beside its characters."""
 
 
 class Scope(Enum):
@@ -56,12 +65,34 @@ ANONYMOUS_LIMITS: Final = Limits(10, 1024 * 1024)
 C = TypeVar("C")
 
 
+@dataclass(slots=True)
+class Later:
+    """What a method returns in the place of a long wait, so that the next call of the batch can begin.
+
+    Args:
+        finish: waits, and returns the result. Never called when the caller has left.
+    """
+
+    finish: Callable[[], Awaitable[Any]]
+
+
+@dataclass(slots=True)
+class _Reply:
+    """The answer to one call while it is made; its text stays empty for a notification."""
+
+    id: str | int | None = None
+    is_notification: bool = False
+    method: str = "?"
+    later: Later | None = None
+    text: bytes = b""
+
+
 @dataclass(frozen=True, slots=True)
 class Method(Generic[C]):
     """One method: name, typed params, what it does, and what is written about it.
 
     Args:
-        run: gets the context and the params.
+        run: gets the context and the params; returns the result, or `Later`.
         result: a type that msgspec can describe, for the OpenRPC document.
         errors: slugs it may refuse with, beside those that every method shares.
     """
@@ -99,50 +130,78 @@ class Dispatcher(Generic[C]):
         """List the methods, by name."""
         return tuple(self._methods[name] for name in sorted(self._methods))
 
-    async def answer(self, body: bytes, context: C, limits: Limits, language: str = "en") -> bytes | None:
-        """Answer one body; None when there is nothing to say (notifications only)."""
-        if len(body) > limits.body_bytes_max:
-            return _encode(_refusal(None, _too_large(len(body), "bytes", limits.body_bytes_max), language))
-        try:
-            value = parse_json(body)
-        except BadJson as bad:
-            self._on_call("?", -32700)
-            return _encode(_refusal(None, RpcFailure("rpc.parse", detail=str(bad)), language))
-        if not isinstance(value, list):
-            answer = await self._answer_one(value, context, language)
-            return None if answer is None else _encode(answer)
-        if not value:
-            return _encode(
-                _refusal(None, RpcFailure("rpc.invalid_request", detail="an empty batch"), language)
-            )
-        if len(value) > limits.batch_max:
-            return _encode(_refusal(None, _too_large(len(value), "calls", limits.batch_max), language))
-        answers = await asyncio.gather(*(self._answer_one(call, context, language) for call in value))
-        said = [answer for answer in answers if answer is not None]
-        return _encode(said) if said else None
+    async def answer(
+        self, body: bytes, context: C, limits: Limits, language: str = "en", work: Work | None = None
+    ) -> bytes | None:
+        """Answer one body; None when there is nothing to say (notifications only).
 
-    async def _answer_one(self, call: Any, context: C, language: str) -> dict[str, Any] | None:
-        call_id, is_notification, name = None, False, "?"
+        Args:
+            work: has the turn.
+        """
+        work = work or Work()
         try:
-            call_id, is_notification = _read_id(call)
-            method, params = self._read_call(call)
-            name = method.name
-            result = await method.run(context, params)
+            value = _read_body(body, limits, work)
+        except RpcFailure as failure:
+            self._on_call("?", failure.entry.number)
+            return write_json(_refusal(None, failure, language))
+        replies: list[_Reply] = []
+        body_bytes, answer_bytes = work.held_bytes, 0
+
+        async def advance(reply: _Reply, step: Awaitable[Any]) -> None:
+            nonlocal answer_bytes
+            await self._settle(reply, step, language)
+            if reply.later is None:
+                answer_bytes += len(reply.text)
+                work.hold(body_bytes + answer_bytes)
+
+        for call in value if isinstance(value, list) else [value]:
+            if replies:
+                await work.turn()
+            replies.append(reply := _Reply())
+            await advance(reply, self._begin(reply, call, context, answer_bytes, work))
+        for reply in replies:
+            if (later := reply.later) is not None:
+                reply.later = None
+                await advance(reply, later.finish())
+        said = [reply.text for reply in replies if reply.text]
+        if said and isinstance(value, list):
+            return b"".join([b"[", *[part for text in said for part in (b",", text)][1:], b"]"])
+        return said[0] if said else None
+
+    async def _begin(self, reply: _Reply, call: Any, context: C, answer_bytes: int, work: Work) -> Any:
+        reply.id, reply.is_notification = _read_id(call)
+        method, params = self._read_call(call)
+        reply.method = method.name
+        if answer_bytes > BATCH_ANSWER_BYTES_MAX or work.share.spent_seconds * 1_000 > BATCH_WORK_MS_MAX:
+            raise RpcFailure("rpc.budget", bytes=BATCH_ANSWER_BYTES_MAX, ms=BATCH_WORK_MS_MAX)
+        return await method.run(context, params)
+
+    async def _settle(self, reply: _Reply, step: Awaitable[Any], language: str) -> None:
+        """Write into a reply what a step of its call comes to."""
+        try:
+            result = await step
         except RpcFailure as refusal:
-            failure = refusal
+            # Its traceback leads to this frame: in a cycle it would keep the body until the next collection.
+            failure = refusal.with_traceback(None)
         except Rejected as rejected:
             failure = failure_of(rejected)
         except VersionsMissing as missing:
             failure = RpcFailure("chain.upgrade_missing", detail=f"it runs contract {missing}")
         except Exception as bug:
-            self._on_bug(name, bug)
+            self._on_bug(reply.method, bug)
             failure = RpcFailure("rpc.internal", detail=type(bug).__name__)
         else:
-            self._on_call(name, 0)
-            return None if is_notification else {"jsonrpc": "2.0", "result": result, "id": call_id}
-        self._on_call(name, failure.entry.number)
+            if isinstance(result, Later):
+                reply.later = result
+                return
+            self._on_call(reply.method, 0)
+            if not reply.is_notification:
+                reply.text = write_json({"jsonrpc": "2.0", "result": result, "id": reply.id})
+            return
+        self._on_call(reply.method, failure.entry.number)
         # A notification is not answered; what is no request at all is, with id null (specification, 5).
-        return None if is_notification else _refusal(call_id, failure, language)
+        if not reply.is_notification:
+            reply.text = write_json(_refusal(reply.id, failure, language))
 
     def _read_call(self, call: dict[str, Any]) -> tuple[Method[C], msgspec.Struct]:
         name = call["method"]
@@ -150,6 +209,34 @@ class Dispatcher(Generic[C]):
         if method is None:
             raise RpcFailure("rpc.no_method", method=name[:METHOD_CHARS_MAX])
         return method, convert_params(method.params, call.get("params"))
+
+
+def check_size(size_bytes: int, limits: Limits) -> None:
+    """Refuse a body by its length.
+
+    Raises:
+        RpcFailure: rpc.too_large.
+    """
+    if size_bytes > limits.body_bytes_max:
+        raise _too_large(size_bytes, "bytes", limits.body_bytes_max)
+
+
+def _read_body(body: bytes, limits: Limits, work: Work) -> Any:
+    check_size(len(body), limits)
+    values = count_values(body, BODY_VALUES_MAX)
+    if values > BODY_VALUES_MAX:
+        raise _too_large(values, "values", BODY_VALUES_MAX)
+    try:
+        value = parse_json(body)
+    except BadJson as bad:
+        raise RpcFailure("rpc.parse", detail=str(bad)) from None
+    if value == []:
+        raise RpcFailure("rpc.invalid_request", detail="an empty batch")
+    if isinstance(value, list) and len(value) > limits.batch_max:
+        raise _too_large(len(value), "calls", limits.batch_max)
+    char_bytes = 1 if body.isascii() and b"\\" not in body else 4  # one wide character widens a whole string
+    work.hold(len(body) * (1 + char_bytes) + values * _VALUE_BYTES)
+    return value
 
 
 def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
@@ -168,7 +255,7 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
     try:
         return msgspec.convert(given, kind, strict=True)
     except msgspec.ValidationError as invalid:
-        raise RpcFailure("rpc.bad_params", detail=str(invalid)) from None
+        raise RpcFailure("rpc.bad_params", detail=str(invalid)[:DETAIL_CHARS_MAX]) from None
 
 
 def _read_id(call: Any) -> tuple[str | int | None, bool]:
@@ -181,8 +268,8 @@ def _read_id(call: Any) -> tuple[str | int | None, bool]:
         raise RpcFailure("rpc.invalid_request", detail="an id is a text, a whole number or null")
     if isinstance(call_id, str) and len(call_id) > ID_CHARS_MAX:
         raise RpcFailure("rpc.invalid_request", detail=f"an id has at most {ID_CHARS_MAX} characters")
-    if type(call_id) is int and abs(call_id) > INTEGER_ID_MAX:
-        raise RpcFailure("rpc.invalid_request", detail="an id is below 2^53")
+    if type(call_id) is int and not INTEGER_ID_MIN <= call_id <= INTEGER_ID_MAX:
+        raise RpcFailure("rpc.invalid_request", detail="an id fits 64 bits")
     if call.get("jsonrpc") != "2.0" or not isinstance(call.get("method"), str):
         raise _Malformed(call_id)
     if not isinstance(call.get("params", {}), dict | list):
@@ -210,6 +297,3 @@ def _refusal(call_id: str | int | None, failure: RpcFailure, language: str) -> d
 
 def _too_large(asked: int, unit: str, limit: int) -> RpcFailure:
     return RpcFailure("rpc.too_large", asked=asked, unit=unit, limit=limit)
-
-
-_encode = msgspec.json.Encoder().encode

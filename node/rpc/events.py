@@ -2,7 +2,7 @@
 
 A cursor is `height.index` of the last event that was received; reading goes on behind it, in order. Nothing
 is queued: a follower that is slow reads later from the store, so no event is ever dropped. Subscriptions and
-polling use the same function. It does not know WebSocket or SSE (`subscriptions.py`).
+polling use the same reading. It does not know WebSocket or SSE (`subscriptions.py`).
 
 Topics: `blocks` (filter `ids`: with ids of transactions and jobs), `txs` (jobs too; filter `address`,
 `contract`), `account:<address>`, `evidence` (who was convicted, and of what), `migration` (changes of epoch
@@ -12,13 +12,15 @@ and upgrades of contracts, when they are decided or called off; and every epoch,
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Any, Final, TypeAlias
+from itertools import count
+from typing import Any, Final, Self, TypeAlias
 
 import msgspec
 
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import event_form, find_job, header_form, memo_text, program_form
-from node.rpc.service import ChainFacts
+from node.rpc.json_text import write_json
+from node.rpc.service import Call, ChainFacts
 from node.rpc.values import read_address, to_hex
 from node.store.records import TxPlace
 from node.store.store import Store
@@ -38,6 +40,8 @@ ACCOUNT_PAGE: Final = 200
 STEPS_MAX: Final = 1_000
 """Blocks or transactions that one reading looks at, about 50 us each."""
 STRETCH_BLOCKS: Final = 64
+RECEIPTS_PAGE: Final = 128
+"""Receipts that a reading holds while it waits for its turn."""
 INDEX_MAX: Final = (1 << 32) - 1
 """Behind every transaction and every job of a block."""
 MIGRATION_EVENTS: Final = frozenset(
@@ -86,13 +90,14 @@ class Topic:
     filter: EventFilter
 
 
-def parse_topic(name: str, wanted: EventFilter, facts: ChainFacts) -> Topic:
+def parse_topic(name: str, wanted: EventFilter | None, facts: ChainFacts) -> Topic:
     """Read the name of a topic.
 
     Raises:
         RpcFailure: chain.no_topic.
         Rejected: BAD_ADDRESS.
     """
+    wanted = wanted or EventFilter()
     address = read_address(wanted.address, facts.hrp) if wanted.address else None
     if name in ("blocks", "txs", "evidence", "migration"):
         return Topic(name, address, wanted)
@@ -100,15 +105,6 @@ def parse_topic(name: str, wanted: EventFilter, facts: ChainFacts) -> Topic:
     if kind == "account" and text:
         return Topic("account", read_address(text, facts.hrp), wanted)
     raise RpcFailure("chain.no_topic", topic=name[:64])
-
-
-@dataclass(frozen=True, slots=True)
-class Page:
-    """Events in order, how far the reading came, and whether that is the end for now."""
-
-    events: list[tuple[Cursor, dict[str, Any]]]
-    reached: Cursor
-    is_end: bool
 
 
 def read_cursor(text: str) -> Cursor:
@@ -141,22 +137,40 @@ def parse_cursor(text: str | None, head: Height, base: Height) -> Cursor:
     return cursor
 
 
-def read_events(
-    store: Store, facts: ChainFacts, topic: Topic, after: Cursor, head: Height, limit: int = EVENTS_MAX
-) -> Page:
-    """Read the events behind a cursor up to a height, in order, at most so many.
+class Reading:
+    """One page of the events behind a cursor up to a height, read in turns.
 
-    Cost: at most `STEPS_MAX` blocks or transactions are looked at; the page says how far it came.
+    Attributes:
+        reached: how far it came; it looks at `STEPS_MAX` blocks or transactions at most.
+        is_end: whether that is the end for now.
     """
-    read = _account_events if topic.name == "account" else _block_events
-    events: list[tuple[Cursor, dict[str, Any]]] = []
-    reached = after
-    for steps, (reached, event) in enumerate(read(store, facts, topic, after, head), 1):
-        if event is not None:
-            events.append((reached, event))
-        if len(events) >= limit or steps >= STEPS_MAX:
-            return Page(events, reached, False)
-    return Page(events, reached, True)
+
+    def __init__(self, call: Call, topic: Topic, after: Cursor, limit: int = EVENTS_MAX) -> None:
+        read = _account_events if topic.name == "account" else _block_events
+        self._steps = read(call.store, call.facts, topic, after, call.height)
+        self._work = call.work
+        self._events_left, self._steps_left = limit, STEPS_MAX
+        self.reached = after
+        self.is_end = False
+
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> tuple[Cursor, msgspec.Raw]:
+        while self._events_left and self._steps_left:
+            await self._work.turn()
+            step = next(self._steps, None)
+            if step is None:
+                self.is_end = True
+                break
+            self._steps_left -= 1
+            self.reached, event = step
+            if event is not None:
+                self._events_left -= 1
+                written = msgspec.Raw(write_json(event))
+                self._work.hold(self._work.held_bytes + len(written))
+                return self.reached, written
+        raise StopAsyncIteration
 
 
 _Steps: TypeAlias = Iterator[tuple[Cursor, dict[str, Any] | None]]
@@ -214,8 +228,7 @@ def _migration_events(store: Store, facts: ChainFacts, after: Cursor, height: in
             for event in receipt.events
             if (event.contract, event.event) in MIGRATION_EVENTS
         ]
-        if told:
-            yield cursor, {"type": "migration", "id": to_hex(receipt.tx_id), "events": told}
+        yield cursor, {"type": "migration", "id": to_hex(receipt.tx_id), "events": told} if told else None
 
 
 def _epoch_event(store: Store, seal_height: int) -> dict[str, Any]:
@@ -231,10 +244,14 @@ def _epoch_event(store: Store, seal_height: int) -> dict[str, Any]:
 
 
 def _receipts_behind(store: Store, after: Cursor, height: int) -> Iterator[tuple[Cursor, bytes]]:
-    receipts = [*enumerate(store.receipts(height)), *enumerate(store.run_receipts(height), JOB_INDEX_FIRST)]
-    for index, receipt_bytes in receipts:
-        if after < Cursor(height, index):
-            yield Cursor(height, index), receipt_bytes
+    for first, load in ((0, store.receipts), (JOB_INDEX_FIRST, store.run_receipts)):
+        begin = max(0, after.index + 1 - first) if height == after.height else 0
+        for at in count(begin, RECEIPTS_PAGE):
+            page = load(height)[at : at + RECEIPTS_PAGE]
+            for index, receipt_bytes in enumerate(page, first + at):
+                yield Cursor(height, index), receipt_bytes
+            if len(page) < RECEIPTS_PAGE:
+                break
 
 
 def _tx_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, height: int) -> _Steps:
@@ -248,12 +265,17 @@ def _tx_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, hei
 
 
 def _account_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, head: Height) -> _Steps:
-    """Walk an account's transactions by stretches of the chain, longer ones where there is nothing."""
+    """Walk an account's transactions by stretches of the chain, shorter ones where there are many."""
     assert topic.address is not None
     low, span = after, STRETCH_BLOCKS
     while low < Cursor(head, INDEX_MAX):
         top = min(head, low.height + span)
-        for place in _find_between(store, topic.address, low, top):
+        places = _find_between(store, topic.address, low, top)
+        if places is None:
+            span = (top - low.height) // 2
+            yield low, None
+            continue
+        for place in places:
             found = store.receipt(place.tx_id)
             assert found is not None, "an indexed transaction has a receipt"
             yield Cursor(place.height, place.index), _tx_event(store, facts, place, found[2])[0]
@@ -261,8 +283,11 @@ def _account_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor
         yield low, None
 
 
-def _find_between(store: Store, address: Address, low: Cursor, top: int) -> list[TxPlace]:
-    """List an account's transactions behind a cursor up to a height; the index runs from new to old."""
+def _find_between(store: Store, address: Address, low: Cursor, top: int) -> list[TxPlace] | None:
+    """List an account's transactions behind a cursor up to a height; the index runs from new to old.
+
+    None when they fill a page, and the stretch can be halved.
+    """
     places: list[TxPlace] = []
     before = (top + 1, 0)
     while True:
@@ -271,6 +296,8 @@ def _find_between(store: Store, address: Address, low: Cursor, top: int) -> list
         places += newer
         if len(newer) < ACCOUNT_PAGE:
             return places[::-1]
+        if top > low.height + 1:
+            return None
         before = (newer[-1].height, newer[-1].index)
 
 

@@ -4,6 +4,7 @@
 """
 
 from collections.abc import Iterable
+from functools import cache
 from typing import Final
 
 from prometheus_client import (
@@ -34,6 +35,7 @@ class Exposition:
         self._requests = Counter(
             f"{PREFIX}rpc_requests", "Calls by method and code.", ("method", "code"), registry=self._registry
         )
+        self._counter_of = cache(self._requests.labels)
         self._seconds = Histogram(
             f"{PREFIX}rpc_seconds", "Time to answer one body.", buckets=_SECONDS, registry=self._registry
         )
@@ -42,7 +44,7 @@ class Exposition:
 
     def count_call(self, method: str, code: int) -> None:
         """Count one answered call."""
-        self._requests.labels(method, str(code)).inc()
+        self._counter_of(method, code).inc()
 
     def count_event(self) -> None:
         """Count one event sent."""

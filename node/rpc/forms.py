@@ -153,8 +153,8 @@ class BlockForm(Form):
     """A block; transactions, and the runs of jobs before them, are ids, or whole when asked for."""
 
     header: HeaderForm
-    transactions: list[Any]
-    jobs: list[Any]
+    transactions: list[str | TxForm]
+    jobs: list[str | RunForm]
     certificate: CertificateForm | None
 
 

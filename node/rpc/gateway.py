@@ -5,6 +5,7 @@ The composition root of `rpc/`. It may die and start again at any time without h
 
 import asyncio
 import os
+import resource
 import stat
 import time
 from collections.abc import Iterator
@@ -25,7 +26,7 @@ from node.plugin.loading import install_plugins
 from node.rpc.access import LOCAL_NAMES, Door, name_of, read_origin
 from node.rpc.dispatch import TRUSTED_LIMITS
 from node.rpc.exposition import Exposition
-from node.rpc.http_protocol import BoundedHttp
+from node.rpc.http_protocol import CONNECTIONS_MAX, BoundedHttp, BoundedSocket
 from node.rpc.methods.table import build_methods
 from node.rpc.page_files import Site
 from node.rpc.server import KEEP_ALIVE_SECONDS, Web
@@ -48,6 +49,7 @@ def run_gateway(config: Config) -> None:
     """
     set_up(config.log_level, config.log_format)
     door = open_door(config)
+    allow_open_files()
     install_plugins(config.plugins)
     store = wait_for_store(config.store_path)
     try:
@@ -56,6 +58,14 @@ def run_gateway(config: Config) -> None:
             runner.run(_serve(config, trusting, store))
     finally:
         store.close()
+
+
+def allow_open_files() -> None:
+    """Make room for all connections, and those about to push them out: a shell allows 1,024 files."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    wanted = min(hard, 3 * CONNECTIONS_MAX)
+    if soft < wanted:
+        resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
 
 def open_door(config: Config) -> Door:
@@ -154,7 +164,8 @@ def configure_server(app: Any, host: str, port: int, http: type[BoundedHttp] = B
         host=host,
         port=port,
         http=http,
-        ws="websockets-sansio",
+        ws=BoundedSocket,
+        ws_per_message_deflate=False,  # a few KiB would unpack to megabytes before anybody counts them
         ws_max_size=SOCKET_BYTES_MAX,
         ws_ping_interval=QUIET_SECONDS,
         lifespan="off",
@@ -164,7 +175,7 @@ def configure_server(app: Any, host: str, port: int, http: type[BoundedHttp] = B
         proxy_headers=False,
         timeout_keep_alive=KEEP_ALIVE_SECONDS,
         timeout_graceful_shutdown=2,
-        backlog=512,
+        backlog=CONNECTIONS_MAX,
     )
 
 

@@ -21,6 +21,24 @@ class BadJson(ValueError):
     """The text is not the JSON that is accepted here; the message says why, without repeating it."""
 
 
+def count_values(data: bytes, enough: int) -> int:
+    """Count the values of a text without making any. An empty array or object counts as two.
+
+    Up to `enough` the count may be too high, and far above it too low. Cost: a few ms a MiB.
+    """
+    if (count := _count_marks(data)) <= enough:
+        return count
+    if b"\\" in data:
+        data = data.replace(b"\\\\", b"").replace(b'\\"', b"")
+    # Now every second quote opens a string, and a value has two at most: its name and itself.
+    parts = data.split(b'"', 4 * enough + 4)
+    return max(len(parts) // 4, _count_marks(b"".join(parts[::2])))
+
+
+def _count_marks(data: bytes) -> int:
+    return 1 + len(data) - len(data.translate(None, b",[{"))
+
+
 def parse_json(data: bytes, depth_max: int = JSON_DEPTH_MAX) -> Any:
     """Parse a whole text.
 
@@ -39,6 +57,11 @@ def parse_json(data: bytes, depth_max: int = JSON_DEPTH_MAX) -> Any:
     if "\\ud" in text or "\\uD" in text:
         _refuse_surrogates(value)
     return value
+
+
+def write_json(value: Any) -> bytes:
+    """Write a text that takes no more memory than its length: msgspec leaves half as much again behind it."""
+    return bytes(memoryview(msgspec.json.encode(value)))
 
 
 def _explain(failure: Exception) -> str:

@@ -26,13 +26,16 @@ from node.rpc.values import from_hex, read_address
 from protocol.addresses import parse_tx_id
 from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.auth import is_open
+from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.members.records import ACTIVE, find_by_account, get_member
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS
+from protocol.contracts.sched import JOBS
 from protocol.errors import Rejected
 from protocol.types import Address
+from protocol.vm.kinds import U48
 from protocol.vm.tables import Table
 from protocol.vm.view import View
 
@@ -86,6 +89,19 @@ def _is_row_of(table: Table[Any]) -> _Owns:
             view = View(state)
             row, member = table.get(view, table.key(value)), find_by_account(view, own)
         return row is not None and member is not None and row[1] == member
+
+    return owns
+
+
+def _is_named_in(table: Table[Any], parties: int) -> _Owns:
+    """Return the test of rows whose first fields are the addresses of their parties."""
+
+    def owns(call: Call, own: Address, value: Any) -> bool:
+        if not U48.holds(value):
+            return False
+        with call.view() as view:
+            row = table.get(view, table.key(value))
+        return row is not None and own in row[1 : 1 + parties]
 
     return owns
 
@@ -152,6 +168,8 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         security_guarantees""",
     ),
     **_all_of("account", _is_row_of(ACCOUNTS), "savings_account savings_export savings_getStatement"),
+    **_all_of("job", _is_named_in(JOBS, 1), "sched_job sched_program"),
+    **_all_of("grant", _is_named_in(GRANTS, 2), "grants_grant"),
     **_all_of("id", _is_transaction, "audit_explain tx_get tx_getReceipt"),
     **_all_of("tx", _is_body, "tx_simulate"),
     **_all_of("key", _is_key, "proof_get"),

@@ -1,15 +1,17 @@
 """HTTP: routes, limits and access in front of the dispatcher. An ASGI application on Starlette.
 
 It knows bodies and sockets, not methods. Every request is judged by its head first (`access.py`); a body is
-read only as far as its limit.
+read only as far as its limit. What a caller may hold meanwhile is in `visits.py`.
 """
 
 import asyncio
 import gzip
 import re
 import time
-from collections.abc import AsyncIterator
-from contextlib import suppress
+from collections.abc import Awaitable, Callable
+from contextlib import aclosing, suppress
+from functools import partial
+from sys import getsizeof
 from typing import Any, Final
 
 import msgspec
@@ -17,32 +19,54 @@ from starlette.applications import Starlette
 from starlette.middleware import Middleware
 from starlette.middleware.cors import CORSMiddleware
 from starlette.requests import ClientDisconnect, HTTPConnection, Request
-from starlette.responses import Response, StreamingResponse
+from starlette.responses import Response
 from starlette.routing import Route, WebSocketRoute
-from starlette.websockets import WebSocket, WebSocketDisconnect, WebSocketState
+from starlette.types import Receive, Scope, Send
+from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from node.catalog import by_number, by_slug, choose_language
 from node.config import VERSION
 from node.ipc.messages import AskStatus, Status
 from node.log import get_logger
-from node.rpc.access import METRICS_CLOSED, OTHER_NAME, Caller, Denied, Door, Trust, judge, name_of
-from node.rpc.dispatch import ANONYMOUS_LIMITS, TRUSTED_LIMITS, Dispatcher, Limits, Method
-from node.rpc.events import EventFilter, parse_cursor, parse_topic
+from node.rpc.access import (
+    METRICS_CLOSED,
+    OTHER_NAME,
+    Caller,
+    Denied,
+    Door,
+    Trust,
+    find_address,
+    judge,
+    name_of,
+)
+from node.rpc.dispatch import ANONYMOUS_LIMITS, TRUSTED_LIMITS, Dispatcher, Limits, Method, check_size
+from node.rpc.events import Cursor, EventFilter, Topic, parse_cursor, parse_topic
 from node.rpc.exposition import Exposition
 from node.rpc.failure import RpcFailure, error_object, failure_of
+from node.rpc.http_protocol import line_of
 from node.rpc.page_files import load_page
 from node.rpc.pages import PATHS, Pages, takes
+from node.rpc.places import Places
 from node.rpc.readers import check_topic
 from node.rpc.service import Call, Service
 from node.rpc.sign_in import SCHEME, check_now, check_place, read_proof
 from node.rpc.subscriptions import QUIET_SECONDS, Session, encode_text, follow
+from node.rpc.turns import TURN_SECONDS, Turns
+from node.rpc.visits import Visit, Work
+from protocol.addresses import format_tx_id
+from protocol.contracts.auth import is_open
 from protocol.errors import Rejected
 from protocol.vm.view import View
 
 ANSWERS_RUNNING_MAX: Final = 1_024
-"""Bodies that are answered at once, most of them waiting for a commit; more get 429."""
+"""Bodies that are answered at once, most of them waiting for a commit; one that gives way gets 429."""
 BODY_TIMEOUT_SECONDS: Final = 30
 WEBSOCKETS_MAX: Final = 256
+STREAMS_MAX: Final = 640
+LIGHT_BODY_BYTES: Final = 4_096
+"""A longer body queues as heavy work from the start: hundreds may arrive at once."""
+CHUNK_BYTES: Final = 64 * 1024
+"""An answer is sent in such parts, so that it is counted until its caller has read it."""
 KEEP_ALIVE_SECONDS: Final = 15
 PACKED_BYTES_MIN: Final = 1_024
 PACKED_BYTES_MAX: Final = 1024 * 1024
@@ -52,6 +76,21 @@ COOKIE: Final = "coop_member"
 """Holds a member's proof for `/events` alone: a page cannot give headers to its EventSource."""
 NOT_YOURS: Final = by_slug("rpc.not_yours")
 CHALLENGE: Final = 'Bearer realm="coopd", Member realm="coopd"'
+_STREAM_HEADERS: Final = (
+    (b"content-type", b"text/event-stream; charset=utf-8"),
+    (b"cache-control", b"no-store"),
+    (b"x-accel-buffering", b"no"),
+)
+
+
+class _Served(Response):
+    """A response that is made while it is sent."""
+
+    def __init__(self, serve: Callable[[Send], Awaitable[None]]) -> None:
+        self._serve = serve
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        await self._serve(send)
 
 
 class Web:
@@ -71,8 +110,9 @@ class Web:
         self._pages = Pages(service.site)
         self._numbers = exposition
         self._dispatcher: Dispatcher[Call] = Dispatcher(methods, self._count_call, on_bug)
-        self._running = 0
-        self._sockets = 0
+        self._turns = Turns()
+        self.memory, self.requests, self.sockets, self.streams = Places(), Places(), Places(), Places()
+        exposition.ws_clients.set_function(lambda: self.sockets.used)
         self._has_told_of_token = False
 
     def app(self) -> Starlette:
@@ -112,27 +152,52 @@ class Web:
         )
 
     async def _rpc(self, request: Request) -> Response:
-        language = _language_of(request)
         caller = self._admit(request, request.headers.get("authorization"), needs_json=True)
-        if isinstance(caller, Response):
-            return caller
-        limits = _limits_of(caller)
-        if self._running >= ANSWERS_RUNNING_MAX:
-            failure = RpcFailure("rpc.rate", limit=ANSWERS_RUNNING_MAX, wait=RETRY_MS)
-            return _refused(failure, language, 429)
-        self._running += 1
-        began = time.perf_counter()
+        return caller if isinstance(caller, Response) else _Served(partial(self._serve_body, request, caller))
+
+    async def _serve_body(self, request: Request, caller: Caller, send: Send) -> None:
+        visit, line = self._open_visit(request, caller), line_of(request.scope)
+        began, is_sending = time.perf_counter(), False
+
+        async def serve() -> None:
+            nonlocal is_sending
+            with Work(visit) as work:
+                response = await self._answer(request, caller, work)
+                self._numbers.observe_body(time.perf_counter() - began)
+                work.hold(len(response.body))
+                if len(response.body) > CHUNK_BYTES:
+                    await work.turn()  # if it has to give way, then while it can still say so
+                is_sending, visit.is_spared = True, False
+                await _send(response, send)
+
+        if await visit.stay(self.requests, ANSWERS_RUNNING_MAX, line.gone, serve()):
+            return
+        if is_sending or line.gone.done():
+            return line.give_way()
+        failure = _full(ANSWERS_RUNNING_MAX)
+        if visit.submitted is not None:  # it must not look as if nothing was done
+            waited_ms = round((time.perf_counter() - began) * 1_000)
+            failure = RpcFailure("node.timeout", waited=waited_ms, id=format_tx_id(visit.submitted))
+        self._count_call("?", failure.entry.number)
+        # Who asks again at once would push out the next one, and so on, faster than anybody is served.
+        line.is_spared = False
+        await asyncio.wait([line.gone], timeout=RETRY_MS / 1_000)
+        await _send(_refused(failure, _language_of(request), 429), send)
+
+    async def _answer(self, request: Request, caller: Caller, work: Work) -> Response:
+        limits, language = _limits_of(caller), _language_of(request)
         try:
             async with asyncio.timeout(BODY_TIMEOUT_SECONDS):
-                body = await _read_body(request, limits.body_bytes_max)
-            answer = await self._dispatcher.answer(
-                body, self._service.open_call(caller, language), limits, language
-            )
+                body = await _read_body(request, limits, work)
         except (ClientDisconnect, TimeoutError):
             return Response(status_code=408)
-        finally:
-            self._running -= 1
-            self._numbers.observe_body(time.perf_counter() - began)
+        except RpcFailure as failure:
+            return _refused(failure, language, 200)
+        if len(body) > LIGHT_BODY_BYTES:
+            work.visit.share.step_back(TURN_SECONDS)
+        await work.turn()
+        call = self._service.open_call(caller, language, work)
+        answer = await self._dispatcher.answer(body, call, limits, language, work)
         if answer is None:
             return Response(status_code=204)
         if PACKED_BYTES_MIN <= len(answer) <= PACKED_BYTES_MAX and takes(request, "gzip"):
@@ -148,40 +213,40 @@ class Web:
     async def _ws(self, socket: WebSocket) -> None:
         language = _language_of(socket)
         caller = self._admit(socket, socket.headers.get("authorization"))
-        if not isinstance(caller, Response) and self._sockets >= WEBSOCKETS_MAX:
-            failure = RpcFailure("rpc.rate", limit=WEBSOCKETS_MAX, wait=RETRY_MS)
-            caller = _refused(failure, language, 503)
         if isinstance(caller, Response):
-            await socket.send_denial_response(caller)
-            return
-        await socket.accept()
+            return await socket.send_denial_response(caller)
+        visit, line = self._open_visit(socket, caller), line_of(socket.scope)
+        if not self.sockets.is_owed_one(visit.caller, WEBSOCKETS_MAX):
+            return await socket.send_denial_response(_refused(_full(WEBSOCKETS_MAX), language, 503))
+
+        async def send(text: str) -> None:
+            try:
+                await socket.send_text(text)
+            except (WebSocketDisconnect, RuntimeError):
+                visit.give_way()  # the other end went away
+
         session = Session(
             self._service,
             self._methods,
-            socket.send_text,
+            send,
             self._count_call,
             self._numbers.count_event,
             caller,
             lambda proof: self._sign_in(proof, socket),
+            visit,
         )
-        self._sockets += 1
-        self._numbers.ws_clients.set(self._sockets)
+
+        async def serve() -> None:
+            with suppress(WebSocketDisconnect, RuntimeError):
+                await socket.accept()
+                while True:
+                    await session.receive(await _read_text(socket), _limits_of(session.caller), language)
+
         try:
-            while True:
-                message = await socket.receive()
-                if message["type"] == "websocket.disconnect":
-                    break
-                data = message.get("bytes") or (message.get("text") or "").encode("utf-8", "surrogatepass")
-                await session.receive(data, _limits_of(session.caller), language)
-        except (WebSocketDisconnect, RuntimeError):
-            pass  # the other end went away while something was sent to it
+            if not await visit.stay(self.sockets, WEBSOCKETS_MAX, line.gone, serve()):
+                line.give_way()
         finally:
-            self._sockets -= 1
-            self._numbers.ws_clients.set(self._sockets)
             await session.close()
-            with suppress(RuntimeError, WebSocketDisconnect):
-                if socket.application_state is WebSocketState.CONNECTED:
-                    await socket.close()
 
     async def _events(self, request: Request) -> Response:
         language = _language_of(request)
@@ -204,18 +269,33 @@ class Web:
         except Rejected as rejected:
             return _refused(failure_of(rejected), language, 400)
 
-        async def stream() -> AsyncIterator[str]:
-            # The id at once: who is cut off before the first event resumes from here, too.
-            yield f"retry: {RETRY_MS}\nid: {after}\n\n"
-            async for at, event in follow(self._service, topic, after, lambda: caller, QUIET_SECONDS):
+        visit, line = self._open_visit(request, caller), line_of(request.scope)
+        if not self.streams.is_owed_one(visit.caller, STREAMS_MAX):
+            return _refused(_full(STREAMS_MAX), language, 503)
+
+        async def stream(send: Send) -> None:
+            with Work(visit) as work:
+                telling = self._tell_events(topic, after, caller, work, send)
+                if not await visit.stay(self.streams, STREAMS_MAX, line.gone, telling):
+                    line.give_way()
+
+        return _Served(stream)
+
+    async def _tell_events(self, topic: Topic, after: Cursor, caller: Caller, work: Work, send: Send) -> None:
+        async def tell(text: str) -> None:
+            await send({"type": "http.response.body", "body": text.encode(), "more_body": True})
+
+        await send({"type": "http.response.start", "status": 200, "headers": list(_STREAM_HEADERS)})
+        # The id at once: who is cut off before the first event resumes from here, too.
+        await tell(f"retry: {RETRY_MS}\nid: {after}\n\n")
+        async with aclosing(follow(self._service, topic, after, lambda: caller, QUIET_SECONDS, work)) as told:
+            async for at, event in told:
                 if event is None:
-                    yield f": nothing new\nid: {at}\n\n"
+                    await tell(f": nothing new\nid: {at}\n\n")
                 else:
                     self._numbers.count_event()
-                    yield f"id: {at}\ndata: {encode_text(event)}\n\n"
-
-        headers = {"Cache-Control": "no-store", "X-Accel-Buffering": "no"}
-        return StreamingResponse(stream(), media_type="text/event-stream", headers=headers)
+                    await tell(f"id: {at}\ndata: {encode_text(event)}\n\n")
+        await send({"type": "http.response.body"})
 
     async def _livez(self, request: Request) -> Response:
         return _json({"live": True}, 200)
@@ -300,6 +380,18 @@ class Web:
         except RpcFailure as failure:
             return _refused(failure, _language_of(connection), 401)
 
+    def _open_visit(self, connection: HTTPConnection, caller: Caller) -> Visit:
+        """Begin a visit in the name of an account, else of an address: anybody can make keys to sign in."""
+        if caller.proof is not None:
+            with self._service.store.view() as state:
+                if is_open(View(state), caller.proof.address):
+                    return Visit(caller.proof.address.hex(), self._turns, self.memory)
+        # Of a header that stands twice the last counts, which is the proxy's.
+        headers, client = dict(connection.headers.items()), connection.client
+        address = find_address(headers, "" if client is None else client.host)
+        name = f"token at {address}" if caller.trust is Trust.TRUSTED else address
+        return Visit(name, self._turns, self.memory)
+
     def _sign_in(self, text: str, connection: HTTPConnection) -> Caller:
         """Return the member whose proof this is.
 
@@ -313,18 +405,37 @@ class Web:
         return Caller(Trust.MEMBER, proof)
 
 
-async def _read_body(request: Request, size_bytes_max: int) -> bytes:
-    """Read a body up to one byte above the limit: what is longer is refused by the dispatcher."""
+async def _read_body(request: Request, limits: Limits, work: Work) -> bytes:
     declared = request.headers.get("content-length", "")
-    if declared.isascii() and declared.isdigit() and int(declared) > size_bytes_max:
-        return b"\0" * (size_bytes_max + 1)
-    parts, size = [], 0
+    if declared.isascii() and declared.isdigit():
+        check_size(int(declared[-20:]), limits)
+    parts, size_bytes, line = [], 0, line_of(request.scope)
     async for part in request.stream():
+        size_bytes += len(part)
+        check_size(size_bytes, limits)
         parts.append(part)
-        size += len(part)
-        if size > size_bytes_max:
-            break
+        line.count_buffers(0)  # the work counts it from now on
+        work.hold(work.held_bytes + getsizeof(part))
     return b"".join(parts)
+
+
+async def _read_text(socket: WebSocket) -> bytes:
+    message = await socket.receive()
+    if message["type"] == "websocket.disconnect":
+        raise WebSocketDisconnect
+    return message.get("bytes") or (message.get("text") or "").encode("utf-8", "surrogatepass")
+
+
+async def _send(response: Response, send: Send) -> None:
+    body, status = response.body, response.status_code
+    await send({"type": "http.response.start", "status": status, "headers": response.raw_headers})
+    for start in range(0, max(1, len(body)), CHUNK_BYTES):
+        end = start + CHUNK_BYTES
+        await send({"type": "http.response.body", "body": body[start:end], "more_body": end < len(body)})
+
+
+def _full(limit: int) -> RpcFailure:
+    return RpcFailure("rpc.rate", limit=limit, wait=RETRY_MS)
 
 
 def _limits_of(caller: Caller) -> Limits:
@@ -344,6 +455,8 @@ def _refused(failure: RpcFailure, language: str, status: int) -> Response:
     response = _json({"jsonrpc": "2.0", "error": error, "id": None}, status)
     if status == 401:
         response.headers["WWW-Authenticate"] = CHALLENGE  # RFC 9110, 15.5.2
+    elif status in (429, 503):
+        response.headers["Retry-After"] = str(RETRY_MS // 1_000)
     return response
 
 

@@ -10,28 +10,33 @@ from collections import OrderedDict
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import cached_property, partial
 from typing import Final
 
 from node.ipc.client import DaemonClient, DaemonUnreachable
 from node.ipc.messages import Admin, Answer, Request, Verdict
 from node.rpc.access import Caller
-from node.rpc.failure import RpcFailure
+from node.rpc.failure import RpcFailure, failure_of_rejection
 from node.rpc.page_files import Site
-from node.rpc.values import read_address
+from node.rpc.values import read_address, to_hex
+from node.rpc.visits import Work
 from node.rpc.waiting_room import WaitingRoom
 from node.store.sound import RowDamaged, SoundReader
 from node.store.store import Store
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
-from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.members.records import find_by_account
-from protocol.errors import Rejected
+from protocol.errors import Code, Rejected
 from protocol.types import Address, Hash32, Height, Seconds, TimeMs, TxId
 from protocol.vm.contract import Registry
 from protocol.vm.view import StateReader, View
 
 SUBMITTED_KEPT_MAX: Final = 20_000
 """Transactions remembered by the gateway through which they came, so that `tx_get` can say `pending`."""
+SUBMITTED_KEPT_BYTES_MAX: Final = 8 * 1024 * 1024
+UNJUDGED_BYTES_MAX: Final = 192 * 1024
+"""Transactions that wait for the daemon's verdict, some 800 payments. Beyond, a batch sends one at a time."""
+_TAKEN: Final = (Code.OK, Code.EXISTS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,13 +90,20 @@ class Service:
         self.site = site
         self.waiting = WaitingRoom()
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
-        self._receipts: dict[TxId, set[asyncio.Future[Receipt]]] = {}
+        self._submitted_bytes = 0
+        self._unjudged_bytes = 0
+        self._receipts: dict[TxId, set[asyncio.Future[None]]] = {}
         self._receipts_height = Height(0)
         self._doubted: dict[int, asyncio.Task[None]] = {}
 
-    def open_call(self, caller: Caller, language: str = "en") -> "Call":
+    @cached_property
+    def genesis_hex(self) -> str:
+        """Return the founding document, which may have megabytes."""
+        return to_hex(self.facts.genesis.encode())
+
+    def open_call(self, caller: Caller, language: str = "en", work: Work | None = None) -> "Call":
         """Fix the height at which a body is answered, and who asked."""
-        return Call(self, self.store.head().height, language, caller)
+        return Call(self, self.store.head().height, language, caller, work or Work())
 
     async def ask(self, request: Request) -> Answer:
         """Ask the daemon.
@@ -105,16 +117,19 @@ class Service:
         except DaemonUnreachable as failure:
             raise _failure_of_silence(failure) from None
 
-    async def submit(self, raw: bytes) -> Verdict:
-        """Submit one transaction.
+    async def submit(self, tx_id: TxId, raw: bytes) -> asyncio.Future[Verdict]:
+        """Pass a transaction to the daemon, and return its verdict to come, for `check_verdict`."""
+        verdict = asyncio.ensure_future(self.daemon.submit(raw))
+        verdict.add_done_callback(partial(self._on_verdict, tx_id, raw))
+        self._unjudged_bytes += len(raw)
+        if self._unjudged_bytes > UNJUDGED_BYTES_MAX:
+            await asyncio.wait([verdict])
+        return verdict
 
-        Raises:
-            RpcFailure: node.not_ready, or node.unreachable when it may have arrived.
-        """
-        try:
-            return await self.daemon.submit(raw)
-        except DaemonUnreachable as failure:
-            raise _failure_of_silence(failure) from None
+    def _on_verdict(self, tx_id: TxId, raw: bytes, verdict: asyncio.Future[Verdict]) -> None:
+        self._unjudged_bytes -= len(raw)
+        if not verdict.cancelled() and verdict.exception() is None and verdict.result().code in _TAKEN:
+            self.remember(tx_id, raw)
 
     def doubt(self, height: int) -> None:
         """Let the daemon look at a block that is damaged on disk, once: it fetches it again."""
@@ -128,28 +143,24 @@ class Service:
 
     def remember(self, tx_id: TxId, raw: bytes) -> None:
         """Remember a submitted transaction until newer ones push it out."""
+        self._submitted_bytes += len(raw) - len(self._submitted.get(tx_id, b""))
         self._submitted[tx_id] = raw
-        if len(self._submitted) > SUBMITTED_KEPT_MAX:
-            self._submitted.popitem(last=False)
+        while len(self._submitted) > SUBMITTED_KEPT_MAX or self._submitted_bytes > SUBMITTED_KEPT_BYTES_MAX:
+            self._submitted_bytes -= len(self._submitted.popitem(last=False)[1])
 
     def recall(self, tx_id: TxId) -> bytes | None:
         """Return a transaction that was submitted here."""
         return self._submitted.get(tx_id)
 
-    async def wait_receipt(self, tx_id: TxId, timeout_seconds: float) -> Receipt | None:
-        """Wait until a transaction is committed; None when the time is over."""
-        future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
+    async def wait_commit(self, tx_id: TxId, until: float) -> None:
+        """Wait until a transaction is committed, at most until a time of the loop."""
+        future: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         if not self._receipts:
             self._receipts_height = self.store.head().height
         self._receipts.setdefault(tx_id, set()).add(future)
         try:
-            found = self.store.receipt(tx_id)
-            if found is not None:
-                return decode_receipt(found[2])
-            async with asyncio.timeout(timeout_seconds):
-                return await future
-        except TimeoutError:
-            return None
+            if self.store.place_of(tx_id) is None:
+                await asyncio.wait([future], timeout=until - asyncio.get_running_loop().time())
         finally:
             waiting = self._receipts[tx_id]
             waiting.discard(future)
@@ -157,17 +168,31 @@ class Service:
                 del self._receipts[tx_id]
 
     def on_committed(self, height: Height) -> None:
-        """Hand receipts of new blocks to those who wait for them, then tell everybody."""
+        """Wake those who wait for transactions of new blocks, then tell everybody."""
         if self._receipts:
             for h in range(self._receipts_height + 1, height + 1):
-                for index, tx_id in enumerate(self.store.tx_ids(h)):
-                    if tx_id in self._receipts:
-                        receipt = decode_receipt(self.store.receipts(h)[index])
-                        for future in self._receipts[tx_id]:
-                            if not future.done():
-                                future.set_result(receipt)
+                for tx_id in self.store.tx_ids(h):
+                    for future in self._receipts.get(tx_id, ()):
+                        if not future.done():
+                            future.set_result(None)
         self._receipts_height = height
         self.news.announce(height)
+
+
+async def check_verdict(tx_id: TxId, coming: asyncio.Future[Verdict], work: Work) -> None:
+    """Wait for what the daemon says of a transaction, and then for a turn.
+
+    Raises:
+        RpcFailure: its refusal; node.not_ready, or node.unreachable when it may have arrived.
+    """
+    try:
+        # Shielded: the transaction is remembered also when its sender leaves.
+        verdict = await asyncio.shield(coming)
+    except DaemonUnreachable as failure:
+        raise _failure_of_silence(failure) from None
+    await work.turn()
+    if verdict.code not in _TAKEN:
+        raise failure_of_rejection(verdict.code, verdict.detail, id=to_hex(tx_id))
 
 
 def _failure_of_silence(failure: DaemonUnreachable) -> RpcFailure:
@@ -181,12 +206,14 @@ class Call:
 
     Args:
         height: the head when it arrived.
+        work: a method that walks many rows takes turns by it.
     """
 
     service: Service
     height: Height
     language: str
     caller: Caller
+    work: Work
 
     @property
     def store(self) -> Store:

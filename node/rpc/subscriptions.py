@@ -4,13 +4,14 @@ A page cannot give headers to its socket, so a member signs in there by `coop_si
 proof is over; it counts for all that is sent after it.
 
 Each subscription is one task that reads behind its own cursor and sends; the socket's back pressure is its
-pace. So a slow reader delays only itself, and nothing is dropped.
+pace. So a slow reader delays only itself, and nothing is dropped. The subscriptions of a socket read one
+after the other, a page each, and in turns with everybody else.
 """
 
 import asyncio
 import itertools
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import suppress
+from collections.abc import AsyncGenerator, Awaitable, Callable
+from contextlib import aclosing, nullcontext, suppress
 from typing import Any, Final
 
 import msgspec
@@ -21,15 +22,16 @@ from node.rpc.events import (
     SUBSCRIPTIONS_MAX,
     Cursor,
     EventFilter,
+    Reading,
     Topic,
     parse_cursor,
     parse_topic,
-    read_events,
 )
 from node.rpc.failure import RpcFailure
 from node.rpc.methods.params import CursorParam, Params
 from node.rpc.readers import check_topic, guard
 from node.rpc.service import Call, Service
+from node.rpc.visits import Visit, Work
 
 CALLS_RUNNING_MAX: Final = 64
 """Calls of one socket that are answered at once; further ones wait in the socket."""
@@ -41,7 +43,7 @@ class SubscribeParams(Params):
     """A topic, a filter, and the cursor behind which to begin; without one, behind the head."""
 
     topic: str
-    filter: EventFilter = msgspec.field(default_factory=EventFilter)
+    filter: EventFilter | None = None
     from_: CursorParam = msgspec.field(default=None, name="from")
 
 
@@ -63,34 +65,39 @@ async def follow(
     after: Cursor,
     caller: Callable[[], Caller],
     quiet_seconds: float | None = None,
-) -> AsyncIterator[tuple[Cursor, Any]]:
+    work: Work | None = None,
+    queue: asyncio.Lock | None = None,
+) -> AsyncGenerator[tuple[Cursor, Any], None]:
     """Yield the events behind a cursor, in order, without a gap, as long as the caller may see them.
 
     Args:
         caller: says who follows; a member may sign in anew meanwhile.
         quiet_seconds: after so long without an event, how far the reading came is yielded with None.
+        queue: held while a page is read.
     """
+    work = work or Work()
     clock = asyncio.get_running_loop().time
     spoke = clock()
     while True:
-        # Take the bell before looking: a block that comes in between rings it.
-        bell = service.news.bell()
-        head = service.store.head().height
-        try:
-            check_topic(service.open_call(caller()), topic)
-        except RpcFailure:
-            return  # the sign-in is over, or the books are public no longer
-        page = read_events(service.store, service.facts, topic, after, head)
-        for cursor, event in page.events:
-            yield cursor, event
-            spoke = clock()
+        async with queue or nullcontext():
+            await work.turn()
+            # Take the bell before looking: a block that comes in between rings it.
+            bell = service.news.bell()
+            call = service.open_call(caller(), work=work)
+            try:
+                check_topic(call, topic)
+            except RpcFailure:
+                return  # the sign-in is over, or the books are public no longer
+            page = Reading(call, topic, after)
+            async for cursor, event in page:
+                yield cursor, event
+                work.hold(0)
+                spoke = clock()
         after = page.reached
         if page.is_end:
             with suppress(TimeoutError):
                 async with asyncio.timeout_at(None if quiet_seconds is None else spoke + quiet_seconds):
                     await bell.wait()
-        else:
-            await asyncio.sleep(0)  # a long reading lets others have their turn
         if quiet_seconds is not None and clock() >= spoke + quiet_seconds:
             yield after, None
             spoke = clock()
@@ -114,7 +121,10 @@ class Session:
         on_event: Callable[[], None],
         caller: Caller,
         sign_in: Callable[[str], Caller],
+        visit: Visit | None = None,
     ) -> None:
+        self._visit = visit
+        self._reading = asyncio.Lock()
         self._service = service
         self.caller = caller
         self._sign_in = sign_in
@@ -143,7 +153,9 @@ class Session:
 
         A call that waits for a commit does not hold up those behind it, so answers may change places.
         """
-        await self._room.acquire()
+        with Work(self._visit) as waiting:
+            waiting.hold(len(data))
+            await self._room.acquire()
         task = asyncio.create_task(self._answer(data, limits, language))
         self._answers.add(task)
         task.add_done_callback(self._answers.discard)
@@ -157,10 +169,14 @@ class Session:
 
     async def _answer(self, data: bytes, limits: Limits, language: str) -> None:
         try:
-            call = self._service.open_call(self.caller, language)
-            answer = await self._dispatcher.answer(data, call, limits, language)
-            if answer is not None:
-                await self._send(answer.decode())
+            with Work(self._visit) as work:
+                work.hold(len(data))
+                await work.turn()
+                call = self._service.open_call(self.caller, language, work)
+                answer = await self._dispatcher.answer(data, call, limits, language, work)
+                if answer is not None:
+                    work.hold(len(data) + 2 * len(answer))
+                    await self._send(answer.decode())
         finally:
             self._room.release()
 
@@ -170,7 +186,9 @@ class Session:
         topic = parse_topic(params.topic, params.filter, call.facts)
         after = parse_cursor(params.from_, call.height, call.store.base())
         sub = f"s{next(self._ids)}"
-        self._tasks[sub] = asyncio.create_task(self._push(sub, topic, after))
+        answering = asyncio.current_task()
+        assert answering is not None
+        self._tasks[sub] = asyncio.create_task(self._push(sub, topic, after, answering))
         return sub
 
     async def _unsubscribe(self, call: Call, params: UnsubscribeParams) -> bool:
@@ -184,11 +202,14 @@ class Session:
         self.caller = self._sign_in(params.proof)
         return True
 
-    async def _push(self, sub: str, topic: Topic, after: Cursor) -> None:
-        async for cursor, event in follow(self._service, topic, after, lambda: self.caller):
-            after = cursor
-            await self._notify("coop_event", sub, cursor, height=cursor.height, event=event)
-            self._on_event()
+    async def _push(self, sub: str, topic: Topic, after: Cursor, answering: asyncio.Task[Any]) -> None:
+        await asyncio.wait([answering])  # the client learns the id before its first event
+        with Work(self._visit) as work:
+            events = follow(self._service, topic, after, lambda: self.caller, None, work, self._reading)
+            async with aclosing(events):
+                async for after, event in events:
+                    await self._notify("coop_event", sub, after, height=after.height, event=event)
+                    self._on_event()
         del self._tasks[sub]
         await self._notify("coop_ended", sub, after)
 

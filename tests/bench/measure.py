@@ -55,10 +55,10 @@ def serving(command, stop, **options):
 
 
 @contextmanager
-def local_cluster(*options):
+def local_cluster(*options, members=LOAD_MEMBERS):
     with tempfile.TemporaryDirectory() as folder:
         home = Path(folder, "ln")
-        coopd("localnet", "up", "--detach", "--load-members", str(LOAD_MEMBERS), *options, home=home)
+        coopd("localnet", "up", "--detach", "--load-members", str(members), *options, home=home)
         try:
             yield LocalNet.open(home)
         finally:

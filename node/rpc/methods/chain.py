@@ -11,6 +11,8 @@ from node.rpc.forms import (
     EpochForm,
     Form,
     HeaderForm,
+    RunForm,
+    TxForm,
     certificate_form,
     epoch_form,
     header_form,
@@ -92,16 +94,20 @@ async def get_block(call: Call, params: BlockParams) -> BlockForm:
         header = _find_header(call, chain, params.block)
         if chain.block(header) is None:
             check_kept(call, header.height)
-        runs = [decode_receipt(raw) for raw in chain.runs(header)]
-        transactions: list[Any]
-        if params.full:
-            signed = [decode_signed(raw, call.facts.genesis_hash) for raw in chain.transactions(header)]
-            transactions = [transaction_form(one, call.facts) for one in signed]
-            jobs: list[Any] = [run_form(run, call.facts) for run in runs]
-        else:
-            transactions = [to_hex(tx_id) for tx_id in chain.tx_ids(header)]
-            jobs = [to_hex(run.tx_id) for run in runs]
+        runs = chain.runs(header)
+        raws = chain.transactions(header) if params.full else chain.tx_ids(header)
         certificate = certificate_form(*chain.certificate(header))
+    facts, work = call.facts, call.work
+    work.hold(work.held_bytes + sum(map(len, (*raws, *runs))))
+    transactions: list[str | TxForm]
+    jobs: list[str | RunForm]
+    if params.full:
+        signed = (decode_signed(raw, facts.genesis_hash) for raw in raws)
+        transactions = await work.collect(transaction_form(one, facts) for one in signed)
+        jobs = await work.collect(run_form(decode_receipt(run), facts) for run in runs)
+    else:
+        transactions = [to_hex(tx_id) for tx_id in raws]
+        jobs = [to_hex(decode_receipt(run).tx_id) for run in runs]
     return BlockForm(header_form(header), transactions, jobs, certificate)
 
 
@@ -114,7 +120,8 @@ async def get_blocks(call: Call, params: RangeParams) -> list[HeaderForm]:
     """Return headers, ascending."""
     if params.last < params.first or params.last - params.first >= HEADERS_MAX:
         raise RpcFailure("rpc.bad_params", detail=f"1 to {HEADERS_MAX} heights, ascending - at `$.last`")
-    return [header_form(find_header(call, height)) for height in range(params.first, params.last + 1)]
+    heights = range(params.first, params.last + 1)
+    return await call.work.collect(header_form(find_header(call, height)) for height in heights)
 
 
 async def get_certificate(call: Call, params: HeightOnly) -> CertificateForm:
@@ -130,7 +137,7 @@ async def get_validators(call: Call, params: AtParams) -> EpochForm:
 
 async def get_genesis(call: Call, params: NoParams) -> GenesisForm:
     """Return the founding document."""
-    return GenesisForm(to_hex(call.facts.genesis_hash), to_hex(call.facts.genesis.encode()))
+    return GenesisForm(to_hex(call.facts.genesis_hash), call.service.genesis_hex)
 
 
 async def get_proof(call: Call, params: ProofParams) -> ProofForm:

@@ -4,7 +4,15 @@ from typing import Any
 
 from node.config import VERSION
 from node.ipc.messages import AskPeers, AskStatus, Peers, Status
-from node.rpc.dispatch import ANONYMOUS_LIMITS, TRUSTED_LIMITS, Method, NoParams
+from node.rpc.dispatch import (
+    ANONYMOUS_LIMITS,
+    BATCH_ANSWER_BYTES_MAX,
+    BATCH_WORK_MS_MAX,
+    BODY_VALUES_MAX,
+    TRUSTED_LIMITS,
+    Method,
+    NoParams,
+)
 from node.rpc.events import EVENTS_MAX, RETENTION_BLOCKS, SUBSCRIPTIONS_MAX
 from node.rpc.forms import Form, ValidatorForm, epoch_form
 from node.rpc.service import Call
@@ -63,6 +71,9 @@ class NodeLimits(Form):
     tx_bytes: int
     block_bytes: int
     block_txs: int
+    body_values: int
+    batch_answer_bytes: int
+    batch_work_ms: int
 
 
 class PeerForm(Form):
@@ -142,6 +153,9 @@ async def get_limits(call: Call, params: NoParams) -> NodeLimits:
         TX_SIGNED_BYTES_MAX,
         BLOCK_BYTES_MAX,
         BLOCK_TXS_MAX,
+        BODY_VALUES_MAX,
+        BATCH_ANSWER_BYTES_MAX,
+        BATCH_WORK_MS_MAX,
     )
 
 

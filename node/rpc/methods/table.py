@@ -5,7 +5,7 @@ from typing import Any
 import msgspec
 
 from node.rpc.dispatch import Method, NoParams
-from node.rpc.events import EVENTS_MAX, EventFilter, parse_cursor, parse_topic, read_events
+from node.rpc.events import EventFilter, Reading, parse_cursor, parse_topic
 from node.rpc.forms import Form
 from node.rpc.methods import (
     books,
@@ -36,7 +36,7 @@ class EventsParams(Params):
     """A topic, a filter, and where to go on."""
 
     topic: str
-    filter: EventFilter = msgspec.field(default_factory=EventFilter)
+    filter: EventFilter | None = None
     cursor: CursorParam = None
     limit: Limit = 30
 
@@ -61,8 +61,8 @@ async def get_events(call: Call, params: EventsParams) -> EventPage:
     """Read the events behind a cursor: the polling twin of a subscription."""
     topic = parse_topic(params.topic, params.filter, call.facts)
     after = parse_cursor(params.cursor, call.height, call.store.base())
-    page = read_events(call.store, call.facts, topic, after, call.height, min(params.limit, EVENTS_MAX))
-    items = [EventItem(str(cursor), cursor.height, event) for cursor, event in page.events]
+    page = Reading(call, topic, after, params.limit)
+    items = [EventItem(str(cursor), cursor.height, event) async for cursor, event in page]
     return EventPage(items, str(page.reached), page.is_end)
 
 
@@ -99,5 +99,5 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         return document
 
     methods.append(Method("rpc.discover", NoParams, dict[str, Any], "This document.", discover))
-    document = describe(methods)
+    document = msgspec.Raw(msgspec.json.encode(describe(methods)))
     return tuple(map(guard, methods))

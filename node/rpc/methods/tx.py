@@ -4,18 +4,20 @@ Sending the same transaction again is always safe: its id does not depend on whe
 time it gets the first result.
 """
 
+import asyncio
 from typing import Annotated, Any
 
 import msgspec
 
+from node.ipc.messages import Verdict
 from node.job_proof import HISTORY_KEY, decode_job_proof
-from node.rpc.dispatch import Method, Scope
+from node.rpc.dispatch import Later, Method, Scope
 from node.rpc.events import read_cursor
-from node.rpc.failure import RpcFailure, failure_of_rejection
+from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
 from node.rpc.methods.epochs import seal_form
 from node.rpc.methods.params import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
-from node.rpc.service import Call
+from node.rpc.service import Call, check_verdict
 from node.rpc.values import from_hex, read_address, to_hex
 from node.store.sound import Found, SoundReader
 from protocol import codec
@@ -28,7 +30,7 @@ from protocol.chain.transaction import (
     decode_transaction,
     peek_id,
 )
-from protocol.errors import Code, Rejected
+from protocol.errors import Rejected
 from protocol.merkle.proof import prove_item
 from protocol.params import JOB_INDEX_FIRST, TX_SIGNED_BYTES_MAX
 from protocol.transition import BlockContext, rules_of, simulate
@@ -153,36 +155,65 @@ class SignBytes(Form):
     body: str
 
 
-async def submit(call: Call, params: TxParams) -> Submitted:
+async def submit(call: Call, params: TxParams) -> Later:
     """Take a transaction; repeats return the same id."""
-    raw = from_hex(params.tx, "tx")
-    tx_id = peek_id(raw, call.facts.genesis_hash)
-    verdict = await call.service.submit(raw)
-    if verdict.code not in (Code.OK, Code.EXISTS):
-        raise failure_of_rejection(verdict.code, verdict.detail, id=to_hex(tx_id))
-    call.service.remember(tx_id, raw)
-    return Submitted(to_hex(tx_id), call.height, "pending")
+    tx_id, verdict = await _pass_on(call, params.tx)
+
+    async def finish() -> Submitted:
+        await check_verdict(tx_id, verdict, call.work)
+        return Submitted(to_hex(tx_id), call.height, "pending")
+
+    return Later(finish)
 
 
-async def submit_and_wait(call: Call, params: WaitParams) -> ReceiptForm:
+async def submit_and_wait(call: Call, params: WaitParams) -> Later:
     """Take a transaction and wait until it is committed."""
-    raw = from_hex(params.tx, "tx")
-    tx_id = peek_id(raw, call.facts.genesis_hash)
-    await submit(call, TxParams(params.tx))
-    receipt = await call.service.wait_receipt(tx_id, params.timeout_ms / 1_000)
-    if receipt is None:
-        raise RpcFailure("node.timeout", waited=params.timeout_ms, id=format_tx_id(tx_id))
-    return receipt_form(receipt, call.facts)
+    tx_id, verdict = await _pass_on(call, params.tx)
+    until = _time_after(params.timeout_ms)
+
+    async def finish() -> ReceiptForm:
+        await check_verdict(tx_id, verdict, call.work)
+        await _wait(call, tx_id, until)
+        found = call.store.receipt(tx_id)
+        if found is None:
+            raise RpcFailure("node.timeout", waited=params.timeout_ms, id=format_tx_id(tx_id))
+        return receipt_form(decode_receipt(found[2]), call.facts)
+
+    return Later(finish)
 
 
-async def get(call: Call, params: IdParams) -> TxState:
+async def get(call: Call, params: IdParams) -> TxState | Later:
     """Say where a transaction stands."""
     tx_id = read_id(params.id)
-    if params.wait_ms:
-        await call.service.wait_receipt(tx_id, params.wait_ms / 1_000)
-    state = find_committed(call, tx_id) if params.wait_ms == 0 else _find_any(call, tx_id)
-    if state is not None:
-        return state
+    if not params.wait_ms:
+        return find_committed(call, tx_id) or _find_waiting(call, tx_id)
+    until = _time_after(params.wait_ms)
+
+    async def finish() -> TxState:
+        await _wait(call, tx_id, until)
+        return _find_any(call, tx_id) or _find_waiting(call, tx_id)
+
+    return Later(finish)
+
+
+async def _pass_on(call: Call, text: str) -> tuple[TxId, asyncio.Future[Verdict]]:
+    raw = from_hex(text, "tx")
+    tx_id = peek_id(raw, call.facts.genesis_hash)
+    call.work.visit.submitted, call.work.visit.is_spared = tx_id, True
+    return tx_id, await call.service.submit(tx_id, raw)
+
+
+def _time_after(wait_ms: int) -> float:
+    return asyncio.get_running_loop().time() + wait_ms / 1_000
+
+
+async def _wait(call: Call, tx_id: TxId, until: float) -> None:
+    call.work.visit.is_spared = call.service.recall(tx_id) is not None
+    await call.service.wait_commit(tx_id, until)
+    await call.work.turn()
+
+
+def _find_waiting(call: Call, tx_id: TxId) -> TxState:
     raw = call.service.recall(tx_id)
     if raw is None:
         raise RpcFailure("tx.unknown", id=format_tx_id(tx_id))
@@ -228,7 +259,7 @@ async def list_for(call: Call, params: ListParams) -> TxPage:
         cursor_before = read_cursor(params.cursor)
         before = min(before, (cursor_before.height, cursor_before.index))
     places = call.store.account_transactions(address, before, params.limit)
-    items = [state for place in places if (state := find_committed(call, place.tx_id)) is not None]
+    items = await call.work.collect(filter(None, (find_committed(call, place.tx_id) for place in places)))
     cursor = f"{places[-1].height}.{places[-1].index}" if len(places) == params.limit else None
     return TxPage(items, cursor)
 

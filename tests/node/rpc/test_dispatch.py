@@ -11,8 +11,11 @@ from hypothesis import strategies as st
 
 from node.rpc.dispatch import (
     ANONYMOUS_LIMITS,
+    BODY_VALUES_MAX,
+    DETAIL_CHARS_MAX,
     ID_CHARS_MAX,
     INTEGER_ID_MAX,
+    INTEGER_ID_MIN,
     METHOD_CHARS_MAX,
     TRUSTED_LIMITS,
     Dispatcher,
@@ -108,12 +111,12 @@ def test_the_examples_of_the_specification(case: dict[str, Any]) -> None:
 
 
 def test_ids_come_back_as_they_were() -> None:
-    for call_id in ("", "x" * 128, 0, -5, INTEGER_ID_MAX, None):
+    for call_id in ("", "x" * 128, 0, -5, (1 << 63) - 1, INTEGER_ID_MIN, INTEGER_ID_MAX, None):
         body = json.dumps({"jsonrpc": "2.0", "method": "get_data", "id": call_id})
         assert answer(body)["id"] == call_id
 
 
-@pytest.mark.parametrize("call_id", ["x" * 129, INTEGER_ID_MAX + 1, 1.5, True, [], {}])
+@pytest.mark.parametrize("call_id", ["x" * 129, INTEGER_ID_MIN - 1, INTEGER_ID_MAX + 1, 1.5, True, [], {}])
 def test_other_ids_are_refused_with_null(call_id: Any) -> None:
     said = answer(json.dumps({"jsonrpc": "2.0", "method": "get_data", "id": call_id}))
     assert said["id"] is None and said["error"]["code"] == -32600
@@ -149,6 +152,21 @@ def test_a_body_at_the_limit_is_answered_and_one_above_is_not() -> None:
     body = '{"jsonrpc":"2.0","method":"context","id":1}'
     assert answer(body.ljust(1_000), SMALL)["result"] == "here"
     assert answer(body.ljust(1_001), SMALL)["error"]["data"]["params"]["limit"] == 1_000
+
+
+@pytest.mark.parametrize("item", ["0", '""', '",[{"', r'"\\"', r'"\","'])
+def test_values_are_counted_before_any_is_made(item: str) -> None:
+    """The text breaks off at its end: a parser that came so far would say so."""
+    at_limit = "[" + ",".join([item] * (BODY_VALUES_MAX - 1))
+    assert answer(at_limit)["error"]["code"] == -32700
+    for more in (1, 200_000):
+        told = answer(at_limit + f",{item}" * more)["error"]["data"]["params"]
+        assert (told["unit"], told["limit"]) == ("values", BODY_VALUES_MAX)
+
+
+def test_a_refusal_does_not_repeat_a_long_name() -> None:
+    body = json.dumps({"jsonrpc": "2.0", "method": "context", "params": {"x" * 9_999: 1}, "id": 1})
+    assert len(answer(body)["error"]["data"]["params"]["detail"]) == DETAIL_CHARS_MAX
 
 
 def test_the_limits_are_those_of_the_specification() -> None:

@@ -15,6 +15,7 @@ from protocol.errors import Code, Rejected
 from protocol.params import JOB_INDEX_FIRST
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway
+from tests.node.rpc.test_readers import ask, proof_of
 
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 
@@ -84,3 +85,12 @@ def test_a_proven_receipt_of_a_run_holds_offline_and_no_other_does(gateway: Call
         with pytest.raises(Rejected) as caught:
             verify_bundle(wrong, EpochChain(gateway.chain.genesis))
         assert caught.value.code == Code.BAD_PROOF
+
+
+@pytest.mark.parametrize("method", ["sched_job", "sched_program"])
+def test_a_job_is_read_by_its_owner_alone(gateway: Caller, method: str) -> None:
+    job = next(job for job in range(1, 9) if gateway.call("sched_job", job=job)["value"])
+    owner = gateway.call("sched_job", job=job)["value"]["owner"]
+    for name, address in (("ada", ADA), ("bo", BO), ("cy", CY)):
+        told = ask(gateway, method, proof_of(gateway, name), job=job)
+        assert told == (gateway.call(method, job=job) if address == owner else "rpc.not_yours")

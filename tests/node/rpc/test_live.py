@@ -10,7 +10,6 @@ import uvicorn
 import websockets
 
 from node.cluster.founding import demo_address
-from node.rpc import http_protocol
 from node.rpc import server as server_module
 from node.rpc.events import SUBSCRIPTIONS_MAX
 from node.rpc.gateway import SOCKET_BYTES_MAX, configure_server
@@ -220,29 +219,6 @@ def test_a_call_that_waits_does_not_hold_up_those_behind_it(gateway: Any) -> Non
     live(gateway, use)
 
 
-def test_one_connection_more_than_the_limit_is_turned_away(
-    gateway: Any, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(http_protocol, "CONNECTIONS_MAX", 2)
-    asked = b"GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n"
-
-    async def use(host: str, port: int) -> None:
-        opened = []
-        for served in (True, True, False):
-            reader, writer = await asyncio.open_connection("127.0.0.1", port)
-            opened.append(writer)
-            try:
-                writer.write(asked)
-                found = await reader.read(12)
-            except (ConnectionResetError, BrokenPipeError):
-                found = b""
-            assert (found == b"HTTP/1.1 200") == served
-        for writer in opened:
-            writer.close()
-
-    live(gateway, use)
-
-
 def test_one_websocket_more_than_the_limit_is_refused(gateway: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(server_module, "WEBSOCKETS_MAX", 1)
 
@@ -262,10 +238,11 @@ def test_a_text_of_a_socket_has_at_most_so_many_bytes(size: int, gateway: Any) -
     async def use(host: str, port: int) -> None:
         text = json.dumps({"jsonrpc": "2.0", "method": "node_getInfo", "id": 1})
         async with websockets.connect(f"ws://{host}/ws") as socket:
-            await socket.send(text.ljust(size))
             if size <= SOCKET_BYTES_MAX:
+                await socket.send(text.ljust(size))
                 assert json.loads(await socket.recv())["id"] == 1
             else:
+                socket.transport.write(b"\x81\xff" + size.to_bytes(8))  # the head of its frame is enough
                 with pytest.raises(websockets.ConnectionClosedError, match="1009"):
                     await socket.recv()
 

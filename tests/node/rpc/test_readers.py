@@ -19,17 +19,18 @@ from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MA
 from node.rpc.subscriptions import follow
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts import REGISTRY
+from protocol.contracts import REGISTRY, grants
 from protocol.contracts.parameters import BOOKS_PUBLIC
 from protocol.errors import Rejected
+from protocol.vm.program import TAG_LIST
 
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
     assets_cashier assets_custodians assets_escrow assets_freeze chain_getBlock credit_dispute
-    docs_document docs_find grants_grant ledger_account ledger_hold ledger_statement members_hearing
-    members_members multisig_pending multisig_program net_getPeers sched_due sched_history sched_job
-    sched_program shares_position treasury_payment treasury_stream voting_leaving
+    docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
+    members_members multisig_pending multisig_program net_getPeers sched_due sched_history
+    shares_position treasury_payment treasury_stream voting_leaving
     voting_objections
 """
 
@@ -101,6 +102,17 @@ def test_a_member_sees_his_own_rows_and_no_others(gateway: Any) -> None:
     assert ask(gateway, "member_getStatement", ada, address=ADA, prove=True)["proof"]
     assert ask(gateway, "member_getStatement", ada, address=CY) == "rpc.not_yours"
     assert ask(gateway, "members_members", ada, after=0) == "rpc.not_yours"
+
+
+def test_a_grant_is_read_by_its_two_parties(gateway: Any) -> None:
+    give = next(method for method in grants.CONTRACT.methods if method.name == "create")
+    none = (TAG_LIST,)
+    terms = (demo_address("ada"), demo_address("bo"), none, none, none, None, 0, (TAG_LIST, 1, 1, 0), 100_000)
+    gateway.daemon.commit(gateway.chain.act("ada", (grants.ID, give.id, 0, terms)))
+    for name in ("ada", "bo"):
+        assert ask(gateway, "grants_grant", proof_of(gateway, name), grant=1)["value"]["grantee"] == BO
+    for name, grant in (("cy", 1), ("ada", 2), ("ada", -1), ("ada", [1])):
+        assert ask(gateway, "grants_grant", proof_of(gateway, name), grant=grant) == "rpc.not_yours"
 
 
 def test_a_member_follows_his_own_account_alone(gateway: Any) -> None:

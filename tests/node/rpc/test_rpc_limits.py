@@ -1,7 +1,6 @@
 """What a gateway takes and gives at its limits, and one above."""
 
 import asyncio
-from collections import OrderedDict
 from types import SimpleNamespace
 from typing import Any
 
@@ -68,17 +67,15 @@ def test_a_page_of_events_has_at_most_so_many_and_looks_at_so_many(
     gateway: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     head = gateway.chain.executor.head.height
-    asked = (gateway.chain.store, gateway.service.facts)
-    topic = events.parse_topic("blocks", events.EventFilter(), gateway.service.facts)
     assert gateway.call("coop_getEvents", topic="blocks", cursor="0.0", limit=events.EVENTS_MAX)["items"]
     above = gateway.call("coop_getEvents", topic="blocks", cursor="0.0", limit=events.EVENTS_MAX + 1)
     assert above["code"] == -32602
     monkeypatch.setattr(events, "STEPS_MAX", head)
-    page = events.read_events(*asked, topic, Cursor(0, 0), head)
-    assert len(page.events) == head
+    page = gateway.call("coop_getEvents", topic="blocks", cursor="0.0")
+    assert len(page["items"]) == head
     monkeypatch.setattr(events, "STEPS_MAX", head - 1)
-    page = events.read_events(*asked, topic, Cursor(0, 0), head)
-    assert len(page.events) == head - 1 and not page.is_end
+    page = gateway.call("coop_getEvents", topic="blocks", cursor="0.0")
+    assert len(page["items"]) == head - 1 and not page["isEnd"]
 
 
 def test_one_call_more_than_can_be_answered_is_told_to_wait(
@@ -90,11 +87,17 @@ def test_one_call_more_than_can_be_answered_is_told_to_wait(
     assert "rpc.rate" in str(gateway.call("node_getStatus")["data"])
 
 
-def test_so_many_submitted_transactions_are_remembered(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(service, "SUBMITTED_KEPT_MAX", 2)
-    kept: Any = SimpleNamespace(_submitted=OrderedDict())
+@pytest.mark.parametrize("by_bytes", [False, True])
+def test_so_many_submitted_transactions_are_remembered(
+    gateway: Any, monkeypatch: pytest.MonkeyPatch, by_bytes: bool
+) -> None:
+    if by_bytes:
+        monkeypatch.setattr(service, "SUBMITTED_KEPT_BYTES_MAX", 6)
+    else:
+        monkeypatch.setattr(service, "SUBMITTED_KEPT_MAX", 2)
+    kept = gateway.service
     ids = [TxId(bytes([number]) * 32) for number in range(3)]
-    for tx_id in ids[:2]:
+    for tx_id in ids[:2] * 2:
         Service.remember(kept, tx_id, b"raw")
     assert [Service.recall(kept, tx_id) for tx_id in ids] == [b"raw", b"raw", None]
     Service.remember(kept, ids[2], b"raw")

@@ -14,7 +14,8 @@ from enum import Enum
 from typing import Final
 
 from node.catalog_contracts import CONTRACT_TEXTS
-from node.catalog_shell import say_in_chinese
+from node.catalog_shell import is_english, say_in_chinese
+from node.vocabulary import reword
 from protocol.errors import USER_ASSERT_BASE, Code
 from protocol.vm.program import ASSERT_CODE_MAX
 
@@ -84,11 +85,17 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
     if language == "zh":
         text = entry.zh
         # A detail was written in English where it was refused.
-        values = _Filling({k: say_in_chinese(str(v)) if k == "detail" else v for k, v in params.items()})
+        values = _Filling({k: _say_detail(str(v)) if k == "detail" else v for k, v in params.items()})
     why = text.why
     if params.get("limit") in _NONE:
         why = (_ONLY_RULE if params.get("actual") in _NONE else _ONLY_ACTUAL).get(why, why)
-    return Text(*(line.format_map(values) for line in (text.what, why, text.fix)))
+    return Text(*(reword(line).format_map(values) for line in (text.what, why, text.fix)))
+
+
+def _say_detail(english: str) -> str:
+    """Return a detail in Chinese; what a decoder says to programmers is quoted whole."""
+    chinese = say_in_chinese(english)
+    return f"技术说明的原文是“{english}”" if is_english(chinese) else chinese
 
 
 def by_slug(slug: str) -> Entry:

@@ -431,7 +431,7 @@ CONTRACT_TEXTS: Final = (
         "这笔还款之后的变动过多，不能撤销。", "请改为支付差额。"),
     (3111, "lending.nothing", "NEVER",
         "Nothing is there to give back.", "Nothing: no money is kept for this loan.",
-        "没有可退还的款项。", "无需操作：这笔贷款没有预存款。"),
+        "没有可退还的款项。", "无需操作：这笔贷款没有提前多还的钱。"),
     (3112, "lending.too_much", "CHANGE",
         "It is more than is owed, or than one decision may be.", "Take the amount that the rule names.",
         "超过所欠金额或单次权限。", "请采用规则所示金额。"),

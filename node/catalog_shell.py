@@ -13,12 +13,14 @@ from typing import Final
 
 from node.catalog_cli import COMMAND_SENTENCES
 from node.catalog_desk import DESK_SENTENCES
+from node.catalog_details import DETAIL_SENTENCES
 from node.catalog_founding import FOUNDING_SENTENCES
 from node.catalog_input import INPUT_SENTENCES
 from node.catalog_operation import OPERATION_SENTENCES
 from node.catalog_store import STORE_SENTENCES
 from node.catalog_terms import TERMS_SENTENCES
 from node.catalog_warnings import WARNING_SENTENCES
+from node.vocabulary import reword
 
 SENTENCES: Final = (
     # Words and joints
@@ -60,6 +62,7 @@ SENTENCES: Final = (
     ("No key was saved", "没有保存密钥"),
     *COMMAND_SENTENCES,
     *INPUT_SENTENCES,
+    *DETAIL_SENTENCES,
     *DESK_SENTENCES,
     *OPERATION_SENTENCES,
     *FOUNDING_SENTENCES,
@@ -415,6 +418,11 @@ SENTENCES: Final = (
 )
 
 _HOLE: Final = "{}"
+_JOINTS: Final = ("{} 或 {}", "{} 不是 {}")
+_IS_CHINESE: Final = r"。$|^[\u4e00-\u9fff].*[，。：；]"
+_QUOTED: Final = r"'[^']*'|\"[^\"]*\""
+_BEFORE_NAMES: Final = ("called ", "named ", "you mean ", "passphrase of ")
+_BEFORE_LISTS: Final = ("closest: ", "there are: ", "several: ", "holds: ", "commands: ", "options are ")
 
 
 @cache
@@ -428,17 +436,30 @@ def _patterns() -> tuple[tuple[re.Pattern[str], str], ...]:
 
 def say_in_chinese(text: str) -> str:
     """Return the Chinese of an English sentence, its values in place; the same text when it has none."""
-    body = text.removesuffix(".")
+    if re.search(_IS_CHINESE, text):
+        return text
+    body = text if text.endswith("...") else text.removesuffix(".")
     for pattern, chinese in _patterns():
         found = pattern.fullmatch(body)
         if found is not None:
             stop = "" if body == text else "。"
             values = [_say_value(found, place) for place in range(1, pattern.groups + 1)]
-            return chinese.format(*values) + stop
+            if chinese in _JOINTS and any(map(is_english, values)):
+                continue  # These fit any sentence, also one that has no Chinese.
+            return reword(chinese).format(*values) + stop
     return text
 
 
+def is_english(text: str) -> bool:
+    """Tell whether a text has three English words in a row, outside of commands and quotations."""
+    return re.search("[a-z]+ [a-z]+ [a-z]+", re.sub(f"coopd? [ -~]*|{_QUOTED}", "", text)) is not None
+
+
 def _say_value(found: re.Match[str], place: int) -> str:
-    """Return a value in Chinese; a single word inside a sentence is a name or was typed: it stays."""
+    """Return a value in Chinese. What was typed stays: a name, a quotation, a single word in a sentence."""
     value, before = found[place], found.string[: found.start(place)]
+    if before.endswith(_BEFORE_LISTS) and value != "none":
+        return re.sub(r"、\.{3}$", "……", value.replace(", ", "、"))
+    if before.endswith(_BEFORE_NAMES) or re.fullmatch(_QUOTED, value):
+        return value
     return say_in_chinese(value) if " " in value or before.endswith(": ") else value

@@ -17,6 +17,7 @@ from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
 from node.typed_input import BadInput, read_text_file
+from node.vocabulary import LICENSED, VOCABULARIES
 from protocol.crypto import is_public_key
 from protocol.params import BATCH_WINDOW_MS
 from protocol.types import Hash32, PublicKey
@@ -94,6 +95,9 @@ class Config:
     )
     page_origins: tuple[str, ...] = _key(
         (), "pages of operators outside page_domain at which its passkeys sign, such as https://south.example"
+    )
+    chinese_words: str = _key(
+        LICENSED, "Chinese words for savings, loans and interest: licensed, or mutual for a mutual fund"
     )
     log_level: str = _key("info", "debug, info, warning or error")
     log_format: str = _key("auto", "json, text, or auto: text on a terminal and json elsewhere")
@@ -346,6 +350,7 @@ _CHOICES: Final[dict[str, tuple[str, ...]]] = {
     "timers": TIMER_PROFILES,
     "log_level": LOG_LEVELS,
     "log_format": LOG_FORMATS,
+    "chinese_words": VOCABULARIES,
 }
 _BOUNDS: Final = {
     "batch_window_ms": (0, 10_000),

@@ -81,7 +81,7 @@ def check_certificate(config: Config) -> None:
 
 
 def _is_of_gateway(name: str) -> bool:
-    return name.startswith(("gateway_", "metrics_", "page_")) and name != "gateway_with_node"
+    return name.startswith(("gateway_", "metrics_", "page_", "chinese_")) and name != "gateway_with_node"
 
 
 def _read_secrets(config: Config) -> list[bytes]:

@@ -5,6 +5,7 @@ guessed. It knows no command, no clock and no asset. The Chinese of its refusals
 """
 
 import datetime
+import hashlib
 import json
 import re
 import unicodedata
@@ -331,6 +332,19 @@ def read_file(path: Path, bytes_max: int = FILE_BYTES_MAX) -> bytes:
     if len(data) > bytes_max:
         raise _bad_file(path, f"it has more than {bytes_max:,} bytes.", "check that it is the right file")
     return data
+
+
+def digest_file(path: Path, salt: bytes = b"") -> bytes:
+    """Return SHA-256 of a salt and a file of any size that somebody named.
+
+    Raises:
+        BadInput: it is not there, or cannot be opened.
+    """
+    try:
+        with path.open("rb") as file:
+            return hashlib.file_digest(file, lambda: hashlib.sha256(salt)).digest()
+    except OSError as failure:
+        raise _bad_file(path, f"{failure.strerror}.", "check the name of the file and its owner") from failure
 
 
 def read_text_file(path: Path, bytes_max: int = FILE_BYTES_MAX) -> str:

@@ -11,6 +11,7 @@ from functools import lru_cache
 from typing import Final, Protocol
 
 from node.books.postings import Posting, format_day
+from node.vocabulary import reword
 from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import read_account_key
 from protocol.money import SECONDS_PER_DAY, compute_day
@@ -29,7 +30,9 @@ class Say(Protocol):
 
 def speak(language: str) -> Say:
     """Return what says sentences in a language, `zh` or any other for English."""
-    return lambda english, chinese, /, **values: (chinese if language == "zh" else english).format(**values)
+    return lambda english, chinese, /, **values: (reword(chinese) if language == "zh" else english).format(
+        **values
+    )
 
 
 IN_ENGLISH: Final = speak("en")

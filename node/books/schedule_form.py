@@ -106,8 +106,22 @@ def _tell_row(schedule: Schedule, number: int, left: int, say: Say) -> list[str]
         "第 {number} 期，共 {count} 期，还需归还 {amount}。",
         **values,
     )
-    alarm = ["BEGIN:VALARM", "ACTION:DISPLAY", f"DESCRIPTION:{summary}", f"TRIGGER:{REMINDER}", "END:VALARM"]
+    alarm = _alarm(summary, REMINDER)
     return ["STATUS:CONFIRMED", f"SUMMARY:{summary}", f"DESCRIPTION:{_escape(more)}", *alarm]
+
+
+def write_appointment(identity: str, task: str, begins: int, ends: int, now: int) -> str:
+    """Write a calendar with one task between two times in seconds; it rings at the start and halfway."""
+    lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//coopd//appointment//EN", "BEGIN:VEVENT"]
+    lines += [f"UID:{_escape(identity)}", f"DTSTAMP:{_stamp(now)}", f"SUMMARY:{_escape(task)}"]
+    lines += [f"DTSTART:{_stamp(begins)}", f"DTEND:{_stamp(ends)}", "TRANSP:TRANSPARENT"]
+    for minutes in (0, (ends - begins) // 120):
+        lines += _alarm(_escape(task), f"PT{minutes}M")
+    return "".join([fold(line) for line in (*lines, "END:VEVENT", "END:VCALENDAR")])
+
+
+def _alarm(text: str, trigger: str) -> list[str]:
+    return ["BEGIN:VALARM", "ACTION:DISPLAY", f"DESCRIPTION:{text}", f"TRIGGER:{trigger}", "END:VALARM"]
 
 
 def fold(line: str) -> str:

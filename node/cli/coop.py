@@ -8,13 +8,16 @@ import gc
 import hashlib
 import os
 import sys
+from itertools import pairwise
 from pathlib import Path
 from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.cli.chinese.help_page import ChineseHelp
 from node.cli.member.epoch_chain import Fork
-from node.cli.member.member_home import MemberHome
+from node.cli.member.language import recall_vocabulary
+from node.cli.member.member_home import REMINDERS, MemberHome
 from node.cli.member.member_session import say, session
 from node.cli.terminal import QUIET, Exit, Failure, Terminal, default_language, run_command
 from node.config import VERSION
@@ -117,10 +120,38 @@ def launch(
     if plugins := os.environ.get(PLUGINS):
         session.load_plugins(tuple(plugins.split(",")))
     try:
-        return app(tokens, **QUIET)
+        return _run(tokens)
     except Fork as fork:
         session.home.save_evidence(fork.evidence)
         raise
+
+
+def _run(tokens: tuple[str, ...]) -> Any:
+    """Run a command, and open the sealed ballots whose time has come."""
+    is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & set(tokens)
+    if is_excused or not any((session.home.path / REMINDERS).glob("*.json")):
+        return app(tokens, **QUIET)
+    from node.cli.member.sealed import open_due_ballots
+
+    if tokens and tokens[0] in (
+        "connect",
+        "tx",
+        "verify",
+    ):  # They choose the node, or mean the newest receipt.
+        result = app(tokens, **QUIET)
+        open_due_ballots()
+        return result
+    open_due_ballots()
+    return app(tokens, **QUIET)
+
+
+def choose_language(words: list[str]) -> None:
+    """Take the language from a command line before it is read: help and its refusals need it, too."""
+    options = dict(pairwise([part for word in words for part in word.split("=", 1)]))
+    session.terminal = Terminal(language=options.get("--lang") or default_language())
+    is_chinese = session.terminal.language == "zh"
+    app.help_formatter = app.meta.help_formatter = ChineseHelp() if is_chinese else None
+    recall_vocabulary(MemberHome(Path(options["--home"]) if "--home" in options else None))
 
 
 def main() -> None:
@@ -129,6 +160,7 @@ def main() -> None:
     if not any(word in app or word == "balance" for word in sys.argv[1:] if not word.startswith("-")):
         for name in COMMANDS:
             app[name]  # loads it: the help says what each does
+    choose_language(sys.argv[1:])
     run_command(lambda: session.terminal, lambda: app.meta(**QUIET))
 
 

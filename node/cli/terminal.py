@@ -17,7 +17,8 @@ from node.catalog import Outcome, by_code, by_slug, fill, label_of
 from node.catalog_shell import say_in_chinese
 from node.catalog_terms import TERMS_WORDS
 from node.errors import OperationError
-from node.typed_input import BadInput
+from node.typed_input import BadInput, straighten
+from node.vocabulary import reword
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:
@@ -87,7 +88,7 @@ class Terminal:
         self.json = json
         self.quiet = quiet
         self.yes = yes
-        self.language = language
+        self.language = "zh" if language.lower().startswith(("zh", "中文")) else "en"
 
     def show(self, value: Any, text: str | Callable[[], str]) -> None:
         """Print a result: the value as one line of JSON, or the text for people."""
@@ -105,7 +106,7 @@ class Terminal:
 
     def say(self, text: str, *values: str) -> str:
         """Return words of tables of products, votes and offices in the language of the terminal."""
-        return (TERMS_WORDS.get(text, text) if self.language == "zh" else text).format(*values)
+        return (reword(TERMS_WORDS.get(text, text)) if self.language == "zh" else text).format(*values)
 
     def translate(self, text: str) -> str:
         """Return an English sentence in the language of the terminal."""
@@ -126,9 +127,10 @@ class Terminal:
                 "add --yes when a script may sign",
                 "cli.not_confirmed",
             )
-        sys.stderr.write(f"{self.translate(question)} [y/N] ")
+        how = "输入“是”确认，直接回车取消：" if self.language == "zh" else " [y/N] "
+        sys.stderr.write(self.translate(question) + how)
         sys.stderr.flush()
-        if sys.stdin.readline().strip().lower() not in ("y", "yes", "是"):
+        if straighten(sys.stdin.readline()).lower().rstrip(".") not in ("y", "yes", "是", "是的", "确认"):
             raise Failure(
                 "Nothing was signed.", "you answered no.", "run it again to sign", "cli.not_confirmed"
             )
@@ -137,8 +139,9 @@ class Terminal:
         """Read a secret from the terminal without showing it; never from arguments."""
         import getpass
 
+        colon = "：" if self.language == "zh" else ": "
         try:
-            return getpass.getpass(self.translate(prompt.removesuffix(": ")) + ": ")
+            return getpass.getpass(self.translate(prompt.rstrip(":： ")) + colon)
         except EOFError:
             raise Failure(
                 "Nothing was done: a secret is missing.",

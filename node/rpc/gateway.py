@@ -34,6 +34,7 @@ from node.rpc.service import News, Service, facts_of
 from node.rpc.subscriptions import QUIET_SECONDS
 from node.settings import check_certificate
 from node.store.store import Store
+from node.vocabulary import choose_vocabulary
 from protocol.contracts import REGISTRY
 
 STORE_WAIT_SECONDS: Final = 120
@@ -107,6 +108,7 @@ def wait_for_store(path: Path) -> Store:
 
 async def _serve(config: Config, door: Door, store: Store) -> None:
     log = get_logger("gateway")
+    choose_vocabulary(config.chinese_words)
     news = News()
     daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
     service = Service(store, facts_of(store.genesis(), REGISTRY), daemon, news, _read_site(config))
@@ -146,7 +148,7 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
 def _read_site(config: Config) -> Site:
     domain = name_of(read_origin(config.page_domain).partition("://")[2])
     origins = tuple(map(read_origin, config.page_origins))
-    return Site(config.gateway_page, config.page_name, config.operator, domain, origins)
+    return Site(config.gateway_page, config.page_name, config.operator, domain, origins, config.chinese_words)
 
 
 class _SecondServer(uvicorn.Server):

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.rpc.page_script import join_modules, strip_layout
+from node.vocabulary import LICENSED
 
 FOLDER: Final = Path(__file__).parents[1] / "web"
 MEDIA_TYPES: Final = {
@@ -36,6 +37,7 @@ class Site(NamedTuple):
     operator: str = ""
     domain: str = ""
     origins: tuple[str, ...] = ()
+    chinese_words: str = LICENSED
 
 
 @cache

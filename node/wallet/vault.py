@@ -75,6 +75,11 @@ def compute_commitment(salt: bytes, content: bytes) -> Hash32:
     return Hash32(crypto.sha256(salt + content))
 
 
+def plain_number(number: str) -> str:
+    """Return the digits and letters of a national number, in one width and case."""
+    return "".join(c for c in unicodedata.normalize("NFKC", number).upper() if c.isalnum())
+
+
 class Vault:
     """Open the folder of one registrar; it is made by the first record.
 
@@ -96,7 +101,7 @@ class Vault:
         Raises:
             OperationError: papers.number, or the pepper cannot be read.
         """
-        plain = "".join(c for c in unicodedata.normalize("NFKC", number).upper() if c.isalnum())
+        plain = plain_number(number)
         if not plain:
             raise _refused(
                 "number",

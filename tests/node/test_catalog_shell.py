@@ -15,6 +15,7 @@ NODE = Path(__file__).parents[2] / "node"
 RAISERS = {"OperationError", "Failure", "Fault", "Unclear", "BadInput"}
 FINDERS = {"fine", "warn", "refuse"}
 """What makes the findings of `coopd check`."""
+ASKERS = {"confirm", "secret", "read_secret"}
 HAN = re.compile(r"[\u4e00-\u9fff]")
 VALUE = "7"
 COMMAND = re.compile(r"coopd? [^，；。]*")
@@ -74,6 +75,34 @@ def test_every_sentence_that_is_raised_has_its_chinese() -> None:
     assert missing == [], "add them to node/catalog_shell.py, or catalog_cli.py"
 
 
+def quoted() -> Iterator[str]:
+    """Find every question, every detail that is given to a refusal, and why a transaction is not admitted."""
+    admission = [NODE.parent / "protocol" / name for name in ("admission.py", "contracts/auth.py")]
+    for path in [*NODE.rglob("*.py"), *admission]:
+        is_for_members = path in admission or "member" in path.parts or path.stem in ("intake", "mempool")
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+            if isinstance(node, ast.Call):
+                name = getattr(node.func, "id", getattr(node.func, "attr", ""))
+                values = [keyword.value for keyword in node.keywords if keyword.arg == "detail"]
+                values += node.args if name in ASKERS or (name == "Rejected" and is_for_members) else []
+                yield from (
+                    text.rstrip(": ") for text in map(text_of, values) if text and re.search("[a-z]", text)
+                )
+
+
+def test_every_question_and_detail_has_its_chinese() -> None:
+    missing = sorted({text for text in quoted() if not is_chinese(say_in_chinese(text))})
+    assert missing == [], "add them to node/catalog_details.py"
+
+
+def test_what_has_no_chinese_is_quoted_whole_and_never_mixed() -> None:
+    english = "reveals are not ascending or have no such actor"
+    assert say_in_chinese(english) == english
+    assert (
+        fill(by_slug("tx.not_canonical"), "zh", {"detail": english}).why == f"技术说明的原文是“{english}”。"
+    )
+
+
 def test_both_languages_hold_the_same_values_and_no_sentence_is_twice() -> None:
     for english, chinese in SENTENCES:
         assert english.isascii() and (HAN.search(chinese) or english.count("{}") > 0)
@@ -86,7 +115,11 @@ def test_both_languages_hold_the_same_values_and_no_sentence_is_twice() -> None:
     [
         ("There is nobody called bob here.", "这里没有叫 bob 的人。"),
         ("There is nobody called nobody here.", "这里没有叫 nobody 的人。"),
-        ("the closest: bo, bos.", "相近的有：bo, bos。"),
+        ("the closest: bo, bos.", "相近的有：bo、bos。"),
+        ("the closest: nobody.", "相近的有：nobody。"),
+        ("There is nobody called all or nothing here.", "这里没有叫 all or nothing 的人。"),
+        ("'this or that' is not a host name.", "'this or that' 不是主机名。"),
+        ('Unknown command "x". Available commands: key, tx, ...', '没有命令 "x"。现有命令：key、tx……'),
         ("3 of 5 keys decide; none of them is in /keys.", "5 个密钥中须 3 个；/keys 中一个也没有。"),
         ("it has signed something else there: signing could prove that this operator cheats.",
          "它在那里已签署别的内容：签名会证明这家运营方作弊。"),

@@ -13,7 +13,8 @@ PACKED_BYTES_MAX = 60_000
 LINES_MAX = 250
 SCRIPTS = {path.name: path.read_text(encoding="utf-8") for path in FOLDER.rglob("*.js")}
 EN, ZH = (
-    dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", SCRIPTS.pop(name), re.M)) for name in ("en.js", "zh.js")
+    dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", SCRIPTS.pop(name), re.M | re.A))
+    for name in ("en.js", "zh.js")
 )
 CODE = "".join(SCRIPTS.values())
 

@@ -126,6 +126,20 @@ def test_the_screens_of_a_member(lively, phone):
         ada.click(close)
 
 
+def test_a_mutual_fund_reads_its_own_words(lively, phone):
+    read = (
+        "(m, chineseWords) => (m.keep({ coop: { ...m.me.coop, chineseWords } }), "
+        "m.t('loanFor', { purpose: '利息' }))"
+    )
+    device = phone().open(lively.page)
+    taste(device, lang="zh")
+    assert device.call("me", "({ me }) => me.coop.chineseWords") == "licensed"
+    assert [device.call("me words", read, name) for name in ("licensed", "mutual")] == [
+        "贷款：利息",
+        "借款：利息",
+    ]
+
+
 def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
     new, other = phone().open(lively.page), phone().open(f"{lively.page}#link/{at('bo')}")
     look_at(new, "welcome")

@@ -11,31 +11,28 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.catalog import fill
+from node.cli.chinese.sentences import join
+from node.cli.member.call_words import describe_call, describe_event, describe_sums
 from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
-from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.member_session import is_chinese, known_contracts, say, session
 from node.cli.member.outbox import Outbox, Record, Standing, Unanswered, calls_of
 from node.cli.member.proving import prove
 from node.cli.member.receipts import Proven
 from node.cli.member.signers import is_signer, not_opened, not_signer, note_new_keys
-from node.cli.member.typed import Words, read_words, words_of
+from node.cli.member.typed import Words
+from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes
 from node.cli.payments import build_transaction, read_clock, read_time, send, sign_transaction
 from node.cli.rpc_client import WRONG_KEY, RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
-from node.rpc.amounts import format_amount
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
-from node.rpc.values import AMOUNT_NAMES, camel, kind_json, plain_json
-from protocol import codec
-from protocol.addresses import format_address, parse_address
+from protocol.addresses import format_address
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import SignedTransaction, Transaction
 from protocol.codec import Value
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import Data, Field, Integer, Kind, Maybe
-from protocol.vm.program import TAG_LIST
 
 BOOKS: Final = "ledger"
 """Whose events say in accounts what the other contracts say in words."""
@@ -45,8 +42,6 @@ LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 
 EQUAL_SECONDS: Final = 12 * 3_600
 """So long a transaction without an answer holds up an equal one; what a script pays each day goes on."""
-
-DIGESTS: Final = frozenset({"hash", "public key", "tag"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +106,7 @@ def act(
     if not dry_run:
         check_not_twice(actor, (actor.address,), calls)
     trial = try_out(actor, calls, terms)
-    if said := said or _say_program(calls, actor.words):
+    if said := said or _say_program(actor, calls, trial):
         session.terminal.note(said)
     if dry_run:
         return {**trial, "proven": False}
@@ -122,9 +117,12 @@ def act(
     return deliver(actor, signed)
 
 
-def _say_program(calls: tuple[Value, ...], words: Words) -> str:
-    """Say what is about to be signed, to somebody who will be asked."""
-    return "" if session.terminal.yes else "\n".join([describe_call(call, words) for call in calls])
+def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
+    """Say what is about to be signed; in English to somebody who will be asked."""
+    if session.terminal.yes and not is_chinese():
+        return ""
+    lines = [join(say("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
+    return "\n".join([*lines, *describe_sums(trial["events"], actor.words)])
 
 
 def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
@@ -347,123 +345,17 @@ def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
     """Say in words what a program has done, or would do: its events, then where it stands."""
     lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
     if not receipt["proven"]:
-        return [*lines, f"It would be applied, for {receipt['gas']:,} gas. Nothing was signed or sent."]
+        would = say(
+            "It would be applied, for {gas:,} gas. Nothing was signed or sent.",
+            "试算可以办理；没有签名，也没有提交。",
+            gas=receipt["gas"],
+        )
+        return [*[say("", "（试算）") + line for line in lines], would]
     returned = [value for value in receipt["results"] if value not in (True, None)]
     if returned and not lines:
-        lines = [f"returned {', '.join(map(str, returned))}"]
+        lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
     done = f"Done in block {receipt['height']:,}; the receipt is proven and saved."
     return [*lines, session.terminal.translate(done)]
-
-
-def describe_event(event: dict[str, Any], words: Words) -> str:
-    """Write an event on one line, with names for addresses and amounts as people read them."""
-    declared = _find_event(event)
-    fields = event["fields"]
-    if declared is None or not isinstance(fields, dict):
-        return f"{event['contract']}.{event['event']} {fields}"
-    shown = [
-        show_field(field, fields, words, fields.get("asset"))
-        for field in declared.fields
-        if fields[camel(field.name)] is not None
-    ]
-    return f"{event['contract']}.{declared.name}: {', '.join(shown)}"
-
-
-def _find_event(event: dict[str, Any]) -> EventType | None:
-    contract = known_contracts().by_name.get(event["contract"])
-    found = () if contract is None else contract.events
-    return next((known for known in found if camel(known.name) == event["event"]), None)
-
-
-def list_calls(raw: bytes) -> tuple[Value, ...]:
-    """Return the calls of a stored program."""
-    program = codec.decode(raw, len(raw))
-    calls = program[1] if isinstance(program, tuple) and len(program) == 2 else ()
-    return calls if isinstance(calls, tuple) else ()
-
-
-def describe_call(call: Value, words: Words) -> str:
-    """Write a call on one line; what is not known here is written as plain values."""
-    match call:
-        case (int(contract_id), int(method_id), _, tuple(arguments)):
-            found = known_contracts().methods.get((contract_id, method_id))
-            if found is None or len(found[1].arguments) != len(arguments):
-                return f"{contract_id}.{method_id} {plain_json(arguments)}"
-        case _:
-            return str(plain_json(call))
-    contract, method = found
-    values, shown, hrp = dict[str, Any](), [], session.home.chain().hrp
-    for field, argument in zip(method.arguments, arguments, strict=True):
-        value = unwrap(argument)
-        if field.kind.holds(value) and not isinstance(value, tuple):
-            values[camel(field.name)] = kind_json(field.kind, value, hrp)
-            shown.append(show_field(field, values, words, values.get("asset")))
-        else:
-            shown.append(f"{field.name.replace('_', ' ')} {plain_json(value)}")
-    return f"{contract.name}.{method.name}: {', '.join(shown)}"
-
-
-def unwrap(argument: Value) -> Value:
-    """Return a literal list without its tag; references stay as they are."""
-    if isinstance(argument, tuple) and argument[:1] == (TAG_LIST,):
-        return tuple([unwrap(item) for item in argument[1:]])
-    return argument
-
-
-def show_field(field: Field, values: dict[str, Any], words: Words, asset_number: Value) -> str:
-    """Write a field of a record with its name, and a number by what its schema says that it means.
-
-    Args:
-        values: the whole record: which contract a method is of stands beside it.
-    """
-    value, name = values[camel(field.name)], field.name.replace("_", " ")
-    if field.name == "contract" and value in known_contracts().by_id:
-        return f"{name} {known_contracts().by_id[value].name}"
-    of_contract = (int(values.get("contract") or 0), value)
-    if field.name == "method" and of_contract in known_contracts().methods:
-        return f"{name} {known_contracts().methods[of_contract][1].name}"
-    word = read_words(field.doc).get(value) if type(value) is int else None
-    return f"{name} {word or show_value(field.kind, value, words, asset_number)}"
-
-
-def show_value(kind: Kind, value: Any, words: Words, asset_number: Value = None) -> str:
-    """Write a value of JSON-RPC as people read it."""
-    if isinstance(kind, Maybe):
-        kind = kind.kind
-    if value is None:
-        return "-"
-    if kind.name in AMOUNT_NAMES:
-        asset = words.asset(asset_number)
-        return format_amount(int(value), asset.decimals, asset.symbol)
-    if isinstance(kind, Data) and kind.name == "address":
-        return name_of(parse_address(str(value))[1])
-    if kind.name == "asset":
-        return words.asset(value).symbol
-    if kind.name == "seconds" and isinstance(value, int) and value > 10**9:
-        return words.show_time(value)
-    if isinstance(value, str) and value.startswith("0x"):
-        return f"{value[:10]}..." if kind.name in DIGESTS else _show_bytes(value)
-    if isinstance(value, bool):
-        return "yes" if value else "no"
-    if isinstance(value, int):
-        word = words_of(kind).get(value) if isinstance(kind, Integer) else None
-        return word or f"{value:,}"
-    return str(value)
-
-
-def name_of(address: Address) -> str:
-    """Return what to call an address: a contact, a contract, or the short form."""
-    contract = next((known.name for known in known_contracts().contracts if known.address == address), None)
-    return session.home.name_of(address) if contract is None else f"the contract {contract}"
-
-
-def _show_bytes(text: str) -> str:
-    """Write bytes as text when that is what they are, else as the beginning of their hex."""
-    try:
-        plain = bytes.fromhex(text[2:]).decode("ascii")
-    except (ValueError, UnicodeDecodeError):
-        plain = ""
-    return plain if plain.isprintable() and plain else text if len(text) <= 20 else f"{text[:10]}..."
 
 
 def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
@@ -484,12 +376,10 @@ def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
     if isinstance(value, bytes) and len(value) == len(Address(bytes(20))):
         return name_of(Address(value))
     if isinstance(value, bytes):
-        return _show_bytes("0x" + value.hex())
-    if said := say_bound(
-        rule, value, lambda minor: format_amount(minor, words.asset().decimals, words.asset().symbol)
-    ):
-        return said
-    if isinstance(value, int) and value > 10**9:
+        return show_bytes(value)
+    if said := say_bound(rule, value, words.show_amount):
+        return said.replace(" %", say(" %", "%"))
+    if isinstance(value, int) and value > SPAN_SECONDS_MAX:
         return words.show_time(value)
     return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)
 
@@ -532,11 +422,20 @@ def ask_all_at(
     while len(page) >= QUERY_ITEMS_MAX:
         page = client.call(method, after=page[-1][key] if key else page[-1], at=height, **params)["value"]
         rows += page
-        if len(rows) > LIST_ROWS_MAX:
-            raise Failure(
-                "The list is too long to be shown whole.",
-                f"{method}: more than {LIST_ROWS_MAX:,} rows, the limit.",
-                f"ask for it page by page: coop query {method.replace('_', ' ', 1)}",
-                "cli.list_too_long",
-            )
+        check_list_length(method, rows)
     return height, rows
+
+
+def check_list_length(method: str, rows: list[Any]) -> None:
+    """Check that a list which comes page by page is not beyond the limit.
+
+    Raises:
+        Failure: cli.list_too_long.
+    """
+    if len(rows) > LIST_ROWS_MAX:
+        raise Failure(
+            "The list is too long to be shown whole.",
+            f"{method}: more than {LIST_ROWS_MAX:,} rows, the limit.",
+            f"ask for it page by page: coop query {method.replace('_', ' ', 1)}",
+            "cli.list_too_long",
+        )

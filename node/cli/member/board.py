@@ -7,16 +7,8 @@ import msgspec
 from cyclopts import App
 
 from node.cli.council import Account
-from node.cli.member.acting import (
-    act,
-    act_and_show,
-    ask,
-    ask_all,
-    list_calls,
-    open_actor,
-    open_words,
-    show_receipt,
-)
+from node.cli.member.acting import act, act_and_show, ask, ask_all, open_actor, open_words, show_receipt
+from node.cli.member.call_words import list_calls
 from node.cli.member.calls import show_answer
 from node.cli.member.deciding import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.decision_words import describe_program

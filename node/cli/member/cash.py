@@ -10,13 +10,13 @@ from node.cli.member.acting import (
     ask_all,
     describe_receipt,
     find_gas_terms,
-    list_calls,
-    name_of,
     open_actor,
     try_out,
 )
+from node.cli.member.call_words import list_calls
 from node.cli.member.member_session import say, session
 from node.cli.member.typed import NOTHING, Words, find_method, make_call, pin_program
+from node.cli.member.value_words import name_of
 from node.cli.payments import read_typed_amount
 from node.cli.terminal import Exit, Failure, slug_of
 from node.rpc.values import from_hex
@@ -135,7 +135,7 @@ def create_order(
         currency: Its symbol; that of the co-op without it.
         dry_run: Sign and send nothing; show what would happen.
     """
-    words, unit = open_actor().words, _read_unit(every)
+    words, unit = open_actor().words, read_unit(every)
     minor, asset = read_typed_amount(words.client, amount, currency)
     texts = (
         "Pay {amount} to {name} each {en}, first on {day}",
@@ -178,7 +178,7 @@ def make_order(
     """
     actor = open_actor()
     words = actor.words
-    unit = _read_unit(every)
+    unit = read_unit(every)
     contract, method = find_method(name)
     known: dict[str, Value] = {} if asset is None else {"asset": asset}
     for field, text in zip(method.arguments[1:], texts, strict=True):
@@ -265,7 +265,8 @@ def _check_times(words: Words, first: int, ends: int) -> None:
     )
 
 
-def _read_unit(every: str) -> int:
+def read_unit(every: str) -> int:
+    """Read how often an order runs."""
     every = fold_name(every)
     for unit, word in enumerate(CHINESE_UNITS):
         if every in (word, word.removeprefix("每")):

@@ -2,10 +2,12 @@
 
 from typing import Any, Final
 
-from node.cli.member.acting import describe_call, list_calls, unwrap
+from node.books.memo_text import show_line
+from node.cli.member.call_words import describe_call, list_calls, unwrap
 from node.cli.member.existing import open_coop
 from node.cli.member.member_session import known_contracts, session
 from node.cli.member.typed import Words
+from node.cli.member.value_words import quote
 from node.terms.decision import Decision, recognise
 from node.terms.form import Form, Terms
 from node.terms.forms import FORMS
@@ -24,7 +26,7 @@ def describe_program(raw: bytes, words: Words) -> list[str]:
     lines = []
     for call in list_calls(raw):
         lines += _describe_named(call, words) or [describe_call(call, words)]
-    return [f"  {line}" for line in lines]
+    return [f"  {show_line(line)}" for line in lines]
 
 
 def _describe_named(call: Value, words: Words) -> list[str]:
@@ -53,7 +55,7 @@ def describe_decision(decision: Decision) -> list[str]:
     say = session.terminal.say
     is_change = decision.changed is not None
     title = _title(decision)
-    lines = [say("{}, changed", title) if is_change else say("{}, like {}", title, f'"{decision.like}"')]
+    lines = [say("{}, changed", title) if is_change else say("{}, like {}", title, quote(decision.like))]
     for key, value, usual in decision.differences:
         lines.append(f"  {key.name:<18} " + say("{}: {}", _show_change(value, usual), say(key.doc)))
     if is_change and decision.form.closed_by:

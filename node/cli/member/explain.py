@@ -3,12 +3,28 @@
 The words come from the node and are believed as far as the node is; `coop verify receipt` proves the result.
 """
 
+import re
 from collections.abc import Iterator
-from typing import Any
+from contextlib import suppress
+from typing import Any, Final
 
-from node.cli.member.member_session import session
-from node.cli.rpc_client import RpcClient
-from node.rpc.amounts import format_amount
+from node.books.memo_text import show_line
+from node.books.wording import CODES
+from node.catalog import by_code, fill
+from node.cli.columns import pad
+from node.cli.member.acting import open_words, show_bound
+from node.cli.member.call_words import describe_event, describe_told_call
+from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.typed import Words
+from node.cli.member.value_words import name_of, show_role
+from node.rpc.failure import room_left
+from node.rpc.values import from_hex
+from node.typed_input import straighten
+from protocol.addresses import parse_address
+from protocol.contracts.ledger.accounts import MEMBER_FREE
+from protocol.errors import Rejected
+
+_LABEL_CELLS: Final = 12
 
 
 def explain_transaction(tx_id: str, /) -> None:
@@ -18,46 +34,137 @@ def explain_transaction(tx_id: str, /) -> None:
         tx_id: Its id, tx1... or 0x...
     """
     client = session.client()
-    told = client.call("audit_explain", id=tx_id)
-    session.terminal.show(told, lambda: "\n".join(describe(told, client)))
+    told = client.call("audit_explain", id=straighten(tx_id).lower())
+    session.terminal.show(
+        told, lambda: "\n".join(describe(told, open_words(client, session.home.chain().genesis)))
+    )
 
 
-def describe(told: dict[str, Any], client: RpcClient) -> Iterator[str]:
+def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
     """Write an explanation, one line a fact."""
-    what = f"run of job {told['job']}" if told["kind"] == "job" else "transaction"
-    yield f"{what} {told['ref']}"
-    certified = ", ".join(told["certifiedBy"])
-    yield f"block       {told['height']:,}, place {told['index']}, certified by {certified}"
-    if told["signers"]:
-        keys = ", ".join(f"{one['actor']} with key {one['publicKey'][:12]}..." for one in told["signers"])
-        yield f"signed by   {keys}"
+    if told["kind"] == "job":
+        yield say("run of job {job} {ref}", "{job} 号定时任务 {ref}", **told)
+    else:
+        yield say("transaction {ref}", "业务 {ref}", **told)
+    comma = say(", ", "、")
+    certified = comma.join(told["certifiedBy"])
+    place = say(
+        "{height:,}, place {index}, certified by {who}",
+        "第 {height:,} 页，位置 {index}，由 {who} 签名确认",
+        who=certified,
+        **told,
+    )
+    yield _line("block", "账页", place)
+    keys = [
+        say(
+            "{who} with key {key}...",
+            "{who}（密钥 {key}……）",
+            who=_name(one["actor"]),
+            key=one["publicKey"][:12],
+        )
+        for one in told["signers"]
+    ]
+    if keys:
+        yield _line("signed by", "签名人", comma.join(keys))
+    if told["memo"]:
+        yield _line("memo", "附言", show_line(told["memo"]))
     for number, call in enumerate(told["calls"]):
-        version = "" if call["version"] is None else f", version {call['version']}"
-        yield f"call {number}      {call['contract']}.{call['method']}{version}: {call['does']}"
-        needs = " or ".join(call["needs"])
-        if needs:
-            yield f"  needs     {needs}"
-        yield f"  authority {call['authority'] or 'none that can be told'}"
-        if isinstance(call["arguments"], dict):
-            yield from (f"  {name:<9} {value}" for name, value in call["arguments"].items())
+        yield _line(f"call {number}", f"事项 {number}", describe_told_call(call, words))
+        yield from _describe_rule(call)
+    yield from _describe_result(told, words)
+    for leg in told["legs"]:
+        yield _line(
+            "moved", "记账", words.show_amount(int(leg["amount"]), leg["asset"]) + _say_code(leg["code"])
+        )
+        for side, chinese in (("debit", "借方"), ("credit", "贷方")):
+            text, balance = _name_account(leg[side]), leg[f"{side}Balance"]
+            if balance is not None:
+                text += say(", then ", "，之后余额 ") + words.show_amount(int(balance), leg["asset"])
+            yield _line(f"  {side}", f"  {chinese}", text)
+    for event in told["events"]:
+        yield _line("said", "记录", describe_event(event, words, told["time"] // 1_000))
+
+
+def _line(english: str, chinese: str, text: str) -> str:
+    return pad(say(english, chinese), _LABEL_CELLS) + text
+
+
+def _describe_rule(call: dict[str, Any]) -> Iterator[str]:
+    if call["does"] and not is_chinese():  # In Chinese the call itself is that sentence.
+        yield _line("  does", "", call["does"])
+    if call["version"] is not None:
+        yield _line("  version", "  规则版本", str(call["version"]))
+    if call["needs"]:
+        yield _line("  needs", "  需要", say(" or ", "，或").join(map(_say_authority, call["needs"])))
+    yield _line("  authority", "  依据", _say_authority(call["authority"]))
+
+
+def _say_authority(text: str | None) -> str:
+    """Say a capability as `audit_explain` names it."""
+    if text is None:
+        return say("none that can be told", "无法确定")
+    if grant := re.fullmatch(r"grant (\d+), used by (\w+)", text):
+        return say("grant {n}, used by {who}", "{who} 使用 {n} 号授权", n=grant[1], who=_name(grant[2]))
+    if not is_chinese():
+        return text
+    kind, _, name = text.partition(" ")
+    return {"owner": "本人签名", "role": f"{show_role(name)}的职权", "system": f"本社办理（{name}）"}.get(
+        kind, "任何账户的签名"
+    )
+
+
+def _describe_result(told: dict[str, Any], words: Words) -> Iterator[str]:
     failure = told["failure"]
     if failure is None:
-        yield f"result      applied, {told['gas']:,} gas"
-    else:
-        place = "" if failure["instruction"] is None else f" in call {failure['instruction']}"
-        yield f"result      failed{place}: {failure['message']}"
-        yield f"  rule      {failure['rule']}: limit {failure['limit']}, actual {failure['actual']}"
-        yield f"  why       {failure['why']}"
-        yield f"  do        {failure['fix']}"
-    for leg in told["legs"]:
-        answer = client.call("assets_asset", asset=leg["asset"])["value"]
-        decimals, symbol = (0, "") if answer is None else (int(answer["decimals"]), str(answer["symbol"]))
+        yield _line("result", "结果", say("applied, {gas:,} gas", "已入账，计算量 {gas:,}", **told))
+        return
+    rule = failure["rule"] or "-"
+    limit = show_bound(rule, room_left(_read_bound(failure["limit"])), words)
+    actual = show_bound(rule, _read_bound(failure["actual"]), words)
+    params = {
+        **failure,
+        "rule": rule,
+        "detail": f"rule {rule}",
+        "limit": limit,
+        "actual": actual,
+        "asked": actual,
+    }
+    text = fill(by_code(failure["code"]), session.terminal.language, params)
+    place = (
+        ""
+        if failure["instruction"] is None
+        else say(" in call {instruction}", "事项 {instruction} ", **failure)
+    )
+    yield _line(
+        "result", "结果", say("failed{place}: {what}", "{place}没有办成：{what}", place=place, what=text.what)
+    )
+    yield _line("  rule", "  规则", say("{rule}: limit {limit}, actual {actual}", "{rule}", **params))
+    yield _line("  why", "  原因", text.why)
+    yield _line("  do", "  办法", text.fix)
 
-        def shown(minor: str | None, decimals: int = decimals) -> str:
-            return "-" if minor is None else format_amount(int(minor), decimals)
 
-        yield f"moved       {format_amount(int(leg['amount']), decimals, symbol)}, code {leg['code']}"
-        yield f"  debit     {leg['debit']}, then {shown(leg['debitBalance'])}"
-        yield f"  credit    {leg['credit']}, then {shown(leg['creditBalance'])}"
-    for event in told["events"]:
-        yield f"said        {event['contract']}.{event['event']} {event['fields']}"
+def _read_bound(value: int | str | None) -> int | str | bytes | None:
+    """Undo what JSON made of bytes and of large numbers."""
+    if not isinstance(value, str):
+        return value
+    with suppress(Rejected):
+        return from_hex(value)
+    return int(value) if value.isdecimal() else value
+
+
+def _name(address: str) -> str:
+    return name_of(parse_address(address)[1])
+
+
+def _say_code(code: int) -> str:
+    """Say what a movement was, where its code alone tells it; the call names the loan or the account."""
+    english, chinese = CODES.get(code, ("", ""))
+    return say(f", {english}", f"，{chinese}") if english and "{" not in english else ""
+
+
+def _name_account(account: str) -> str:
+    """Write address/class/sub with the name of its owner; `?` is one that keeps no journal."""
+    address, _, rest = account.partition("/")
+    if not rest or rest == f"{MEMBER_FREE}/0":
+        return _name(address) if rest else account
+    return say("{who}, account {rest}", "{who}，科目 {rest}", who=_name(address), rest=rest)

@@ -15,7 +15,6 @@ from node.cli.member.acting import (
     act_and_show,
     ask,
     ask_all,
-    name_of,
     open_actor,
     open_words,
     show_bound,
@@ -24,6 +23,7 @@ from node.cli.member.acting import (
 from node.cli.member.cash import EACH_DAY, place_order
 from node.cli.member.member_session import session
 from node.cli.member.typed import Words, find_method, read_words
+from node.cli.member.value_words import name_of
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure

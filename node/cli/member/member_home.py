@@ -42,6 +42,7 @@ from protocol.types import Address, PublicKey, TxId
 T = TypeVar("T")
 
 EVIDENCE_FILE: Final = "evidence.json"
+REMINDERS: Final = "ballots-to-open"
 CONTACTS_FILE: Final = "contacts.json"
 
 

@@ -1,15 +1,19 @@
 """What the flags of this run of `coop` say; every command of a member reads it."""
 
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import Final
 
 from node.cli.member.gateways import Gateways
+from node.cli.member.language import learn_vocabulary
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.own_node import find_own_token
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
 from node.rpc.sign_in import sign_proof
+from node.vocabulary import reword
 from protocol.contracts import REGISTRY
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
@@ -50,6 +54,8 @@ class Session:
             genesis_hash = "0x" + self.home.chain().genesis.compute_hash().hex() if connection.others else ""
             urls = (connection.url, *connection.others)
             self._gateways[connection] = Gateways(urls, partial(self.open_client, connection), genesis_hash)
+            if self.terminal.language == "zh":
+                learn_vocabulary(self.home, self._gateways[connection].client())
         return self._gateways[connection].client()
 
     def open_client(self, connection: Connection, url: str) -> RpcClient:
@@ -90,6 +96,18 @@ class Session:
         return name, self.home.account_of(name) if self.account is None else self.home.find_address(
             self.account
         )
+
+    @contextmanager
+    def aside(self, key: str, account: str) -> Iterator[None]:
+        """Do what a member has ordered earlier, silently and whatever the flags of this run say."""
+        before = dict(vars(self))
+        self.acts_as, self.account, self.sponsor, self.command, self.again = key, account, None, "", True
+        self._proofs, self._readers, self._gateways = {}, [], {}
+        self.terminal = Terminal(quiet=True, yes=True, language=self.terminal.language)
+        try:
+            yield
+        finally:
+            vars(self).update(before)
 
     def load_plugins(self, names: tuple[str, ...]) -> None:
         """Load contracts of the co-op's own, each `name==version`, to call them by name.
@@ -144,6 +162,11 @@ def known_contracts() -> Registry:
     return session.contracts()
 
 
+def is_chinese() -> bool:
+    """Tell whether the member reads Chinese."""
+    return session.terminal.language == "zh"
+
+
 def say(english: str, chinese: str, /, **values: object) -> str:
     """Return a sentence in the member's language; the values, such as names and memos, stay as they are."""
-    return (chinese if session.terminal.language == "zh" else english).format(**values)
+    return (reword(chinese) if is_chinese() else english).format(**values)

@@ -7,23 +7,25 @@ from typing import Literal
 
 from cyclopts import App
 
+from node.books.memo_text import show_line
 from node.cli.member.acting import act_and_show, ask, ask_all, number_of_member, open_actor, open_words
-from node.cli.member.member_session import session
-from node.cli.member.papers import open_vault, read_secret
+from node.cli.member.member_session import say, session
+from node.cli.member.national_number import ask_national_number
+from node.cli.member.papers import open_vault
 from node.cli.member.typed import NOTHING
+from node.cli.member.value_words import show_role
 from node.files import write_whole
-from node.rpc.amounts import format_amount
+from node.typed_input import digest_file
 from protocol import crypto
 from protocol.addresses import format_address
 
 shares_app = App(name="shares", help="Your shares in the co-operative.")
 
 STATUSES = {
-    1: "applicant", 2: "on probation", 3: "active", 4: "suspended", 5: "leaving", 6: "has left",
-    7: "deceased", 8: "expelled", 9: "declined",
+    1: ("applicant", "申请中"), 2: ("on probation", "考察期"), 3: ("active", "正式"),
+    4: ("suspended", "暂停"), 5: ("leaving", "退社中"), 6: ("has left", "已退社"),
+    7: ("deceased", "已故"), 8: ("expelled", "已除名"), 9: ("declined", "未获批准"),
 }  # fmt: skip
-
-
 KINDS = {"person": "1", "organisation": "2", "group": "3"}
 
 
@@ -43,8 +45,7 @@ def apply_for_membership(
         dry_run: Sign and send nothing; show what would happen.
     """
     salt = secrets.token_bytes(32)
-    content = papers.read_bytes() if papers is not None else b""
-    commitment = crypto.sha256(salt + content)
+    commitment = crypto.sha256(salt) if papers is None else digest_file(papers, salt)
     file = session.home.path / f"papers-{session.me()[0]}.json"
     kept = {"salt": salt.hex(), "papers": "" if papers is None else str(papers.absolute())}
     act_and_show(
@@ -55,7 +56,14 @@ def apply_for_membership(
 
 
 def attest_member(
-    member: str, /, *, level: int = 1, until: str = "", tag: str = "", evidence: str = NOTHING
+    member: str,
+    /,
+    *,
+    level: int = 1,
+    until: str = "",
+    tag: str = "",
+    evidence: str = NOTHING,
+    dry_run: bool = False,
 ) -> None:
     """Attest as a registrar who somebody is, by digests alone.
 
@@ -65,14 +73,15 @@ def attest_member(
         level: Of the attestation.
         until: Last day on which it counts, as in 2030-01-31; three years without it.
         evidence: Digest of what was seen: 0x-hex, or @FILE.
+        dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
     offset = actor.genesis.utc_offset_seconds
     last = actor.words.seconds(until) if until else actor.words.now + 3 * 366 * 86_400
     day = (last + offset) // 86_400
     if not tag:
-        tag = "0x" + open_vault().compute_tag(read_secret("national number: ")).hex()
-    act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])])
+        tag = "0x" + open_vault().compute_tag(ask_national_number()).hex()
+    act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)
 
 
 def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = False) -> None:
@@ -88,7 +97,8 @@ def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = Fals
     rules = ask(client, "members_rules")
     least = -(-int(rules["shares"]) // int(found["par"]))
     calls: list[tuple[str, list[str]]] = [("members.pay_fee", [])] if int(rules["entryFee"]) else []
-    calls.append(("shares.buy", [str(share_class), str(shares or max(least, int(found["minimum"])))]))
+    count = shares or max(least, int(found["minimum"]))
+    calls.append(("shares.buy", [str(share_class), str(count)]))
     act_and_show(calls, dry_run=dry_run)
 
 
@@ -100,19 +110,20 @@ def show_member(who: str = "", /) -> None:
     """
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    number = number_of_member(words, who or session.home.write_address(session.me()[1]))
+    number = number_of_member(words, who or format_address(session.me()[1], chain.hrp))
     member = ask(client, "members_member", member=number)
     holdings = ask_all(client, "shares_holdings", "class", member=number)
     offices = ask_all(client, "members_offices", "role", holder=member["account"])
     name = session.home.name_of(session.home.find_address(member["account"]))
-    asset = words.asset()
-    paid = format_amount(int(member["sharesPaid"]), asset.decimals, asset.symbol)
+    paid, count = words.show_amount(int(member["sharesPaid"])), sum(h["count"] for h in holdings)
     lines = [
-        f"member {number}   {name}   {STATUSES.get(member['status'], member['status'])}",
-        f"  account  {member['account']}",
-        f"  shares   {sum(h['count'] for h in holdings)}, {paid} paid in",
+        say("member {n}", "{n} 号社员", n=number) + f"   {name}   {say(*STATUSES[member['status']])}",
+        say("  account  {account}", "  账号  {account}", **member),
+        say("  shares   {count}, {paid} paid in", "  股金  {count} 股，已缴 {paid}", count=count, paid=paid),
     ]
-    lines += [f"  office   {o['role']}{'' if o['inEffect'] else ' (not in effect yet)'}" for o in offices]
+    for office in offices:
+        waits = "" if office["inEffect"] else say(" (not in effect yet)", "（还没有生效）")
+        lines.append(say("  office   ", "  职务  ") + show_role(office["role"]) + waits)
     value = {"member": member, "holdings": holdings, "offices": offices}
     session.terminal.show(value, "\n".join(lines))
 
@@ -147,20 +158,22 @@ def list_shares() -> None:
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
     account = format_address(session.me()[1], chain.hrp)
-    number = int(ask(client, "members_byAccount", account=account)["member"])
+    number = number_of_member(words, account)
     classes = {c["class"]: c for c in ask_all(client, "shares_classes", "class")}
     rows = ask_all(client, "shares_holdings", "class", member=number)
     waiting = ask_all(client, "shares_requests", member=number)
     lines = []
     for row in rows:
         found = classes[row["class"]]
-        asset = words.asset(found["asset"])
-        worth = format_amount(row["count"] * int(found["par"]), asset.decimals, asset.symbol)
+        worth = words.show_amount(row["count"] * int(found["par"]), found["asset"])
         lines.append(
-            f"{row['count']:>6} x {found['name']}   {worth}"
-            + (f"   {row['queued']} waiting" if row["queued"] else "")
+            say("{count:>6} x ", "{count:>6} 股  ", **row)
+            + f"{show_line(found['name'])}   {worth}"
+            + (say("   {queued} waiting", "   {queued} 股等待退股", **row) if row["queued"] else "")
         )
-    lines += [f"  request {w['request']}: {w['shares']} shares" for w in waiting]
-    session.terminal.show(
-        {"holdings": rows, "requests": waiting}, "\n".join(lines) or "no shares yet: coop shares buy 5"
-    )
+    lines += [
+        say("  request {request}: {shares} shares", "  {request} 号退股申请：{shares} 股", **w)
+        for w in waiting
+    ]
+    none = say("no shares yet: coop shares buy 5", "还没有股金。入股请输入：coop shares buy 5")
+    session.terminal.show({"holdings": rows, "requests": waiting}, "\n".join(lines) or none)

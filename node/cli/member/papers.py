@@ -14,6 +14,7 @@ from cyclopts import App
 
 from node.cli.member.acting import act_and_show, ask, number_of_member, open_words
 from node.cli.member.member_session import say, session
+from node.cli.member.national_number import ask_national_number
 from node.cli.member.typed import Words
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
@@ -241,7 +242,7 @@ def take(file: Path, /) -> None:
 @papers_app.command
 def tag() -> None:
     """Show the tag of a national number, which is asked for: the same number always makes the same tag."""
-    made = "0x" + open_vault().compute_tag(read_secret("national number: ")).hex()
+    made = "0x" + open_vault().compute_tag(ask_national_number()).hex()
     session.terminal.show({"tag": made}, made)
 
 

@@ -8,11 +8,15 @@ from typing import Any
 
 from cyclopts import App
 
-from node.cli.member.acting import act, ask, describe_receipt, open_actor, open_words
-from node.cli.member.cash import DEBIT, make_order
-from node.cli.member.member_session import session
-from node.cli.member.typed import Words
-from node.rpc.amounts import format_amount
+from node.books.memo_text import show_line
+from node.cli.columns import pad
+from node.cli.member.acting import Actor, act, ask, describe_receipt, open_actor, open_words
+from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, read_unit
+from node.cli.member.member_session import say, session
+from node.cli.member.statements import show_statement
+from node.cli.member.typed import Words, find_method
+from node.cli.member.value_words import show_day, show_percent
+from node.typed_input import read_amount
 from protocol.addresses import format_address
 from protocol.contracts.savings.records import (
     ADDRESS_OF,
@@ -21,22 +25,17 @@ from protocol.contracts.savings.records import (
     MINIMUM,
     NOTICE,
     REGULAR,
-    SAVINGS,
     TERM,
-    TERM_DEPOSIT,
 )
-from protocol.money import date_from_days
 
 savings_app = App(name="savings", help="Savings: what you put aside, and what it earns.")
-PPM_PER_PERCENT = 10_000
-SOURCES = {2010: ("balance", "余额"), 2060: ("interest", "利息")}
 KINDS = {
     DEMAND: ("on demand", "活期"),
     NOTICE: ("{noticeDays} days' notice", "提前 {noticeDays} 天通知"),
     TERM: ("for {termDays} days", "定期 {termDays} 天"),
     REGULAR: (
         "in months with {monthly} put aside, from the day it is there",
-        "每月存满 {monthly} 之日起，当月计息",
+        "每月须存满 {monthly}，存满之日起当月计息",
     ),
     GROUP: ("on demand, for groups", "活期，限团体"),
 }
@@ -44,13 +43,16 @@ LOWEST = ("on the lowest balance of the period", "按期内最低余额")
 MARKS = {"locked": ("locked", "锁定"), "waiting": ("waits", "排队"), "notice": ("notice", "通知")}
 
 
-def _say(texts: tuple[str, str]) -> str:
-    return texts[session.terminal.language == "zh"]
+def _run(actor: Actor, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
+    """Call a method whose first text is an account or a product; a refusal is in the currency of that."""
+    words, field = actor.words, find_method(name)[1].arguments[1]
+    words.usual_asset = words.asset(words.find_currency([field], {field.name: int(texts[0])}))
+    return act(actor, (words.read_call(name, texts, actor.address),), dry_run=dry_run)
 
 
 def _act(name: str, texts: list[str], dry_run: bool) -> None:
     actor = open_actor()
-    receipt = act(actor, (actor.words.read_call(name, texts, actor.address),), dry_run=dry_run)
+    receipt = _run(actor, name, texts, dry_run)
     own = [event for event in receipt["events"] if event["contract"] != "sched"]
     session.terminal.show(
         receipt, lambda: "\n".join(describe_receipt({**receipt, "events": own}, actor.words))
@@ -67,22 +69,22 @@ def products() -> None:
     for row in rows:
         rates = client.call("savings_rates", product=row["product"])["value"][0]["rates"]
         row["rates"] = rates
-        lines.append(f"{row['product']:>3}  {row['name']:<20} {_describe(row, rates, words)}")
-    session.terminal.show(rows, "\n".join(lines) or _say(("there are none yet", "暂无产品")))
+        lines.append(f"{row['product']:>3}  {pad(show_line(row['name']), 20)} {_describe(row, rates, words)}")
+    session.terminal.show(rows, "\n".join(lines) or say("there are none yet", "本社还没有开办存款"))
 
 
 def _describe(row: dict[str, Any], rates: list[int], words: Words) -> str:
-    asset = words.asset(row["asset"])
     parts = []
     for floor, rate in zip(row["floors"], rates, strict=True):
-        percent = f"{rate // PPM_PER_PERCENT}.{rate % PPM_PER_PERCENT // 100:02} %"
-        above = format_amount(int(floor), asset.decimals, asset.symbol)
-        parts.append(percent + (_say((f" above {above}", f"（{above} 以上）")) if int(floor) else ""))
-    monthly = format_amount(int(row["monthly"]), asset.decimals, asset.symbol)
-    parts.append(_say(KINDS[row["kind"]]).format(**{**row, "monthly": monthly}))
+        above = say(
+            " above {sum}", "（只算超出部分，起点 {sum}）", sum=words.show_amount(int(floor), row["asset"])
+        )
+        parts.append(say("", "年利率 ") + show_percent(rate) + (above if int(floor) else ""))
+    monthly = words.show_amount(int(row["monthly"]), row["asset"])
+    parts.append(say(*KINDS[row["kind"]], **{**row, "monthly": monthly}))
     if row["basis"] == MINIMUM:
-        parts.append(_say(LOWEST))
-    return _say((", ", "，")).join(parts)
+        parts.append(say(*LOWEST))
+    return say(", ", "，").join(parts)
 
 
 @savings_app.command(name="open")
@@ -113,11 +115,10 @@ def withdraw(account: int, amount: str, /, *, dry_run: bool = False) -> None:
 def notice(account: int, amount: str, /, *, dry_run: bool = False) -> None:
     """Give notice of a withdrawal, where the product asks for it, in place of an older one."""
     actor = open_actor()
-    given = actor.words.read_call("savings.give_notice", [str(account), amount], actor.address)
-    receipt = act(actor, (given,), dry_run=dry_run)
+    receipt = _run(actor, "savings.give_notice", [str(account), amount], dry_run)
     done = describe_receipt(receipt, actor.words)[-1]
-    day = _day(receipt["results"][0])
-    session.terminal.show(receipt, f"{_say((f'From {day} on.', f'自 {day} 起可取。'))}\n{done}")
+    said = say("From {day} on.", "{day}起可取。", day=show_day(receipt["results"][0]))
+    session.terminal.show(receipt, f"{said}\n{done}")
 
 
 @savings_app.command
@@ -145,7 +146,9 @@ def close(account: int, /, *, dry_run: bool = False) -> None:
 
 
 @savings_app.command
-def order(account: int, amount: str, first: str, /, *, every: str = "month", until: str = "") -> None:
+def order(
+    account: int, amount: str, first: str, /, *, every: str = "month", until: str = "", dry_run: bool = False
+) -> None:
     """Let the chain put something aside for you again and again; see also coop order list and cancel.
 
     Args:
@@ -154,14 +157,40 @@ def order(account: int, amount: str, first: str, /, *, every: str = "month", unt
         first: Date of the first one, as in 2030-01-31T09:00; the 31st of shorter months is their last day.
         every: once, day, week or month.
         until: Date of the last one; without end if not said.
+        dry_run: Sign and send nothing; show what would happen.
     """
-    client = session.client()
-    kept = ask(client, "savings_account", account=account)
-    product = ask(client, "savings_product", product=kept["product"])
-    symbol = open_words(client, session.home.chain().genesis).asset(product["asset"]).symbol
-    said = f"Save {amount} {symbol} in account {account} each {every}, first on {first}"
-    texts = [str(account), amount]
-    make_order("savings.deposit", texts, said, first, every, until, asset=product["asset"], to=ADDRESS_OF)
+    words, unit = open_actor().words, read_unit(every)
+    kept = ask(words.client, "savings_account", account=account)
+    asset = words.asset(ask(words.client, "savings_product", product=kept["product"])["asset"])
+    texts = (
+        "Save {sum} in account {account} each {en}, first on {day}",
+        "自 {day} 起，将{zh}自动向 {account} 号账户存入 {sum}。",
+    )
+    if unit == UNITS["once"]:
+        texts = (
+            "Save {sum} in account {account} once, on {day}",
+            "将于 {day} 自动向 {account} 号账户存入 {sum}。",
+        )
+    said = say(
+        *texts,
+        sum=words.show_amount(read_amount(amount, asset.decimals, asset.symbol), asset.number),
+        account=account,
+        day=words.show_time(words.seconds(first)),
+        en=list(UNITS)[unit],
+        zh=CHINESE_UNITS[unit],
+    )
+    given = [str(account), amount]
+    make_order(
+        "savings.deposit",
+        given,
+        said,
+        first,
+        every,
+        until,
+        asset=asset.number,
+        to=ADDRESS_OF,
+        dry_run=dry_run,
+    )
 
 
 @savings_app.command
@@ -173,45 +202,44 @@ def show(member: str = "", /) -> None:
     """
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    who = member or format_address(session.me()[1], chain.hrp)
-    rows = client.call("savings_accounts", member=words.member(who))["value"]
+    if member:
+        number = words.member(member)
+    elif own := client.call("members_byAccount", account=format_address(session.me()[1], chain.hrp))["value"]:
+        number = own["member"]
+    else:
+        session.terminal.show([], say("no savings yet: you are no member yet", "还没有存款：您还不是社员"))
+        return
+    rows = client.call("savings_accounts", member=number)["value"]
     lines = []
     for row in rows:
         product = ask(client, "savings_product", product=row["product"])
         lines += _show_account(row, product, words)
-    session.terminal.show(rows, "\n".join(lines) or _say(("nothing is saved", "没有储蓄")))
+    session.terminal.show(rows, "\n".join(lines) or say("nothing is saved", "还没有存款"))
 
 
 def _show_account(row: dict[str, Any], product: dict[str, Any], words: Words) -> list[str]:
-    asset = words.asset(product["asset"])
+    def money(minor: str) -> str:
+        return words.show_amount(int(minor), product["asset"])
 
-    def money(field: str) -> str:
-        return format_amount(int(row[field]), asset.decimals, asset.symbol)
-
-    lines = [f"{_say(('account', '账户'))} {row['account']}   {product['name']}   {money('balance')}"]
-    lines.append(
-        _say(
-            (f"  earned   {money('interest')}, not credited yet", f"  利息     {money('interest')}，尚未入账")
-        )
-    )
+    lines = [
+        say("account {account}", "{account} 号账户", **row)
+        + f"   {show_line(product['name'])}   {money(row['balance'])}",
+        say("  earned   {sum}, not credited yet", "  利息     {sum}，还没有入账", sum=money(row["interest"])),
+    ]
     if product["kind"] == REGULAR:
-        put_in, due = money("putIn"), format_amount(int(product["monthly"]), asset.decimals, asset.symbol)
-        lines.append(
-            _say((f"  month    {put_in} of {due} put aside", f"  本月     已存 {put_in}，应存 {due}"))
-        )
+        sums = {"put": money(row["putIn"]), "due": money(product["monthly"])}
+        lines.append(say("  month    {put} of {due} put aside", "  本月     已存 {put}，应存 {due}", **sums))
     if row["matures"]:
-        lines.append(f"  {_say(('ends  ', '到期'))}   {_day(row['matures'])}")
+        lines.append(say("  ends     ", "  到期     ") + show_day(row["matures"]))
     for field, said in MARKS.items():
         if int(row[field]):
-            day = _day(row["noticeDay"])
-            since = _say((f" from {day} on", f"，自 {day} 起")) if field == "notice" else ""
-            lines.append(f"  {_say(said):<8} {money(field)}{since}")
+            since = (
+                say(" from {day} on", "，{day}起可取", day=show_day(row["noticeDay"]))
+                if field == "notice"
+                else ""
+            )
+            lines.append(f"  {pad(say(*said), 8)} {money(row[field])}{since}")
     return lines
-
-
-def _day(day: int) -> str:
-    year, month, of_month = date_from_days(day)
-    return f"{year}-{month:02}-{of_month:02}"
 
 
 @savings_app.command
@@ -222,31 +250,4 @@ def statement(account: int, /, *, limit: int = 20) -> None:
         account: Number: see coop savings show.
         limit: Most lines.
     """
-    client, chain = session.client(), session.home.chain()
-    words = open_words(client, chain.genesis)
-    kept = ask(client, "savings_account", account=account)
-    product = ask(client, "savings_product", product=kept["product"])
-    asset = words.asset(product["asset"])
-    rows = client.call(
-        "ledger_statement",
-        account={
-            "owner": format_address(ADDRESS_OF, chain.hrp),
-            "class": TERM_DEPOSIT if product["kind"] == TERM else SAVINGS,
-            "asset": asset.number,
-            "sub": account,
-        },
-        limit=min(limit, 200),
-    )["value"]
-    lines = [
-        f"{words.show_time(row['time'])}  {'-' if row['side'] == DEBIT else '+'}"
-        f"{format_amount(int(row['amount']), asset.decimals):>12}  "
-        f"{_source(row['contraClass']):<10} "
-        f"{format_amount(int(row['balance']), asset.decimals):>14}"
-        for row in rows
-    ]
-    session.terminal.show(rows, "\n".join(lines) or _say(("nothing yet", "暂无记录")))
-
-
-def _source(contra_class: int) -> str:
-    found = SOURCES.get(contra_class)
-    return str(contra_class) if found is None else _say(found)
+    show_statement(savings=account, limit=limit)

@@ -14,7 +14,7 @@ from node.books.postings import Posting, asset_of, decode_posting, format_day, o
 from node.books.wording import PAYMENT, describe, is_personal, name_party, tell_memo
 from node.cli.columns import line_up
 from node.cli.exporting import read_days, read_form, save_export
-from node.cli.member.acting import ask, name_of, open_words
+from node.cli.member.acting import ask, open_words
 from node.cli.member.epoch_chain import read_hex
 from node.cli.member.member_session import say, session
 from node.cli.member.statement_proof import (
@@ -24,6 +24,7 @@ from node.cli.member.statement_proof import (
     fetch_statement,
     open_pages,
 )
+from node.cli.member.value_words import name_of
 from node.cli.payments import find_asset
 from node.cli.terminal import Failure
 from node.rpc.amounts import format_amount

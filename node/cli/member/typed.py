@@ -5,10 +5,10 @@ rules are those that `coop call --help` shows.
 """
 
 import datetime
-import hashlib
 import re
 import shlex
 import unicodedata
+from collections.abc import Sequence
 from contextlib import suppress
 from difflib import get_close_matches
 from functools import cache
@@ -17,6 +17,7 @@ from typing import Any, Final
 
 import msgspec
 
+from node.cli.member.lookups import find_currency
 from node.cli.member.member_home import MemberHome
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.payments import Asset
@@ -26,6 +27,7 @@ from node.rpc.amounts import format_amount
 from node.rpc.values import AMOUNT_NAMES, camel, from_hex, kind_value
 from node.typed_input import (
     BadInput,
+    digest_file,
     find_name,
     fold_name,
     read_amount,
@@ -122,7 +124,8 @@ class Words:
             )
         known: dict[str, Value] = {}
         for field, text in zip(fields, given, strict=True):
-            known[field.name] = owner if text is None else self.read(field, text, known)
+            asset = self.find_currency(fields, known) if field.kind.name in AMOUNT_NAMES else None
+            known[field.name] = owner if text is None else self.read(field, text, {"asset": asset, **known})
         return (contract.id, method.id, actor, tuple([literal(value) for value in known.values()]))
 
     def read_program(self, text: str, owner: Address | None, actor: Value = 0) -> bytes:
@@ -255,6 +258,18 @@ class Words:
             return assets[number]
         return self.usual_asset or next(iter(assets.values()))
 
+    def has_currencies(self) -> bool:
+        """Tell whether the co-op has more than one asset."""
+        return len(self._all_assets()) > 1
+
+    def find_currency(self, fields: Sequence[Field], values: dict[str, Any]) -> int | None:
+        """Return the asset of the amounts in a record: the one it names, or that of its account or loan."""
+        if isinstance(
+            named := values.get("asset", values.get("depositAsset", values.get("deposit_asset"))), int
+        ):
+            return named
+        return find_currency(self.client, fields, values) if self.has_currencies() else None
+
     def height(self) -> int:
         """Return a height that the chain has reached in this run."""
         self._all_assets()
@@ -371,10 +386,7 @@ def split_call(text: str) -> list[str]:
 
 def read_digest(text: str) -> bytes:
     """Return a digest that is typed as 0x-hex, or that of a file, named as @FILE."""
-    if not text.startswith("@"):
-        return from_hex(text)
-    with Path(text[1:]).open("rb") as file:
-        return hashlib.file_digest(file, "sha256").digest()
+    return digest_file(Path(text[1:])) if text.startswith("@") else from_hex(text)
 
 
 def find_contract(name: str) -> Contract:

@@ -9,7 +9,7 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.epoch_chain import EpochChain, Seal
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
 from node.cli.member.proving import prove, verify
 from node.cli.member.receipts import explain, load_bundle
 from node.cli.member.served_page import verify_page
@@ -45,13 +45,26 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
     home.save_epochs(epochs)
     record = epochs.records[newest.header.epoch]
     signers = [record.validators[i].operator for i in newest.certificate.signer_indexes()]
-    trust = epochs.explain_trust(record.number)
-    ends = [f" to {seal.header.height:,}" for seal in epochs.seals]
+    trust = [session.terminal.translate(line) for line in epochs.explain_trust(record.number)]
+    ends = [say(" to {n:,}", "，到第 {n:,} 页", n=seal.header.height) for seal in epochs.seals]
+    comma = say(", ", "、")
     lines = [
-        f"epoch {one.number:<4} {one.engine.name:<5} from {one.first_height:,}{end}   "
-        f"{', '.join(sorted(v.operator for v in one.validators))}"
+        say(
+            "epoch {one.number:<4} {one.engine.name:<5} from {one.first_height:,}",
+            "第 {one.number} 届  {one.engine.name:<5} 从第 {one.first_height:,} 页起",
+            one=one,
+        )
+        + f"{end}   {comma.join(sorted(v.operator for v in one.validators))}"
         for one, end in zip(epochs.records, [*ends, ""], strict=True)
     ]
+    final = say(
+        "block {height:,} is final: {n} of {all} operators signed it: ",
+        "第 {height:,} 页账已确定，{all} 家运营方中有 {n} 家签名确认：",
+        height=newest.header.height,
+        n=len(signers),
+        all=len(record.validators),
+    ) + comma.join(signers)
+    proved = say("The chain is proved from genesis on. ", "账本从创立起已核对无误。")
     session.terminal.show(
         {
             "valid": True,
@@ -64,15 +77,7 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
                 for one in epochs.restarts
             ],
         },
-        "\n".join(
-            [
-                *lines,
-                f"block {newest.header.height:,} is final: {len(signers)} of {len(record.validators)} "
-                f"operators signed it: {', '.join(signers)}",
-                f"The chain is proved from genesis on. {trust[0]}",
-                *trust[1:],
-            ]
-        ),
+        "\n".join([*lines, final, proved + trust[0], *trust[1:]]),
     )
 
 
@@ -104,7 +109,7 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
             "cli.no_receipt",
             Exit.USAGE,
         )
-    trust = epochs.explain_trust(proven.record.number)
+    trust = [session.terminal.translate(line) for line in epochs.explain_trust(proven.record.number)]
     session.terminal.show(
         {
             "valid": True,
@@ -115,7 +120,7 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
             "protocol": proven.record.engine.name.lower(),
             "signers": list(proven.signers),
         },
-        "\n".join([*explain(proven), f"The receipt is valid. {trust[0]}", *trust[1:]]),
+        "\n".join([*explain(proven), say("The receipt is valid. ", "回执有效。") + trust[0], *trust[1:]]),
     )
 
 
@@ -134,9 +139,17 @@ def verify_accuse() -> None:
     news = sum(not one["known"] for one in shown)
     session.terminal.show(
         shown,
-        f"{len(shown)} pieces of evidence, {news} new to the node. See what follows: coopd validator evidence"
+        say(
+            "{n} pieces of evidence, {news} new to the node. See what follows: coopd validator evidence",
+            "共 {n} 份证据，{news} 份是新提交的。查看处理结果：coopd validator evidence",
+            n=len(shown),
+            news=news,
+        )
         if shown
-        else "There is no evidence: no fork was seen here whose certificates convict somebody.",
+        else say(
+            "There is no evidence: no fork was seen here whose certificates convict somebody.",
+            "没有证据：本机没见过运营方为两本不同的账签名。",
+        ),
     )
 
 

@@ -2,16 +2,19 @@
 
 import json
 import secrets
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
+from node.books.memo_text import show_line
 from node.cli.member.acting import (
     Actor,
     act,
     act_and_show,
     ask,
+    check_list_length,
     open_actor,
     open_words,
     show_receipt,
@@ -23,30 +26,25 @@ from node.cli.member.deciding import (
     make_program,
     read_shown,
 )
-from node.cli.member.decision_words import describe_program, title_of
-from node.cli.member.member_session import session
+from node.cli.member.decision_words import title_of
+from node.cli.member.member_session import say, session
+from node.cli.member.sealed import open_ballot, read_choice, seal
 from node.cli.member.statement_proof import check_record_proof
-from node.cli.member.typed import NOTHING, Words, explain_kind, find_method, read_digest
+from node.cli.member.typed import NOTHING, Words, explain_kind, find_method
+from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection
 from node.files import write_whole
-from protocol import codec, crypto
+from node.typed_input import digest_file, find_name, read_number
+from protocol import codec
 from protocol.addresses import format_address
 from protocol.codec import Value
-from protocol.contracts.voting.ballots import compute_commitment
 from protocol.contracts.voting.elections import APPROVAL, STV
 from protocol.contracts.voting.records import (
-    ABSTAIN,
-    DRAFT,
-    NO,
-    OPEN,
-    PASSED,
-    PRIORITIES_KIND,
-    PROGRAM_KIND,
     TALLIES,
-    YES,
 )
 from protocol.errors import Code, Rejected
+from protocol.vm.kinds import HASH, Field
 from protocol.vm.program import NO_ACTOR, literal
 from protocol.vm.tables import SCHEMA
 
@@ -58,17 +56,10 @@ vote_app = App(name="vote", help="Vote, openly or sealed; elect; rank; object; s
 
 petition_app = App(name="petition", help="Gather signatures for what members shall discuss and vote on.")
 
-STATES: Final = {
-    1: "draft", 2: "open", 3: "passed, waits", 4: "rejected", 5: "no quorum", 6: "vetoed", 7: "executed",
-    8: "lapsed", 9: "withdrawn", 10: "counting",
-}  # fmt: skip
-WHY_NOT: Final = {
-    "voting.member": "is no member.",
-    "voting.active_at_snapshot": "was no active member at block {limit}, when it was put to the members.",
-    "voting.member_days": "it takes {limit} days as a member, and it is {actual}.",
-    "voting.shares_at_snapshot": "held no share of the class when it was put to the vote.",
-}
-CHOICES: Final = {"yes": YES, "no": NO, "abstain": ABSTAIN}
+vote_app.command(seal)
+vote_app.command(open_ballot, name="open")
+
+UNDECIDED: Final = ("draft", "open", "counting", "passed")
 PROGRAM: Final = Parameter(allow_leading_hyphen=True)
 
 
@@ -182,7 +173,7 @@ def _put_forward(
 ) -> None:
     """Make a proposal by a method of voting, and show what happened."""
     contract, method = find_method(f"voting.{how}")
-    document = bytes(32) if text == NOTHING else read_digest(text)
+    document = actor.words.read(Field("text", HASH), text, {})
     arguments = (actor.address, _type_of(actor.words, kind), title, document, *more)
     for field, value in zip(method.arguments, arguments, strict=True):
         if not field.kind.holds(value):
@@ -235,9 +226,13 @@ def list_petitions() -> None:
     """List petitions that wait for signatures."""
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
-    rows = client.call("gov_list", state="draft")["items"]
-    lines = [f"{row['proposal']:>4}  {row['title']}, until {words.show_time(row['ends'])}" for row in rows]
-    session.terminal.show(rows, "\n".join(lines) if lines else "none")
+    rows = _ask_proposals(client, "draft")
+    lines = [
+        f"{row['proposal']:>4}  {show_line(row['title'])}"
+        + say(", until {end}", "，{end} 截止", end=words.show_time(row["ends"]))
+        for row in rows
+    ]
+    session.terminal.show(rows, "\n".join(lines) or say("none", "没有等待联名的提议"))
 
 
 def delegate(kind: str, to: str, /, *, dry_run: bool = False) -> None:
@@ -263,54 +258,38 @@ def undelegate(kind: str, /, *, dry_run: bool = False) -> None:
     act_and_show([("voting.undelegate", [str(_type_of(words, kind))])], dry_run=dry_run)
 
 
-def show_lines(proposal: dict[str, Any], counts: dict[str, Any], raw: bytes, words: Words) -> list[str]:
-    """Say what a proposal would do, how it stands, and what it still takes."""
-    lines = [f"proposal {proposal['proposal']}: {proposal['title']}: {STATES[proposal['state']]}"]
-    lines += describe_program(raw, words) if raw else []
-    lines.append(
-        f"  yes {counts['yes']}, no {counts['no']}, abstain {counts['abstain']} of {counts['electorate']}"
+@vote_app.command(name="list")
+def list_proposals(*, every: Annotated[bool, Parameter(name="--all")] = False) -> None:
+    """List the proposals that are not over, and until when members can act on them.
+
+    Args:
+        every: Those that are over, too.
+    """
+    client = session.client()
+    words = open_words(client, session.home.chain().genesis)
+    rows = [row for state in (STATES if every else UNDECIDED) for row in _ask_proposals(client, state)]
+    rows.sort(key=lambda row: row["proposal"])
+
+    def write() -> Iterator[str]:
+        for row in rows:
+            yield f"{row['proposal']:>4}  {show_line(row['title'])}   {say_state(row, words.now)}"
+            if row["state"] in UNDECIDED:
+                times = say_times(client.call("gov_get", proposal=row["proposal"]), words)
+                yield from (f"      {line}" for line in times)
+
+    session.terminal.show(
+        rows, lambda: "\n".join(write()) or say("nothing is put to the vote", "目前没有表决")
     )
-    if proposal["state"] == OPEN:
-        lines.append(
-            f"  votes from {words.show_time(proposal['starts'])} to {words.show_time(proposal['ends'])}"
-        )
-        lines += _hearing_lines(words, proposal["proposal"])
-        lines += _missing_lines(proposal, counts["missingYes"])
-    if proposal["state"] == PASSED:
-        lines.append(f"  runs from {words.show_time(proposal['ready'])} on")
-        lines += _objection_lines(words.client, proposal["proposal"])
-    if proposal["kind"] == PRIORITIES_KIND:
-        lines += _ranking_lines(words.client, proposal["proposal"])
-    if proposal["code"]:
-        lines.append(
-            f"  its program failed {proposal['tries']} times, the last time with code {proposal['code']}"
-        )
-    return lines
 
 
-def _missing_lines(proposal: dict[str, Any], missing: int | None) -> list[str]:
-    if proposal["kind"] != PROGRAM_KIND:
-        return []
-    if missing is None:
-        return ["  it cannot pass any more"]
-    return [f"  {missing} more yes needed"] if missing else ["  enough yes, as it stands"]
-
-
-def _hearing_lines(words: Words, proposal: int) -> list[str]:
-    time = words.client.call("voting_hearing", proposal=proposal)["value"]
-    return [] if time is None else [f"  hearing at {words.show_time(time)}"]
-
-
-def _objection_lines(client: RpcClient, proposal: int) -> list[str]:
-    known = ask(client, "voting_objections", proposal=proposal)
-    if not known["needed"]:
-        return []
-    return [f"  {known['members']} members object; {known['needed']} stop it"]
-
-
-def _ranking_lines(client: RpcClient, proposal: int) -> list[str]:
-    rows = client.call("voting_ranking", proposal=proposal)["value"]
-    return [f"  {row['votes'] // 1_000:>6}.{row['votes'] % 1_000:03}  {row['name']}" for row in rows]
+def _ask_proposals(client: RpcClient, state: str) -> list[dict[str, Any]]:
+    page = client.call("gov_list", state=state)
+    rows: list[dict[str, Any]] = page["items"]
+    while page["next"] is not None and page["items"]:
+        page = client.call("gov_list", state=state, after=page["next"], at=page["height"])
+        rows += page["items"]
+        check_list_length("voting_byState", rows)
+    return rows
 
 
 @vote_app.default
@@ -322,7 +301,7 @@ def cast(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
         choice: yes, no or abstain.
         dry_run: Sign and send nothing; show what would happen.
     """
-    act_and_show([("voting.vote", [str(proposal), choice])], dry_run=dry_run)
+    act_and_show([("voting.vote", [str(proposal), read_choice(choice)])], dry_run=dry_run)
 
 
 @vote_app.command
@@ -337,19 +316,17 @@ def show(proposal: int, /, *, prove: bool = False) -> None:
     words = open_words(client, session.home.chain().genesis)
     row = ask(client, "voting_proposal", proposal=proposal)
     counts = ask(client, "voting_tally", proposal=proposal)
-    raw = client.call("voting_program", proposal=proposal)["value"]
-    lines = show_lines(row, counts, bytes.fromhex(raw[2:]) if raw else b"", words)
-    if row["state"] == DRAFT:
-        needed = client.call("gov_get", proposal=proposal)["policy"]["sponsors"]
-        lines.append(f"  {row['sponsors']} of {needed} have signed, until {words.show_time(row['ends'])}")
+    found = client.call("gov_get", proposal=proposal)
+    lines = describe_proposal(found, words)
     if prove:
-        lines.append(_prove_tally(client, proposal))
+        lines.append(_prove_tally(found, words))
     session.terminal.show({"proposal": row, "tally": counts}, "\n".join(lines))
 
 
-def _prove_tally(client: RpcClient, proposal: int) -> str:
+def _prove_tally(found: dict[str, Any], words: Words) -> str:
     """Ask for what was cast with its proof, check that, and say what it proves."""
-    answer = client.call("gov_getTally", proposal=proposal, prove=True)
+    proposal = found["proposal"]
+    answer = words.client.call("gov_getTally", proposal=proposal, prove=True)
     try:
         header, value, signers = check_record_proof(
             answer["proof"], TALLIES.key(proposal), session.home.epochs()
@@ -361,64 +338,13 @@ def _prove_tally(client: RpcClient, proposal: int) -> str:
     if not isinstance(row, tuple) or row[1:] != tuple([answer[name] for name in names]):
         wrong = Rejected(Code.BAD_PROOF, "the figures are not those of the record")
         raise failure_of_rejection(wrong, session.terminal.language)
-    shown = ", ".join(f"{name} {answer[name]}" for name in names[:3])
-    return f"  proven for block {header.height:,}: {shown}; signed by {', '.join(signers)}"
-
-
-@vote_app.command
-def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
-    """Leave a sealed ballot. Its salt is saved beside your keys: without it nobody can open the ballot.
-
-    Args:
-        proposal: Its number.
-        choice: yes, no or abstain.
-        dry_run: Sign and send nothing; show what would happen.
-    """
-    actor = open_actor()
-    number = CHOICES.get(choice)
-    if number is None:
-        raise Failure(
-            "This is no ballot.", f"{choice[:20]!r}.", "say yes, no or abstain", "cli.usage", Exit.USAGE
-        )
-    salt = secrets.token_bytes(32)
-    member = actor.words.member(actor.account)
-    commitment = compute_commitment(actor.genesis.compute_hash(), proposal, member, number, salt)
-    file = _ballot_file(actor, proposal)
-    before = file.read_bytes() if file.exists() else b""
-    act_and_show(
-        [("voting.commit", [str(proposal), "0x" + commitment.hex()])],
-        dry_run=dry_run,
-        keep=lambda: write_whole(file, before + f"{choice} {salt.hex()}\n".encode()),
+    return say(
+        "  proven for block {height:,}: {tally}; signed by {signers}",
+        "  已核对第 {height:,} 页账：{tally}；由 {signers} 签名确认",
+        height=header.height,
+        tally=say_tally(found, answer, header.time_ms // 1_000),
+        signers=say(", ", "、").join(signers),
     )
-
-
-@vote_app.command(name="open")
-def open_ballot(proposal: int, /, *, dry_run: bool = False) -> None:
-    """Open your sealed ballot, once the vote has ended.
-
-    Args:
-        proposal: Its number.
-        dry_run: Sign and send nothing; show what would happen.
-    """
-    file = _ballot_file(open_actor(), proposal)
-    ballots = file.read_text(encoding="ascii").splitlines() if file.exists() else []
-    refused = Failure(
-        "Your ballot cannot be opened here.",
-        f"this machine has sealed none for proposal {proposal}.",
-        "open it where you sealed it",
-        "cli.nothing",
-    )
-    for ballot in reversed(ballots):  # The newest may never have reached the chain.
-        choice, _, salt = ballot.partition(" ")
-        try:
-            act_and_show([("voting.reveal", [str(proposal), choice, "0x" + salt])], dry_run=dry_run)
-        except Failure as failure:
-            if not failure.label.endswith("voting.other_ballot"):
-                raise
-            refused = failure
-        else:
-            return
-    raise refused
 
 
 @vote_app.command
@@ -455,7 +381,7 @@ def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
     actor = open_actor()
     standing = actor.client.call("voting_candidates", proposal=election)["value"]
     numbers = {row["member"]: row["candidate"] for row in standing}
-    paper = [numbers.get(actor.words.member(who)) for who in candidates]
+    paper = [numbers.get(_number_of(actor, who)) for who in candidates]
     if not paper or None in paper:
         raise Failure(
             "This is no paper of the election.",
@@ -463,7 +389,25 @@ def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
             f"see: coop query voting candidates {election}",
             "cli.nothing",
         )
-    act_and_show([("voting.rank", [str(election), str(paper)])], dry_run=dry_run)
+    said = _say_paper(election, candidates)
+    act_and_show([("voting.rank", [str(election), str(paper)])], dry_run=dry_run, said=said)
+
+
+def _number_of(actor: Actor, who: str) -> int | None:
+    """Return the number of another member, whose membership a gateway keeps private."""
+    if who.strip().isdecimal():
+        return read_number(who)
+    address = session.home.write_address(session.home.find_address(who))
+    number: int | None = actor.client.call("member_getPayee", address=address)["member"]
+    return number
+
+
+def _say_paper(proposal: int, chosen: Iterable[str]) -> str:
+    """Say by name what the call says by number."""
+    names = say(", ", "、").join(map(show_line, chosen))
+    return say(
+        "Your paper on proposal {n}: {names}", "将在 {n} 号提案中依次选：{names}。", n=proposal, names=names
+    )
 
 
 @vote_app.command
@@ -477,8 +421,9 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
     """
     rows = session.client().call("voting_ranking", proposal=proposal)["value"]
     options = {row["name"]: row["option"] for row in rows}
-    wanted = [part.rpartition("=") for part in credits_of]
-    if not wanted or any(name not in options or not amount.isdecimal() for name, _, amount in wanted):
+    parts = [part.replace("＝", "=").rpartition("=") for part in credits_of]
+    wanted = [(find_name(name, options) or "", amount) for name, _, amount in parts]
+    if not wanted or any(name not in options for name, _ in wanted):
         raise Failure(
             "This spreads no credits.",
             f"options are {', '.join(options) or 'none'}.",
@@ -486,8 +431,9 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
             "cli.usage",
             Exit.USAGE,
         )
-    spread_over = [{"option": options[name], "credits": int(amount)} for name, _, amount in wanted]
-    act_and_show([("voting.spread", [str(proposal), json.dumps(spread_over)])], dry_run=dry_run)
+    spread_over = [{"option": options[name], "credits": read_number(amount)} for name, amount in wanted]
+    said = _say_paper(proposal, [say("{name} {n}", "“{name}”{n} 点", name=name, n=n) for name, n in wanted])
+    act_and_show([("voting.spread", [str(proposal), json.dumps(spread_over)])], dry_run=dry_run, said=said)
 
 
 @vote_app.command(name="object")
@@ -521,26 +467,17 @@ def may(proposal: int, who: str = NOTHING, /) -> None:
         who: Contact or address; you, when nobody is named.
     """
     client = session.client()
-    name = session.me()[0] if who == NOTHING else who
-    address = format_address(session.home.find_address(name), session.home.chain().hrp)
+    name, account = session.me() if who == NOTHING else (who, session.home.find_address(who))
+    address = format_address(account, session.home.chain().hrp)
     right = client.call("gov_getEligibility", proposal=proposal, address=address)
     ballot = client.call("gov_getVote", proposal=proposal, address=address)
-    if right["mayVote"]:
-        text = f"{name} may vote on proposal {proposal}, with weight {right['weight']}"
-        cast_so_far = ballot["own"] + ballot["carried"]
-        text += f"; has voted {ballot['choice']}, for {cast_so_far}" if ballot["choice"] else ""
-    else:
-        why = WHY_NOT[right["rule"]].format(limit=right["limit"], actual=right["actual"])
-        text = f"{name} may not vote on proposal {proposal}: {why}\n  Rule {right['rule']}"
-    session.terminal.show({"right": right, "ballot": ballot}, text)
-
-
-def _ballot_file(actor: Actor, proposal: int) -> Path:
-    return session.home.path / f"ballot-{actor.address.hex()[:16]}-{proposal}"
+    session.terminal.show({"right": right, "ballot": ballot}, say_right(name, proposal, right, ballot))
 
 
 @docs_app.command
-def register(file: Path, kind: str, /, *, keep_until: str = "0", plain: bool = False) -> None:
+def register(
+    file: Path, kind: str, /, *, keep_until: str = "0", plain: bool = False, dry_run: bool = False
+) -> None:
     """Put a document on record: a digest of a salt and its content. The salt is saved beside your keys.
 
     Args:
@@ -548,22 +485,22 @@ def register(file: Path, kind: str, /, *, keep_until: str = "0", plain: bool = F
         kind: Such as bylaws, contract, statement.
         keep_until: Date until which it may not be erased.
         plain: Without salt, so that whoever has the file can find it.
+        dry_run: Sign and send nothing; show what would happen.
     """
     salt = b"" if plain else secrets.token_bytes(32)
-    commitment = crypto.sha256(salt + file.read_bytes())
+    commitment = digest_file(file, salt)
     saved = session.home.path / f"salt-{commitment.hex()[:16]}"
     keep = None if plain else (lambda: write_whole(saved, salt.hex().encode()))
-    act_and_show([("docs.register", ["0x" + commitment.hex(), kind, keep_until])], keep=keep)
+    act_and_show([("docs.register", ["0x" + commitment.hex(), kind, keep_until])], keep=keep, dry_run=dry_run)
 
 
 def _type_of(words: Words, kind: str) -> int:
-    if kind.isascii() and kind.isdecimal():
-        return int(kind)
-    found = words.client.call("voting_policies")["value"]
-    for row in found:
-        if row["name"] == kind:
-            return int(row["type"])
-    names = ", ".join(str(row["name"]) for row in found)
+    if kind.strip().isdecimal():
+        return read_number(kind)
+    types = {row["name"]: int(row["type"]) for row in words.client.call("voting_policies")["value"]}
+    if name := find_name(kind, types):
+        return types[name]
+    names = ", ".join(types)
     raise Failure(
         "There is no such type of proposal.", f"there are: {names}.", "name one of them", "cli.nothing"
     )

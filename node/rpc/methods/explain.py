@@ -34,7 +34,7 @@ from protocol.addresses import format_address, format_tx_id, parse_address
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import Value
-from protocol.contracts import auth, sched
+from protocol.contracts import NEWEST, auth, sched
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.vm.contract import Capability, Owner, Role, Signed, System
@@ -240,7 +240,7 @@ def _explain_call(
     call: Call, before: StateReader | None, form: CallForm, at: int, receipt: Receipt
 ) -> ExplainedCall:
     registry = call.facts.registry
-    contract = registry.by_name.get(form.contract)
+    contract = (registry.at(NEWEST) or registry).by_name.get(form.contract)
     methods = () if contract is None else contract.methods
     method = next((one for one in methods if camel(one.name) == form.method), None)
     needs = [] if method is None else [_name_capability(c) for c in method.capabilities]

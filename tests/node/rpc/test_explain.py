@@ -1,5 +1,6 @@
 """`audit_explain`: who, by which authority, which rule and limit, which money, who certified."""
 
+import re
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -7,8 +8,12 @@ from pathlib import Path
 import pytest
 
 from node.cli.member.explain import describe
+from node.cli.member.member_home import Connection, MemberHome
+from node.cli.member.member_session import session
+from node.cli.member.typed import Words
 from node.cluster.founding import demo_address
 from protocol.addresses import HRP_TEST, format_address
+from tests.node.cli.member.in_process import Client
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway
 
@@ -59,13 +64,21 @@ def test_runs_of_jobs_are_explained_with_their_program_and_grant(gateway: Caller
     assert (leg["debit"], leg["credit"], leg["amount"]) == (f"{ADA}/2010/0", f"{BO}/2010/0", "100")
 
 
-def test_an_explanation_reads_as_lines(gateway: Caller) -> None:
+def test_an_explanation_reads_as_lines(
+    gateway: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    home = MemberHome(tmp_path / "home")
+    home.pin(Connection("http://127.0.0.1:1"), gateway.chain.genesis)
+    home.save_contacts({"bo": BO})
+    monkeypatch.setattr(session, "home", home)
+    words = Words(Client(gateway), home, 0, 0)  # type: ignore[arg-type]
     (run,) = gateway.call("chain_getBlock", block=5)["jobs"]
-    text = "\n".join(describe(gateway.call("audit_explain", id=run), gateway))  # type: ignore[arg-type]
-    assert "result      failed in call 0" in text and "ledger.nonneg_credit: limit" in text
+    text = "\n".join(describe(gateway.call("audit_explain", id=run), words))
+    assert "result      failed in call 0" in text
+    assert re.search(r"ledger.nonneg_credit: limit [\d,.]+ CNY, actual [\d,.]+ CNY", text)
     (tx_id,) = gateway.call("chain_getBlock", block=4)["transactions"]
-    text = "\n".join(describe(gateway.call("audit_explain", id=tx_id), gateway))  # type: ignore[arg-type]
-    assert "moved       0.07 CNY" in text and f"  debit     {BO}/2010/0, then 50,000.93" in text
+    text = "\n".join(describe(gateway.call("audit_explain", id=tx_id), words))
+    assert "moved       0.07 CNY, payment" in text and "  debit     bo, then 50,000.93 CNY" in text
 
 
 def test_what_is_no_longer_kept_is_left_open(gateway: Caller) -> None:

@@ -3,6 +3,7 @@
 import json
 import time
 from collections.abc import Iterator
+from io import StringIO
 from pathlib import Path
 
 import pytest
@@ -98,7 +99,7 @@ def test_a_crash_after_the_tombstone_leaves_something_to_destroy(gateway: Caller
 def test_registrars_share_a_pepper(
     gateway: Caller, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr("node.cli.member.papers.read_secret", lambda prompt: "370282-1990")
+    monkeypatch.setattr("sys.stdin", StringIO("370282-1990"))
     tag()
     made = capsys.readouterr().out
     pepper()
@@ -107,7 +108,7 @@ def test_registrars_share_a_pepper(
     monkeypatch.setattr("node.cli.member.papers.read_secret", lambda prompt: given)
     pepper(take=True)
     capsys.readouterr()
-    monkeypatch.setattr("node.cli.member.papers.read_secret", lambda prompt: "3702 82 1990")
+    monkeypatch.setattr("sys.stdin", StringIO("3702 82 1990"))
     tag()
     assert capsys.readouterr().out == made
     monkeypatch.setattr("node.cli.member.papers.read_secret", lambda prompt: "xyz")

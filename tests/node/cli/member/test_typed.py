@@ -8,9 +8,10 @@ from typing import Any, cast
 import msgspec
 import pytest
 
-from node.cli.member.acting import show_bound, show_field
+from node.cli.member.acting import show_bound
 from node.cli.member.member_home import MemberHome
 from node.cli.member.typed import Words, find_method, pin_program, read_digest
+from node.cli.member.value_words import show_field
 from node.cli.terminal import Exit, Failure
 from node.cluster.founding import demo_address, make_genesis, make_operators
 from node.rpc.failure import DAY_RULES, MONEY_RULES

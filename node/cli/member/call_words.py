@@ -1,0 +1,329 @@
+"""Calls and events in words: in English by the names of their schemas, in Chinese as whole sentences.
+
+A call shows all its arguments, since it is read before a signature. The sentences are in
+`chinese/contracts.toml`; what has none there, as the calls of a plugin, is written by its schema.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Final
+
+from node.books.memo_text import show_line
+from node.catalog import by_code, fill
+from node.cli.chinese.sentences import fill_gaps, join, list_gaps, load_table
+from node.cli.member.lookups import find_title, try_asking
+from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.typed import Words
+from node.cli.member.value_words import (
+    SPAN_SECONDS_MAX,
+    bare,
+    find_word,
+    name_of,
+    quote,
+    show_day,
+    show_field,
+    show_percent,
+    show_role,
+    show_value,
+)
+from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
+from node.vocabulary import reword
+from protocol import codec
+from protocol.addresses import parse_address
+from protocol.codec import Value
+from protocol.contracts.voting.records import ABSTAIN, NO, OPEN
+from protocol.errors import Rejected
+from protocol.types import Address
+from protocol.vm.contract import Contract, EventType, Method
+from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text
+from protocol.vm.program import TAG_LIST
+
+PROGRAM_DEPTH_MAX: Final = 2
+"""Programs inside of programs that are put into words; a deeper one is shown as bytes."""
+
+_PPM_PER_BP: Final = 100
+_SPANS: Final = ((86_400, "天"), (3_600, "小时"), (60, "分钟"), (1, "秒"))
+_NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
+_SUMS: Final = {
+    ("members", "feePaid"): ("amount", "The entry fee is {sum}.", "入社费为 {sum}。"),
+    ("shares", "bought"): ("paid", "The shares cost {sum}.", "股金共 {sum}。"),
+    ("savings", "moved"): ("paidOut", "You get {sum}.", "您将收到 {sum}。"),
+}
+_DAY_FIELDS: Final = ("day", "until", "until_day", "anchor_day", "holidays")
+
+
+@dataclass(frozen=True, slots=True)
+class _Piped:
+    """An argument that is known only when the program runs, such as the result of an earlier call."""
+
+    reference: Any
+
+
+def list_calls(raw: bytes) -> tuple[Value, ...]:
+    """Return the calls of a stored program."""
+    program = codec.decode(raw, len(raw))
+    calls = program[1] if isinstance(program, tuple) and len(program) == 2 else ()
+    return calls if isinstance(calls, tuple) else ()
+
+
+def unwrap(argument: Value) -> Value:
+    """Return a literal list without its tag; references stay as they are."""
+    if isinstance(argument, tuple) and argument[:1] == (TAG_LIST,):
+        return tuple([unwrap(item) for item in argument[1:]])
+    return argument
+
+
+def describe_call(call: Value, words: Words, signer: Address | None = None, depth: int = 0) -> str:
+    """Write a call on one line; what is not known here is written as plain values.
+
+    Args:
+        signer: who reads it; a sentence names the account that acts only when it is another.
+        depth: how many programs stand around it.
+    """
+    match call:
+        case (0, _, _, terms):
+            return _say_condition(plain_json(terms))
+        case (int(contract_id), int(method_id), _, tuple(arguments)):
+            found = known_contracts().methods.get((contract_id, method_id))
+            if found is None or len(found[1].arguments) != len(arguments):
+                return f"{contract_id}.{method_id} {plain_json(arguments)}"
+        case _:
+            return str(plain_json(call))
+    contract, method = found
+    values, hrp = dict[str, Any](), session.home.chain().hrp
+    for field, argument in zip(method.arguments, arguments, strict=True):
+        value = unwrap(argument)
+        is_literal = field.kind.holds(value) and not (isinstance(argument, tuple) and value is argument)
+        values[camel(field.name)] = (
+            kind_json(field.kind, value, hrp) if is_literal else _Piped(plain_json(value))
+        )
+    return _describe(contract, method, values, words, signer, depth)
+
+
+def describe_told_call(call: dict[str, Any], words: Words) -> str:
+    """Write a call that JSON-RPC has told by name."""
+    if (call["contract"], call["method"]) == ("kernel", "assert"):
+        return _say_condition(call["arguments"])
+    contract, given = known_contracts().by_name.get(call["contract"]), call["arguments"]
+    method = (
+        next((m for m in contract.methods if camel(m.name) == call["method"]), None) if contract else None
+    )
+    if contract is None or method is None or not isinstance(given, dict):
+        return f"{call['contract']}.{call['method']} {given}"
+    values = dict(given)
+    for field in method.arguments:
+        key = camel(field.name)
+        try:
+            kind_value(field.kind, given[key], session.home.chain().hrp, key)
+        except (Rejected, KeyError):
+            values[key] = _Piped(given.get(key))
+    return _describe(contract, method, values, words, None, 0)
+
+
+def _say_condition(terms: Any) -> str:
+    return say("kernel.assert {terms}", "核对一项条件：{terms}。", terms=terms)
+
+
+def _describe(
+    contract: Contract,
+    method: Method,
+    values: dict[str, Any],
+    words: Words,
+    signer: Address | None,
+    depth: int,
+) -> str:
+    record = _Record(values, words, words.find_currency(method.arguments, values), depth)
+    sentence = _find_sentence("calls", contract.name, method.name)
+    if sentence is None:
+        return f"{contract.name}.{method.name}: {record.list_fields(method.arguments)}"
+    told, said = list_gaps(sentence), record.fill(sentence, method.arguments)
+    name = method.arguments[method.owner_at].name if method.owner_at >= 0 else ""
+    if name not in told and isinstance(address := values.get(camel(name)), str):
+        if (owner := parse_address(address)[1]) != signer:
+            said = join("由", name_of(owner), said)
+        told.append(name)
+    if not words.has_currencies():
+        told.append("asset")
+    rest = [f for f in method.arguments if f.name not in told and values[camel(f.name)] not in _NOTHING]
+    return f"{said}。{record.list_fields(rest)}。" if rest else f"{said}。"
+
+
+def describe_event(event: dict[str, Any], words: Words, time: int | None = None) -> str:
+    """Write an event on one line, with names for addresses and amounts as people read them.
+
+    Args:
+        time: when it happened, Unix seconds; just now without it.
+    """
+    declared, values = _find_event(event), event["fields"]
+    if declared is None or not isinstance(values, dict):
+        return f"{event['contract']}.{event['event']} {values}"
+    name = f"{event['contract']}.{declared.name}"
+    if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
+        return ballot
+    asset = words.find_currency(declared.fields, values)
+    if sentence := _find_sentence("events", event["contract"], _find_case(name, values) or declared.name):
+        return _Record(values, words, asset).fill(sentence, declared.fields).removesuffix("。") + "。"
+    shown = [
+        show_field(f, values, words, asset) for f in declared.fields if values[camel(f.name)] is not None
+    ]
+    return f"{name}: {', '.join(shown)}"
+
+
+def _find_case(event: str, values: dict[str, Any]) -> str | None:
+    """Name the sentence for a usual case of an event, where it has one of its own."""
+    match event, values:
+        case "savings.moved", {"paidIn": "0"}:
+            return "moved-out"
+        case "savings.moved", {"paidOut": "0"}:
+            return "moved-in"
+        case "voting.changed", {"state": state} if state == OPEN:
+            return "changed-open"
+    return None
+
+
+def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | None:
+    """Write what is no choice: the contract books a sealed ballot as abstain, and a ranking as yes."""
+    proposal = {} if cast["choice"] == NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
+    if proposal and proposal["kind"] != "program":
+        return say(
+            "voting.cast: proposal {proposal}, member {member}, a paper",
+            "{member} 号社员已对 {proposal} 号提案投票。",
+            **cast,
+        )
+    if proposal and proposal["policy"]["sealed"] and cast["choice"] == ABSTAIN and time < proposal["ends"]:
+        return say(
+            "voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}",
+            "{member} 号社员已对 {proposal} 号提案投密封票，还没有计票。",
+            **cast,
+        )
+    return None
+
+
+def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
+    """Say from the events of a trial what is paid where the call names no amount, as for shares."""
+    for event in events:
+        if (found := _SUMS.get((event["contract"], event["event"]))) and (declared := _find_event(event)):
+            key, english, chinese = found
+            if minor := int(event["fields"][key]):
+                asset = words.find_currency(declared.fields, event["fields"])
+                yield say(english, chinese, sum=words.show_amount(minor, asset))
+
+
+def _find_event(event: dict[str, Any]) -> EventType | None:
+    contract = known_contracts().by_name.get(event["contract"])
+    return next((e for e in contract.events if camel(e.name) == event["event"]), None) if contract else None
+
+
+def say_code(code: int) -> str:
+    """Return the sentence for the code of a failure, with its number."""
+    what = fill(by_code(code), session.terminal.language, {}).what
+    return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
+
+
+def _find_sentence(part: str, contract: str, name: str) -> str | None:
+    return load_table("contracts")[part].get(contract, {}).get(name) if is_chinese() else None
+
+
+@dataclass(frozen=True, slots=True)
+class _Record:
+    """The values of one call or event, as JSON-RPC writes them, and the asset that its amounts are of."""
+
+    values: dict[str, Any]
+    words: Words
+    asset: int | None
+    depth: int = 0
+
+    def fill(self, sentence: str, fields: Sequence[Field]) -> str:
+        """Put the fields that a sentence names into it."""
+        gaps = list_gaps(sentence)
+        shown = {field.name: self._show(field) for field in fields if field.name in gaps}
+        if "code" in shown:
+            shown["code"] = say_code(self.values["code"])
+        return fill_gaps(sentence, shown)
+
+    def list_fields(self, fields: Sequence[Field]) -> str:
+        """Write fields, each after its name."""
+        if not is_chinese():
+            return ", ".join(f"{_name_field(field)} {self._show(field)}" for field in fields)
+        names = load_table("contracts")["fields"]
+        return "，".join(f"{reword(names.get(f.name, f.name))}：{self._show(f)}" for f in fields)
+
+    def _show(self, field: Field) -> str:
+        kind, key = bare(field.kind), camel(field.name)
+        match kind, value := self.values[key]:
+            case _, _Piped(reference):
+                return say("{reference}", "前一步的结果", reference=reference)
+            case Many(kind=inner), list():
+                items = [replace(self, values={**self.values, key: item}) for item in value]
+                shown = [item._show(Field(field.name, inner)) for item in items]
+                return ("、".join(shown) or "无") if is_chinese() else f"[{', '.join(shown)}]"
+            case Fields(fields=fields), dict():
+                inside = replace(self, values=value, asset=value.get("asset", self.asset))
+                return say("({fields})", "（{fields}）", fields=inside.list_fields(fields))
+            case Integer() as integer, int():
+                said = find_word(field, self.values) or self._show_number(field.name, integer.name, value)
+            case Data(name=name), str() if name.startswith("program"):
+                said = self._show_program(from_hex(value))
+            case Text(name=name), str() if is_chinese():
+                said = show_role(value) if name == "role" else quote(value)
+            case _, list() if kind.name == "policy" and is_chinese():
+                said = _say_policy(value)
+            case _:
+                said = None
+        return said or show_value(kind, value, self.words, self.asset)
+
+    def _show_number(self, name: str, kind: str, number: int) -> str | None:
+        if name.endswith("_bp"):
+            return show_percent(number * _PPM_PER_BP)
+        if name.endswith("_ppm") or "ppm" in kind:
+            return show_percent(number)
+        if name in _DAY_FIELDS and kind == "u32":
+            return show_day(number) if number else say("-", "无")
+        if name in ("year", "class") and kind != "share class":
+            return str(number)
+        title = find_title(self.words.client, kind, number)
+        if not is_chinese():
+            return f"{number} {quote(title)}" if title else None
+        if kind == "seconds" and number <= SPAN_SECONDS_MAX:
+            return (
+                next(f"{number // size:,} {unit}" for size, unit in _SPANS if number % size == 0)
+                if number
+                else "无"
+            )
+        called = load_table("contracts")["kinds"].get(kind)
+        return (
+            None if called is None else fill_gaps(called, {"": str(number)}) + (quote(title) if title else "")
+        )
+
+    def _show_program(self, raw: bytes) -> str | None:
+        if not raw:
+            return say("-", "无")
+        try:
+            calls = list_calls(raw) if self.depth < PROGRAM_DEPTH_MAX else ()
+        except Rejected:
+            return None
+        said = [describe_call(call, self.words, depth=self.depth + 1) for call in calls]
+        return "".join(said).removesuffix("。") if is_chinese() or not said else f"({'; '.join(said)})"
+
+
+def _name_field(field: Field) -> str:
+    return field.name.removesuffix("_bp").removesuffix("_ppm").replace("_", " ")
+
+
+def _say_policy(tree: Any) -> str:
+    """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
+    match tree:
+        case [1, [[0, str(key), 1]]]:
+            return f"只认密钥 {show_line(key[:10])}……"
+        case [int(threshold), list(leaves)]:
+            return f"签名满 {threshold} 份有效（{'、'.join(map(_say_policy, leaves))}）"
+        case [0, str(key), int(weight)]:
+            return f"密钥 {show_line(key[:10])}……算 {weight} 份"
+        case [1, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
+            return join(name_of(Address(from_hex(address))), f"算 {weight} 份")
+        case [2, str(role), int(weight)]:
+            return f"{show_role(role)}算 {weight} 份"
+        case [3, threshold, leaves, int(weight)]:
+            return f"{_say_policy([threshold, leaves])}算 {weight} 份"
+    return repr(tree)

@@ -1,0 +1,63 @@
+"""What a number in a call or an event stands for: the name of a fund or a product, and its currency.
+
+The node is believed here, so a name is always shown beside its number. What it does not tell is left out.
+"""
+
+from collections.abc import Sequence
+from typing import Any, Final
+
+from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Failure
+from protocol.vm.kinds import Field
+
+_RECORDS: Final = {
+    "fund": ("treasury_fund", "fund"),
+    "line": ("treasury_line", "line"),
+    "loan": ("lending_loan", "loan"),
+    "loan product": ("lending_product", "product"),
+    "proposal": ("voting_proposal", "proposal"),
+    "proposal type": ("voting_policy", "type"),
+    "savings account": ("savings_account", "account"),
+    "savings product": ("savings_product", "product"),
+    "share class": ("shares_class", "class"),
+}
+"""By the name of a kind: the query for its record, and the parameter of that."""
+_PARENTS: Final = {"line": "fund", "loan": "loan product", "savings account": "savings product"}
+"""Whose record has the currency of one that has none."""
+_NAMELESS: Final = ("loan", "savings account")
+
+
+def try_asking(client: RpcClient, method: str, **params: Any) -> dict[str, Any]:
+    """Return an answer, or an empty one: what is done must be told also when the node says no more."""
+    try:
+        return dict(client.call(method, **params))
+    except Failure:
+        return {}
+
+
+def find_title(client: RpcClient, kind: str, number: int) -> str:
+    """Return what the thing of a number is called; empty when it has no name."""
+    record = {} if kind in _NAMELESS else _find_record(client, kind, number)
+    return str(record.get("name") or record.get("title") or "")
+
+
+def find_currency(client: RpcClient, fields: Sequence[Field], values: dict[str, Any]) -> int | None:
+    """Return the asset of the first account, loan, product or fund among the values of a record."""
+    is_piece = all(isinstance(values.get(name), int) for name in ("loan", "piece"))
+    if is_piece and any(field.name == "amount" for field in fields):  # so much of a collateral
+        pieces = try_asking(client, "security_collateral", loan=values["loan"]).get("value", ())
+        return next((int(row["asset"]) for row in pieces if row["piece"] == values["piece"]), None)
+    for field in fields:
+        record = _find_record(client, field.kind.name, values.get(field.name))
+        if record and (parent := _PARENTS.get(field.kind.name)):
+            record = _find_record(client, parent, record[_RECORDS[parent][1]])
+        if "asset" in record:
+            return int(record["asset"])
+    return None
+
+
+def _find_record(client: RpcClient, kind: str, number: object) -> dict[str, Any]:
+    if kind not in _RECORDS or not isinstance(number, int):
+        return {}
+    query, parameter = _RECORDS[kind]
+    return try_asking(client, query, **{parameter: number}).get("value") or {}

@@ -1,0 +1,41 @@
+"""Ask for a national number. Nobody sees it, and a wrong one lets somebody join twice or blocks another."""
+
+import re
+import sys
+from typing import Final
+
+from node.catalog import label_of
+from node.cli.member.member_session import say, session
+from node.cli.terminal import Exit, Failure
+from node.wallet.vault import plain_number
+
+_RESIDENT: Final = r"[1-8][0-9]{5}(19|20)[0-9]{9}[0-9X]"
+"""The number of a resident of China (GB 11643): place, day of birth, a count, and the check digit."""
+
+
+def ask_national_number() -> str:
+    """Read the number: twice and unseen on a terminal, else one line of standard input.
+
+    Raises:
+        Failure: the two differ, or the number has a check digit that does not fit.
+    """
+    if sys.stdin.isatty():
+        number = plain_number(session.terminal.secret("national number: "))
+        if plain_number(session.terminal.secret("again: ")) != number:
+            raise _mistyped(say("the two numbers differ.", "两次输入的号码不一样。"))
+    else:
+        number = plain_number(sys.stdin.readline())
+    if re.fullmatch(_RESIDENT, number) and not _has_check_digit(number):
+        raise _mistyped(say("its last digit does not fit the others.", "最后一位和前面的数字对不上。"))
+    return number
+
+
+def _has_check_digit(number: str) -> bool:
+    """Check by ISO 7064, MOD 11-2."""
+    return sum("0123456789X".index(digit) << place for place, digit in enumerate(reversed(number))) % 11 == 1
+
+
+def _mistyped(why: str) -> Failure:
+    return Failure(
+        "No tag was made.", why, "type it as it stands on the paper", label_of("papers.number"), Exit.USAGE
+    )

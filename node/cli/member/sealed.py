@@ -1,0 +1,231 @@
+"""Sealed ballots: sealing one, and seeing to it that it is opened in time.
+
+Choice and salt are on disk before anything is sent. Beside them lies a reminder, by which any later command
+opens the ballot once the vote has ended: the member agrees to that when he seals it.
+"""
+
+import re
+import secrets
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Final
+
+import msgspec
+
+from node.books.schedule_form import write_appointment
+from node.cli.member.acting import Actor, act, describe_receipt, open_actor, open_words, show_receipt
+from node.cli.member.member_home import REMINDERS
+from node.cli.member.member_session import say, session
+from node.cli.member.typed import make_call
+from node.cli.member.value_words import quote
+from node.cli.member.vote_words import CHOICES, compute_closing
+from node.cli.terminal import Exit, Failure, slug_of
+from node.errors import OperationError, disk_errors
+from node.files import write_whole
+from node.typed_input import fold_name, read_json_file, read_text_file
+from protocol.contracts.voting.ballots import compute_commitment
+from protocol.contracts.voting.records import ABSTAIN, NO, YES
+
+_NUMBERS: Final = {"yes": YES, "no": NO, "abstain": ABSTAIN}
+_BALLOT: Final = r"(yes|no|abstain)\s+([0-9a-f]{64})"
+
+
+class Reminder(msgspec.Struct, frozen=True):
+    """Which key shall open the ballot of which account, and from when on, in Unix seconds."""
+
+    key: str
+    account: str
+    proposal: int
+    opens: int
+
+
+def read_choice(text: str) -> str:
+    """Return yes, no or abstain for what was typed in either language, or as the number of the choice.
+
+    Raises:
+        Failure: it is none of them.
+    """
+    for choice, chinese in CHOICES.items():
+        if fold_name(text) in (choice, chinese, str(_NUMBERS[choice])):
+            return choice
+    raise Failure("This is no ballot.", f"{text[:20]!r}.", "say yes, no or abstain", "cli.usage", Exit.USAGE)
+
+
+def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
+    """Leave a sealed ballot. Any command on this machine opens it after the vote; a calendar file says when.
+
+    Args:
+        proposal: Its number.
+        choice: yes, no or abstain.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    choice, actor, salt = read_choice(choice), open_actor(), secrets.token_bytes(32)
+    words, found = actor.words, actor.client.call("gov_get", proposal=proposal)
+    member, file = words.member(actor.account), _ballot_file(actor, proposal)
+    commitment = compute_commitment(actor.genesis.compute_hash(), proposal, member, _NUMBERS[choice], salt)
+    opens, closes, calendar = found["ends"], compute_closing(found), file.with_suffix(".ics")
+    told = {"n": proposal, "title": quote(found["title"]), "en": choice, "zh": CHOICES[choice]}
+
+    def keep() -> None:
+        ballots = [*_load_ballots(file), (choice, salt.hex())]
+        task = say(
+            "Open your ballot on {title}: coop vote open {n}", "请拆封{title}的票：coop vote open {n}", **told
+        )
+        appointment = write_appointment(f"{file.name}@{actor.genesis.name}", task, opens, closes, words.now)
+        with disk_errors("member.disk", "save the file"):
+            write_whole(file, "".join(f"{' '.join(ballot)}\n" for ballot in ballots).encode())
+            write_whole(calendar, appointment.encode())
+            _reminder_of(file).parent.mkdir(exist_ok=True)
+            write_whole(
+                _reminder_of(file), msgspec.json.encode(Reminder(actor.name, actor.account, proposal, opens))
+            )
+
+    said = say(
+        "Seal {en} on proposal {n} {title}. After the vote this machine opens it, for all to see.",
+        "将对 {n} 号提案{title}密封一张{zh}票。截止后本机会拆封公开，不是无记名投票。",
+        **told,
+    )
+    call = make_call("voting.commit", actor.address, proposal, commitment)
+    receipt = act(actor, (call,), dry_run=dry_run, keep=keep, said=said)
+    if dry_run:
+        show_receipt(receipt, words)
+        return
+    then = say(
+        "It counts only if it is opened from {opens} to {closes}.\n"
+        "  Any coop command on this machine does it then, or: coop vote open {n}\n"
+        "  For your calendar: {file}",
+        "须在 {opens} 至 {closes} 拆封，不拆封不计赞成或反对。\n"
+        "  到时在本机输入任何 coop 命令都会拆封，例如：coop vote open {n}\n  日历提醒：{file}",
+        opens=words.show_time(opens),
+        closes=words.show_time(closes),
+        file=calendar,
+        n=proposal,
+    )
+    session.terminal.show(
+        {**receipt, "openFrom": opens, "openUntil": closes, "calendar": str(calendar)},
+        lambda: "\n".join([*describe_receipt(receipt, words), then]),
+    )
+
+
+def open_ballot(proposal: int, /, *, dry_run: bool = False) -> None:
+    """Open your sealed ballot, once the vote has ended.
+
+    Args:
+        proposal: Its number.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    opened = _ballot_file(actor, proposal).with_suffix(".opened")
+    if opened.exists():
+        session.terminal.note(say("Your ballot is open already.", "您的票已经拆封。"))
+        show_receipt(read_json_file(opened, dict[str, Any]), actor.words)
+    else:
+        show_receipt(_reveal(actor, proposal, dry_run=dry_run), actor.words)
+
+
+def _reveal(actor: Actor, proposal: int, *, dry_run: bool = False) -> dict[str, Any]:
+    """Open a ballot, and keep the receipt for whoever asks to open it later."""
+    file = _ballot_file(actor, proposal)
+    refused = Failure(
+        "Your ballot cannot be opened here.",
+        f"this machine has sealed none for proposal {proposal}.",
+        "open it where you sealed it",
+        "cli.nothing",
+    )
+    for choice, salt in reversed(_load_ballots(file)):  # The newest may never have reached the chain.
+        call = make_call("voting.reveal", actor.address, proposal, _NUMBERS[choice], bytes.fromhex(salt))
+        try:
+            receipt = act(actor, (call,), dry_run=dry_run)
+        except Failure as failure:
+            if slug_of(failure) != "voting.other_ballot":
+                raise
+            refused = failure
+        else:
+            if not dry_run:
+                write_whole(file.with_suffix(".opened"), msgspec.json.encode(receipt))
+                _reminder_of(file).unlink(missing_ok=True)
+            return receipt
+    raise refused
+
+
+def open_due_ballots() -> None:
+    """Open the ballots of this folder whose vote has ended. It never makes the command fail that it joins."""
+    now = None
+    for path in sorted((session.home.path / REMINDERS).glob("*.json")):
+        try:
+            reminder = read_json_file(path, Reminder)
+            now = now or _read_now()
+            if reminder.opens <= now and (said := _follow(reminder, path)):
+                session.terminal.note(said)
+        except (Failure, OperationError, OSError) as failure:
+            session.terminal.note(
+                say(
+                    "A sealed ballot waits ({name}): {why}",
+                    "还有一张密封票等待拆封（{name}）：{why}",
+                    name=path.stem,
+                    why=session.terminal.translate(getattr(failure, "what", str(failure))),
+                )
+            )
+            if isinstance(failure, Failure) and failure.code in (Exit.UNREACHABLE, Exit.UNKNOWN):
+                return
+
+
+def _read_now() -> int:
+    genesis = session.home.chain().genesis
+    return open_words(session.client(), genesis).now if genesis.is_dev else int(time.time())
+
+
+def _follow(reminder: Reminder, path: Path) -> str:
+    """Open one ballot if that can be done; returns what the member should know."""
+    client, number, key = session.client(), reminder.proposal, _choose_key(reminder)
+    words, found = open_words(client, session.home.chain().genesis), client.call("gov_get", proposal=number)
+    told = {"n": number, "key": key, "closes": words.show_time(compute_closing(found))}
+    if found["state"] != "open" or words.now >= compute_closing(found):
+        path.unlink(missing_ok=True)
+        return say(
+            "This machine did not open the ballot of {key} on proposal {n}; the time ended on {closes}.",
+            "本机没有拆封 {key} 对 {n} 号提案的票，已在 {closes} 截止。",
+            **told,
+        )
+    if session.home.keyring.entry(key).encrypted:
+        task = say(
+            "The sealed ballot of {key} must be opened before {closes}: coop --as {key} vote open {n}",
+            "{key} 的密封票须在 {closes} 之前拆封：coop --as {key} vote open {n}",
+            **told,
+        )
+        if not sys.stdin.isatty() or session.acts_as not in (None, key) or session.terminal.json:
+            return task
+        session.terminal.note(task)  # It says why a passphrase is asked for.
+    with session.aside(key, reminder.account):
+        actor = open_actor()
+        if not actor.client.call("gov_getVote", proposal=number, address=actor.account)["isSealed"]:
+            path.unlink(missing_ok=True)
+            return ""
+        _reveal(actor, number)
+    return say(
+        "Opened the sealed ballot of {key} on proposal {n}.", "已拆封 {key} 对 {n} 号提案的票。", **told
+    )
+
+
+def _choose_key(reminder: Reminder) -> str:
+    """Return the key that sealed a ballot, unless the member acts with another one of that account now."""
+    with suppress(Failure):  # No key is named, and there are several.
+        key, address = session.me()
+        if session.home.write_address(address) == reminder.account:
+            return key
+    return reminder.key
+
+
+def _ballot_file(actor: Actor, proposal: int) -> Path:
+    return session.home.path / f"ballot-{actor.address.hex()[:16]}-{proposal}"
+
+
+def _reminder_of(ballot: Path) -> Path:
+    return ballot.parent / REMINDERS / f"{ballot.name}.json"
+
+
+def _load_ballots(file: Path) -> list[tuple[str, str]]:
+    """Return choice and salt of each ballot that was sealed, the oldest first."""
+    return re.findall(_BALLOT, read_text_file(file)) if file.exists() else []

@@ -1,0 +1,116 @@
+"""Values of contracts as people read them: names for addresses, amounts, times, per cent, words."""
+
+from typing import Any, Final
+
+from node.books.memo_text import show_line, show_memo
+from node.cli.chinese.sentences import load_table
+from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.typed import Words, read_words, words_of
+from node.rpc.values import AMOUNT_NAMES, camel
+from node.vocabulary import reword
+from protocol.addresses import parse_address
+from protocol.codec import Value
+from protocol.money import date_from_days
+from protocol.types import Address
+from protocol.vm.kinds import Data, Field, Integer, Kind, Maybe
+
+DIGESTS: Final = frozenset({"hash", "public key", "tag"})
+SPAN_SECONDS_MAX: Final = 10**9
+"""Seconds above this are a time since 1970."""
+PPM_PER_PERCENT: Final = 10_000
+
+
+def show_field(field: Field, values: dict[str, Any], words: Words, asset_number: Value) -> str:
+    """Write a field of a record with its name, and a number by what its schema says that it means.
+
+    Args:
+        values: the whole record: which contract a method is of stands beside it.
+    """
+    value = find_word(field, values) or show_value(field.kind, values[camel(field.name)], words, asset_number)
+    return f"{field.name.replace('_', ' ')} {value}"
+
+
+def find_word(field: Field, values: dict[str, Any]) -> str | None:
+    """Return the word for a number in a record, where the schemas have one."""
+    value, contracts = values[camel(field.name)], known_contracts()
+    if type(value) is not int or not isinstance(kind := bare(field.kind), Integer):
+        return None
+    if field.name == "contract" and value in contracts.by_id:
+        return contracts.by_id[value].name
+    if field.name == "method" and (found := contracts.methods.get((values.get("contract", 0), value))):
+        return found[1].name
+    word = read_words(field.doc).get(value) or words_of(kind).get(value)
+    if not is_chinese():
+        return word
+    table = load_table("contracts")["words"]
+    keys = (f"{field.name} {value}", f"{kind.name}: {word}", word)
+    return next((reword(table[key]) for key in keys if key in table), word)
+
+
+def bare(kind: Kind) -> Kind:
+    """Return the kind that a value has when it is not nil."""
+    return kind.kind if isinstance(kind, Maybe) else kind
+
+
+def show_value(kind: Kind, value: Any, words: Words, asset_number: Value = None) -> str:
+    """Write a value of JSON-RPC as people read it."""
+    kind = bare(kind)
+    if value is None:
+        return say("-", "无")
+    if kind.name in AMOUNT_NAMES:
+        return words.show_amount(int(value), asset_number)
+    if isinstance(kind, Data) and kind.name == "address":
+        return name_of(parse_address(str(value))[1])
+    if kind.name == "asset":
+        return asset.symbol if (asset := words.asset(value)).number == value else str(value)
+    if kind.name == "seconds" and isinstance(value, int) and value > SPAN_SECONDS_MAX:
+        return words.show_time(value)
+    if kind.name == "memo":
+        return show_memo(bytes.fromhex(value[2:]), say("(private memo)", "（私密附言）"))
+    if isinstance(kind, Data):
+        return _shorten(value) if kind.name in DIGESTS else show_bytes(bytes.fromhex(value[2:]))
+    if isinstance(value, bool):
+        return say("yes", "是") if value else say("no", "否")
+    if isinstance(value, int):
+        return find_word(Field("value", kind), {"value": value}) or f"{value:,}"
+    return show_line(str(value))
+
+
+def name_of(address: Address) -> str:
+    """Return what to call an address: a contact, a contract, or the short form."""
+    contract = next((known.name for known in known_contracts().contracts if known.address == address), None)
+    if contract is None:
+        return session.home.name_of(address)
+    return say("the contract {name}", "本社（{name}）", name=contract)
+
+
+def show_bytes(raw: bytes) -> str:
+    """Write bytes as text when that is what they are, else as the beginning of their hex."""
+    text = raw.decode(errors="surrogateescape")
+    return text if text and text.isprintable() else _shorten("0x" + raw.hex())
+
+
+def _shorten(digits: str) -> str:
+    return digits if len(digits) <= 20 else digits[:10] + say("...", "……")
+
+
+def quote(text: str) -> str:
+    """Write a name or a title in quotation marks."""
+    return say('"{text}"', "“{text}”", text=show_line(text))
+
+
+def show_percent(ppm: int) -> str:
+    """Write parts of a million in per cent, with two decimals and all that are needed beyond."""
+    whole, part = divmod(ppm, PPM_PER_PERCENT)
+    return f"{whole:,}." + f"{part:04}".rstrip("0").ljust(2, "0") + say(" %", "%")
+
+
+def show_day(day: int) -> str:
+    """Write a day since 1970 as it stands in a sentence."""
+    year, month, of_month = date_from_days(day)
+    return say("{y}-{m:02}-{d:02}", "{y}年{m}月{d}日", y=year, m=month, d=of_month)
+
+
+def show_role(role: str) -> str:
+    """Write an office; one that the co-op has made up keeps its name."""
+    return load_table("contracts")["roles"].get(role, quote(role)) if is_chinese() else show_line(role)

@@ -265,6 +265,8 @@ class _Record:
                 said = find_word(field, self.values) or self._show_number(field.name, integer.name, value)
             case Data(name=name), str() if name.startswith("program"):
                 said = self._show_program(from_hex(value))
+            case Data(name="public key"), str():
+                said = value  # Whole: another key with the same beginning is quickly made.
             case Text(name=name), str() if is_chinese():
                 said = show_role(value) if name == "role" else quote(value)
             case _, list() if kind.name == "policy" and is_chinese():
@@ -315,11 +317,11 @@ def _say_policy(tree: Any) -> str:
     """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
     match tree:
         case [1, [[0, str(key), 1]]]:
-            return f"只认密钥 {show_line(key[:10])}……"
+            return f"只认密钥 {show_line(key)}"
         case [int(threshold), list(leaves)]:
             return f"签名满 {threshold} 份有效（{'、'.join(map(_say_policy, leaves))}）"
         case [0, str(key), int(weight)]:
-            return f"密钥 {show_line(key[:10])}……算 {weight} 份"
+            return f"密钥 {show_line(key)} 算 {weight} 份"
         case [1, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
             return join(name_of(Address(from_hex(address))), f"算 {weight} 份")
         case [2, str(role), int(weight)]:

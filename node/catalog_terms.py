@@ -8,6 +8,8 @@ TERMS_SENTENCES: Final = (
     ("line {} has a sign that is not UTF-8", "第 {} 行有不是 UTF-8 的字符"),
     ("save it again as UTF-8", "请另存为 UTF-8 编码"),
     ("it is not said what the account shall do", "没有写明这个账号要做什么"),
+    ("all rules of this software run or are decided", "这个软件里的规则都已生效或已通过"),
+    ("proposal {} asks for the same", "提案 {} 的内容与这项相同"),
     ("it has no type, or no title", "缺少类型或标题"),
     ("Nothing was decided", "没有作出任何决定"),
     ("This cannot be decided", "这些内容还不能用来决定"),

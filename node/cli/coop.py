@@ -61,6 +61,7 @@ COMMANDS = {
     "query": "calls:query_contract",
     "recover": "recovery:recover_app",
     "request": "paying:request_payment",
+    "rules": "rules:rules_app",
     "savings": "savings:savings_app",
     "shares": "membership:shares_app",
     "sponsor": "sponsors:sponsor_app",

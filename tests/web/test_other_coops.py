@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from node.cluster import founding as first_block
 from node.cluster import village as demo
 from node.cluster.founding import demo_address
 from tests.cluster.real_cluster import coop, coopd, wait_until
@@ -58,5 +59,21 @@ def test_a_board_admits_where_the_rules_do_not(laptop, tmp_path, monkeypatch):
         village.let_in(dan, "dan").click("The desk", "Admit")
         dan.sign(f"Admit member {member}")
         dan.see("The counter is free")
+    finally:
+        village.net.stop()
+
+
+def test_members_read_what_newer_rules_change(phone, tmp_path, monkeypatch):
+    monkeypatch.setattr(first_block, "NEWEST", first_block.NEWEST[:1])
+    ada = phone()
+    village = Village(tmp_path / "ln", nodes=1)
+    try:
+        village.coop("bo", "rules", "propose")
+        village.let_in(ada, "ada").go("decide")
+        ada.see("Savings: version 2 of the rules", "A term deposit keeps its rate until its end")
+        ada.go("settings")
+        ada.click("中文")
+        ada.go("decide")
+        ada.see("定期存款到期前利率不变")
     finally:
         village.net.stop()

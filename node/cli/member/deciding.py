@@ -196,12 +196,17 @@ def find_vote(words: Words, decisions: list[Decision]) -> str:
     Raises:
         Failure: none can.
     """
-    needed = {(int(step.contract.id), step.method.id) for found in decisions for step in found.steps}
+    steps = [step for found in decisions for step in found.steps]
+    return find_vote_for(words, {(step.contract.id, step.method.id): step.name for step in steps})
+
+
+def find_vote_for(words: Words, needed: Mapping[tuple[int, int], str]) -> str:
+    """Do as `find_vote` for the names of some (contract, method)."""
     for row in words.client.call("voting_policies")["value"]:
         methods = ask(words.client, "voting_policy", type=row["type"])["methods"]
-        if needed <= {(one["contract"], one["method"]) for one in methods}:
+        if needed.keys() <= {(one["contract"], one["method"]) for one in methods}:
             return str(row["type"])
-    names = ", ".join(sorted({step.name for found in decisions for step in found.steps}))
+    names = ", ".join(sorted(needed.values()))
     raise _refused(f"no type of votes can decide all of it: {names}", "name fewer things in one proposal")
 
 

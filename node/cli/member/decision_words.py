@@ -5,9 +5,10 @@ from typing import Any, Final
 from node.books.memo_text import show_line
 from node.cli.member.call_words import describe_call, list_calls, unwrap
 from node.cli.member.existing import open_coop
-from node.cli.member.member_session import known_contracts, session
+from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.typed import Words
 from node.cli.member.value_words import quote
+from node.rule_changes import explain_upgrade, format_changes
 from node.terms.decision import Decision, recognise
 from node.terms.form import Form, Terms
 from node.terms.forms import FORMS
@@ -25,7 +26,8 @@ def describe_program(raw: bytes, words: Words) -> list[str]:
     """Write what a stored program does: of a decision with many values those that differ, else the call."""
     lines = []
     for call in list_calls(raw):
-        lines += _describe_named(call, words) or [describe_call(call, words)]
+        changes = format_changes(explain_upgrade(call), say)
+        lines += changes or _describe_named(call, words) or [describe_call(call, words)]
     return [f"  {show_line(line)}" for line in lines]
 
 

@@ -1,4 +1,4 @@
-"""`coopd contract`: the contracts that plugins bring: what is here, whether it conforms, and what is decided.
+"""`coopd contract`: versions of builtins and plugins: what is here, whether it conforms, and what is decided.
 
 A plugin is loaded by naming it in the settings (`plugins`); a vote names its fingerprint, which `ls` shows.
 """
@@ -12,7 +12,7 @@ from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from protocol.vm.contract import Contract
 
-contract_app = App(name="contract", help="Contracts that plugins bring.")
+contract_app = App(name="contract", help="Newer rules of this software, and contracts that plugins bring.")
 
 
 @contract_app.command(name="check")
@@ -62,6 +62,16 @@ def contract_ls(*, builtin: bool = False) -> None:
         for r in rows
     ]
     session.terminal.show(rows, "\n".join(lines) or "no plugins: name them in the settings, plugins = [...]")
+
+
+@contract_app.command(name="newer")
+def contract_newer() -> None:
+    """Show which newer rules this software has, and what they change."""
+    from node.cli.operator.place import find_place
+    from node.rule_changes import list_newer, report_newer
+
+    found, terminal = list_newer(find_place().client().call), session.terminal
+    terminal.show(*report_newer(found, lambda en, zh: zh if terminal.language == "zh" else en))
 
 
 @contract_app.command(name="decide")
@@ -137,15 +147,21 @@ def contract_installed(number: int, version: int, /) -> None:
         fingerprint, _ = _find(config.plugins, number, version)
         key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
         address = address_of_key(key.public_key)
-        receipt = send_call(
-            client_of(config),
-            genesis,
-            address,
-            registry.CONTRACT,
-            "installed",
-            (address, key.public_key, number, version, fingerprint),
-            lambda tx, key=key: sign_transaction(genesis, tx, key),  # type: ignore[misc]
-        )
+        try:
+            receipt = send_call(
+                client_of(config),
+                genesis,
+                address,
+                registry.CONTRACT,
+                "installed",
+                (address, key.public_key, number, version, fingerprint),
+                lambda tx, key=key: sign_transaction(genesis, tx, key),  # type: ignore[misc]
+            )
+        except Failure:
+            # Nodes say it by themselves of a builtin, so it may run already.
+            receipt = client_of(config).call("registry_versions")
+            if {"contract": number, "version": version} not in receipt["value"]:
+                raise
         said.append({"operator": config.operator, "height": receipt["height"]})
     session.terminal.show(said, "\n".join(f"{one['operator']} has it" for one in said))
 

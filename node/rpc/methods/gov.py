@@ -15,6 +15,7 @@ from node.rpc.methods.books import RecordProof, prove_record
 from node.rpc.methods.params import AddressParam, At, Params
 from node.rpc.service import Call
 from node.rpc.values import camel, kind_json, read_address, to_hex
+from node.rule_changes import explain_upgrade
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
@@ -126,6 +127,7 @@ class ProposalForm(Form):
     `signers` are the members who have signed for it, as its policy may ask before it is discussed; `ends` of
     a draft is until when. `objections` are those of members who would stop what has passed. `calls`
     are the program by name, `words` the memo with which it was proposed, `credits` what each member spreads.
+    `changes` has, for each call that takes newer rules, a heading and what they change, by language.
     """
 
     height: int
@@ -155,6 +157,7 @@ class ProposalForm(Form):
     calls: list[CallForm]
     words: str | None
     credits: int | None
+    changes: list[list[dict[str, str]]]
 
 
 class VoteForm(Form):
@@ -255,7 +258,15 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
         _find_words(call, params.proposal, proposal),
         credits,
+        _list_changes(raw),
     )
+
+
+def _list_changes(raw: bytes) -> list[list[dict[str, str]]]:
+    match codec.decode(raw, len(raw)) if raw else None:
+        case (_, tuple(calls)):
+            return [[saying._asdict() for saying in explain_upgrade(made)] for made in calls]
+    return []
 
 
 def _find_words(call: Call, number: int, proposal: v.Proposal) -> str | None:

@@ -19,9 +19,13 @@ from node.rpc.methods.books import (
 )
 from node.rpc.methods.params import AddressParam, At, Limit, Number, Params
 from node.rpc.service import Call
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.savings.rates import find_fixed, get_rates
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     ADDRESS_OF,
+    FIXED_RATES_VERSION,
+    ID,
     NO_ACCOUNT,
     SAVINGS,
     TERM,
@@ -66,7 +70,10 @@ class SavingsExportParams(Params):
 
 
 class SavingsForm(Form):
-    """A savings account; `interest` is earned and not credited yet, `free` is neither locked nor waits."""
+    """A savings account; `interest` is earned and not credited yet, `free` is neither locked nor waits.
+
+    `rates` are what it earns today, ppm a year for each band; `isRateFixed`: they stay until it matures.
+    """
 
     account: int
     product: int
@@ -81,6 +88,8 @@ class SavingsForm(Form):
     notice_day: int | None
     opened: int
     matures: int | None
+    rates: list[int]
+    is_rate_fixed: bool
 
 
 class SavingsRead(Form):
@@ -101,14 +110,16 @@ async def get_savings_of(call: Call, params: SavingsParams) -> SavingsRead:
         member = call.member_of(view, params.address)
         rows = answer_query(state, seconds, "savings", "accounts", (member,), None, offset)
         assert type(rows) is tuple, "it is a list"
-        shown = [_show(view, row) for row in rows]
+        shown = [_show(view, row, compute_day(seconds, offset)) for row in rows]
     return SavingsRead(height, compute_day(seconds, offset), member, shown)
 
 
-def _show(view: View, row: Any) -> SavingsForm:
+def _show(view: View, row: Any, today: int) -> SavingsForm:
     number, _, product_number, _, _, locked, notice, notice_day, opened, matures, *_ = row
     balance, waiting, interest = row[-3:]
     product = get_product(view, product_number)
+    is_fixed = today < matures and dict(get_versions(view)).get(ID, 1) >= FIXED_RATES_VERSION
+    kept = find_fixed(view, number, get_savings(view, number)) if is_fixed else None
     return SavingsForm(
         number,
         product_number,
@@ -123,6 +134,8 @@ def _show(view: View, row: Any) -> SavingsForm:
         notice_day if notice else None,
         opened,
         matures or None,
+        list(kept.rates if kept else get_rates(view, product_number)),
+        is_fixed,
     )
 
 

@@ -49,7 +49,7 @@ const terms = ({ rates, termDays, noticeDays, monthly }) =>
     .join(' · ');
 
 function holding(
-  { account, productName, balance, interest, free, locked, notice, noticeDay, matures },
+  { account, productName, balance, interest, free, locked, notice, noticeDay, matures, rates, isRateFixed },
   product,
   lines,
 ) {
@@ -65,7 +65,8 @@ function holding(
   return card(
     productName,
     figure(t('saved'), balance),
-    hint(terms(product)),
+    hint(terms({ ...product, rates })),
+    matures && hint(isRateFixed ? t('rateFixed') : t('rateMoves')),
     lines.length > 1 && steps(t('balance'), lines, me.coop.time),
     facts(
       [t('earned'), sum(interest)],

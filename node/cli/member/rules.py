@@ -1,0 +1,63 @@
+"""`coop rules`: the newer rules that this software has, and one proposal that takes them all."""
+
+from cyclopts import App
+
+from node.cli.member.acting import act, open_actor, show_receipt
+from node.cli.member.deciding import find_vote_for
+from node.cli.member.decision_words import describe_program
+from node.cli.member.member_session import say, session
+from node.cli.member.typed import make_call, pin_program
+from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Failure
+from node.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
+from protocol.contracts.voting.hearings import NO_DOCUMENT
+
+rules_app = App(name="rules", help="Newer rules that this software has: see them, put them to the vote.")
+
+
+@rules_app.default
+def show() -> None:
+    """Show which newer rules this software has, and what they change."""
+    session.terminal.show(*report_newer(list_newer(session.client().call), say))
+
+
+@rules_app.command
+def propose(*, dry_run: bool = False) -> None:
+    """Put all newer rules to the members' vote.
+
+    Args:
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    wanted = [one.contract for one in list_newer(actor.client.call) if not one.is_decided]
+    if not wanted:
+        raise Failure(
+            "Nothing was proposed.",
+            "all rules of this software run or are decided.",
+            "see: coop rules",
+            "cli.nothing",
+        )
+    program = pin_program(tuple(map(make_upgrade, wanted)))
+    _check_not_proposed(actor.client, program)
+    kind = int(find_vote_for(actor.words, {UPGRADE: "registry.upgrade"}))
+    subjects = say(", ", "、").join([say(*SUBJECTS[one.name]).lower() for one in wanted])
+    title = say("New rules for {subjects}", "新规则：{subjects}", subjects=subjects)
+    session.terminal.note("\n".join([title, *describe_program(program, actor.words)]))
+    call = make_call("voting.propose", actor.address, kind, title, NO_DOCUMENT, program)
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
+
+
+def _check_not_proposed(client: RpcClient, program: bytes) -> None:
+    for state in ("draft", "open", "passed"):
+        after = 0
+        while after is not None:
+            page = client.call("gov_list", state=state, after=after)
+            for number in [row["proposal"] for row in page["items"]]:
+                if client.call("voting_program", proposal=number)["value"] == "0x" + program.hex():
+                    raise Failure(
+                        "Nothing was proposed.",
+                        f"proposal {number} asks for the same.",
+                        f"see: coop vote show {number}",
+                        "cli.nothing",
+                    )
+            after = page["next"]

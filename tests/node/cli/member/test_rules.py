@@ -1,0 +1,85 @@
+"""`coop rules`: newer rules are shown and proposed in plain words, and validators say that they have them."""
+
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from node.announcer import make_announcement
+from node.cli.member import rules, votes
+from node.cli.member.member_session import session
+from node.cli.terminal import Failure, Terminal
+from node.cluster import founding
+from node.rule_changes import UPGRADE, explain_upgrade, explain_version, list_newer, make_upgrade
+from protocol.contracts import LATER_VERSIONS
+from protocol.contracts.savings.contract import VERSION_2
+from protocol.params import UPGRADE_RETRY_SECONDS
+from tests.node.cli.member.in_process import open_session
+from tests.node.small_chain import SmallChain
+
+
+@pytest.fixture
+def chain(
+    request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[SmallChain]:
+    """A chain that began with some versions: a village, or one with a plain board."""
+    versions, is_village = request.param
+    monkeypatch.setattr(founding, "NEWEST", versions)
+    founded = SmallChain(tmp_path / "store", (int(time.time()) - 60) * 1_000, spare=1, is_village=is_village)
+    founded.commit_later(1)
+    for _ in open_session(founded, tmp_path / "home", monkeypatch):
+        yield founded
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("chain", [((), True)], indirect=True)
+def test_members_read_what_changes(
+    chain: SmallChain, language: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    session.terminal = Terminal(yes=True, language=language)
+    wanted = [getattr(one, language) for later in LATER_VERSIONS for one in explain_version(later)]
+    for command in (rules.show, rules.propose, lambda: votes.show(1)):
+        command()
+        said = "".join(capsys.readouterr())
+        assert [line for line in wanted if line not in said] == []
+    changes = session.client().call("gov_get", proposal=1)["changes"]
+    assert sorted(one[language] for call in changes for one in call) == sorted(wanted)
+    with pytest.raises(Failure) as refused:
+        rules.propose()
+    assert refused.value.why == "proposal 1 asks for the same."
+
+
+@pytest.mark.parametrize("chain", [(founding.NEWEST, True)], indirect=True)
+def test_a_new_chain_has_nothing_to_decide(chain: SmallChain, capsys: pytest.CaptureFixture[str]) -> None:
+    rules.show()
+    assert "runs the newest rules" in capsys.readouterr().out
+    with pytest.raises(Failure, match="Nothing was proposed"):
+        rules.propose()
+
+
+@pytest.mark.parametrize("chain", [((), False)], indirect=True)
+def test_another_fingerprint_gets_neither_our_words_nor_our_signature(chain: SmallChain) -> None:
+    strange = (*UPGRADE, 0, (VERSION_2.id, 2, bytes(32), "", 0))
+    assert explain_upgrade(make_upgrade(VERSION_2)) and not explain_upgrade(strange)
+    chain.commit(chain.sign_as_board(strange))
+    assert session.client().call("registry_upgrades")["value"]
+    assert make_announcement(chain.executor, chain.operators[0].node_key, int(time.time())) is None
+
+
+@pytest.mark.parametrize("chain", [((), False)], indirect=True)
+def test_each_validator_says_once_that_it_has_what_is_decided(chain: SmallChain) -> None:
+    chain.commit(
+        chain.sign_as_board((*UPGRADE, 0, (VERSION_2.id, 2, VERSION_2.compute_fingerprint(), "", 0)))
+    )
+    assert [one.contract for one in list_newer(session.client().call) if one.is_decided] == [VERSION_2]
+    *validators, spare = [one.node_key for one in chain.operators]
+    now = int(time.time())
+    assert make_announcement(chain.executor, spare, now) is None
+    for key in validators[:2]:
+        signed = make_announcement(chain.executor, key, now)
+        assert signed is not None
+        chain.commit(signed)
+        assert make_announcement(chain.executor, key, now) is None
+    chain.commit_later(UPGRADE_RETRY_SECONDS)
+    assert session.client().call("registry_versions")["value"] == [{"contract": VERSION_2.id, "version": 2}]

@@ -124,6 +124,12 @@ def test_exports_hold_the_same_rows(gateway: Caller) -> None:
     assert gateway.call("audit_export", format="qif", address=ADA)["code"] == -32602
 
 
+def test_an_export_is_the_same_in_many_turns(gateway: Caller, monkeypatch: pytest.MonkeyPatch) -> None:
+    whole = gateway.call("audit_export", format="csv", address=ADA)
+    monkeypatch.setattr(books, "ROWS_A_TURN", 2)
+    assert gateway.call("audit_export", format="csv", address=ADA) == whole
+
+
 def test_an_export_has_a_limit_that_is_told(gateway: Caller, monkeypatch: pytest.MonkeyPatch) -> None:
     total = gateway.call("member_getStatement", address=ADA)["rowsTotal"]
     monkeypatch.setattr(books, "EXPORT_ROWS_MAX", total)

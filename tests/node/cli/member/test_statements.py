@@ -107,6 +107,11 @@ def test_a_page_that_begins_between_equal_payments_has_the_right_memo(run: Run) 
     assert run(show_statement, limit=4).splitlines()[-1].endswith(MEMOS[1])
 
 
+def test_the_page_gets_each_memo_of_equal_payments(gateway: Caller) -> None:
+    items = gateway.call("member_getActivity", address=format_address(BO, HRP_TEST), limit=5)["items"]
+    assert [item["words"] for item in items] == ["rent", None, None, MEMOS[1], "seeds"]
+
+
 def test_a_public_memo_is_read_by_its_transaction(run: Run, gateway: Caller) -> None:
     assert run(memos.read, "0x" + gateway.chain.store.tx_ids(2)[0].hex()).splitlines() == MEMOS[:2]
 

@@ -9,7 +9,7 @@ messages take one apart, field by field, with bounds. It is the only file that i
 """
 
 import unicodedata
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Final, NoReturn, TypeAlias, TypeVar
 
 import msgpack
@@ -24,6 +24,14 @@ _T = TypeVar("_T")
 
 INT_MIN: Final = -(1 << 63)
 INT_MAX: Final = (1 << 64) - 1
+
+SMALL_BYTES: Final = 512
+"""msgpack reserves room for an array when it reads its length. Lengths that nothing follows cost little in so
+few bytes; more are gone through first."""
+
+_UNPACKER_DEPTH: Final = 1_024
+_ARRAY_HEADS: Final = frozenset((*range(0x90, 0xA0), 0xDC, 0xDD))
+_MAP_HEADS: Final = frozenset((*range(0x80, 0x90), 0xDE, 0xDF))
 
 # Unicode 3.2 data is frozen in every Python version, so normalisation by it is the same on all nodes.
 _UNICODE: Final = unicodedata.ucd_3_2_0
@@ -45,12 +53,13 @@ def encode(value: Value) -> bytes:
     return packed
 
 
-def decode(data: bytes, size_bytes_max: int) -> Value:
+def decode(data: bytes, size_bytes_max: int, values_max: int = INT_MAX) -> Value:
     """Decode canonical bytes.
 
     Args:
         data: the whole record, nothing after it.
         size_bytes_max: limit that the caller's kind of record has.
+        values_max: likewise, arrays counted too. Work goes by values, and one byte can be one.
 
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED` (not MessagePack, forbidden type, too deep, too wide) or
@@ -58,12 +67,12 @@ def decode(data: bytes, size_bytes_max: int) -> Value:
 
     Cost: about 2 us for a transaction of 240 bytes.
     """
-    value = decode_unchecked(data, size_bytes_max)
+    value = decode_unchecked(data, size_bytes_max, values_max)
     check_items((value,), 0)
     return value
 
 
-def decode_unchecked(data: bytes, size_bytes_max: int) -> Value:
+def decode_unchecked(data: bytes, size_bytes_max: int, values_max: int = INT_MAX) -> Value:
     """Decode as `decode` does, without the walk that finds floats and too much depth.
 
     For a caller that checks the type of every field itself, and gives those of any type to `check_items`.
@@ -71,13 +80,17 @@ def decode_unchecked(data: bytes, size_bytes_max: int) -> Value:
     size = len(data)
     if size > size_bytes_max:
         raise Rejected(Code.TOO_LARGE, f"{size} bytes, limit {size_bytes_max}")
+    if size > values_max:
+        _walk(data, values_max)
     try:
+        if SMALL_BYTES < size <= values_max:
+            _make_unpacker(data).skip()
         value = msgpack.unpackb(
             data,
             use_list=False,
             object_pairs_hook=_refuse_map,
             ext_hook=_refuse_ext,
-            max_array_len=DECODE_LIST_ITEMS_MAX,
+            max_array_len=size if size < DECODE_LIST_ITEMS_MAX else DECODE_LIST_ITEMS_MAX,
             max_map_len=0,
             max_ext_len=0,
         )
@@ -86,11 +99,32 @@ def decode_unchecked(data: bytes, size_bytes_max: int) -> Value:
     except Rejected:
         raise
     except Exception as failure:  # msgpack raises many kinds; none of them may leave this function
-        raise Rejected(Code.MALFORMED, f"not canonical MessagePack: {type(failure).__name__}") from None
+        _walk(data, values_max)
+        raise _explain(type(failure)) from None
     if canonical != data:
         check_items((value,), 0)  # a short float is malformed, not misspelt
         raise Rejected(Code.NOT_CANONICAL, "bytes differ from the canonical spelling of their value")
     return value  # type: ignore[no-any-return]
+
+
+def open_message(
+    data: bytes, name: str, version: int, bounds: Mapping[int, tuple[int, int]]
+) -> tuple[int, "Reader"]:
+    """Decode the array `(version, kind, field, ...)`; return its kind, and a reader of its fields.
+
+    Version and kind are read before all else: the array is short, and each of the three takes one byte.
+
+    Args:
+        bounds: most bytes and most values of each kind.
+
+    Raises:
+        Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
+    """
+    if len(data) < 3 or not 0x92 <= data[0] <= 0x9F or data[1] != version or data[2] not in bounds:
+        raise Rejected(Code.MALFORMED, f"{name}: of no kind that version {version} has")
+    fields = Reader(decode(data, *bounds[data[2]]), name)
+    fields.any()
+    return fields.uint(7), fields
 
 
 def decode_own(data: bytes) -> Value:
@@ -228,6 +262,59 @@ def check_items(items: tuple[object, ...], depth: int) -> None:
             check_items(item, depth + 1)  # type: ignore[arg-type]
         elif kind is float:
             raise Rejected(Code.MALFORMED, "floating point number")
+
+
+def _walk(data: bytes, values_max: int) -> None:
+    """Count the values without building an array; refuse too many, and the first that cannot be read.
+
+    Receipts quote why a stored program is refused, so each fault has the name that `unpackb` gives it.
+    """
+    unpacker = _make_unpacker(data)
+    values, left = 1, 1
+    outer: list[int] = []
+    try:
+        while left:
+            left -= 1
+            head = data[unpacker.tell()]
+            if head in _ARRAY_HEADS:
+                outer.append(left)
+                left = unpacker.read_array_header()
+                values += left
+                if len(outer) > _UNPACKER_DEPTH:
+                    raise _explain(msgpack.StackError)
+                if left > DECODE_LIST_ITEMS_MAX:
+                    raise _explain(ValueError)
+                if values > values_max:
+                    raise Rejected(Code.MALFORMED, f"more than {values_max} values")
+            elif head in _MAP_HEADS and len(outer) == _UNPACKER_DEPTH:
+                unpacker.read_map_header()
+                raise _explain(msgpack.StackError)
+            else:
+                unpacker.unpack()
+            while outer and not left:
+                left = outer.pop()
+    except Rejected:
+        raise
+    except (IndexError, msgpack.OutOfData):
+        raise _explain(ValueError) from None
+    except Exception as failure:
+        raise _explain(type(failure)) from None
+
+
+def _make_unpacker(data: bytes) -> msgpack.Unpacker:
+    unpacker = msgpack.Unpacker(
+        max_buffer_size=len(data) + 1,
+        object_pairs_hook=_refuse_map,
+        ext_hook=_refuse_ext,
+        max_map_len=0,
+        max_ext_len=0,
+    )
+    unpacker.feed(data)
+    return unpacker
+
+
+def _explain(fault: type[Exception]) -> Rejected:
+    return Rejected(Code.MALFORMED, f"not canonical MessagePack: {fault.__name__}")
 
 
 def _refuse_map(pairs: object) -> NoReturn:

@@ -19,6 +19,7 @@ from protocol.params import INT64_MAX, VALIDATORS_MAX
 from protocol.types import BlockId, EpochNumber, Hash32, Height, Signature, View
 
 CERTIFICATE_BYTES_MAX = 16 * 1024
+CERTIFICATE_VALUES_MAX = 8 + VALIDATORS_MAX
 UNSIGNED = Signature(b"")
 
 
@@ -198,7 +199,7 @@ def decode_certificate(data: bytes) -> Certificate:
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
-    return read_certificate(codec.decode(data, CERTIFICATE_BYTES_MAX))
+    return read_certificate(codec.decode(data, CERTIFICATE_BYTES_MAX, CERTIFICATE_VALUES_MAX))
 
 
 def check_certificate(

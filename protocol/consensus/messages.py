@@ -49,8 +49,12 @@ MESSAGE_BYTES_MAX: Final = BLOCK_BYTES_MAX + 64 * 1024
 
 BEAT_COUNTER_BITS: Final = 48
 
-BUNDLE_VOTES_MAX: Final = 4 * VALIDATORS_MAX
+BUNDLE_VOTES_EACH: Final = 4
+BUNDLE_VOTES_MAX: Final = BUNDLE_VOTES_EACH * VALIDATORS_MAX
 """Both votes of every validator in two rounds: the asker's and ours."""
+
+MESSAGE_VALUES_MAX: Final = 9 * BUNDLE_VOTES_MAX + 2 * VALIDATORS_MAX + 35
+"""The fullest bundle: nine values a vote, and a proposal with two proofs. A block is one value."""
 
 
 class MessageKind(IntEnum):
@@ -67,6 +71,18 @@ class MessageKind(IntEnum):
     POLKA_SHOWN = 16
     BFT_STATUS = 17
     VOTE_BUNDLE = 18
+
+
+_WITH_BLOCK: Final = (
+    MessageKind.PROPOSAL,
+    MessageKind.DECIDED,
+    MessageKind.POLKA_SHOWN,
+    MessageKind.VOTE_BUNDLE,
+)
+_BOUNDS: Final = {
+    int(kind): (MESSAGE_BYTES_MAX if kind in _WITH_BLOCK else codec.SMALL_BYTES, MESSAGE_VALUES_MAX)
+    for kind in MessageKind
+}
 
 
 class Step(IntEnum):
@@ -379,6 +395,8 @@ def list_signature_checks(
         case PolkaShown():
             return _certificate_checks(message.polka.votes, message.polka.valid_view, record, genesis_hash)
         case VoteBundle():
+            if len(message.votes) > BUNDLE_VOTES_EACH * len(record.validators):
+                raise Rejected(Code.BAD_SIG, "vote bundle: more votes than two rounds have")
             parts: list[Message] = [*message.votes]
             if message.proposal is not None:
                 parts.append(message.proposal)
@@ -514,13 +532,8 @@ def decode_message(data: bytes, decode_block: Callable[[bytes], Block]) -> Messa
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`, and what `decode_block` raises.
     """
-    fields = Reader(codec.decode(data, MESSAGE_BYTES_MAX), "consensus message")
-    fields.integer(MESSAGE_VERSION, MESSAGE_VERSION)
-    number = fields.integer(MessageKind.PROPOSAL, MessageKind.VOTE_BUNDLE)
-    kind = next((kind for kind in MessageKind if kind == number), None)
-    if kind is None:
-        raise Rejected(Code.MALFORMED, f"consensus message: no kind {number}")
-    message = _read_message(kind, fields, decode_block)
+    kind, fields = codec.open_message(data, "consensus message", MESSAGE_VERSION, _BOUNDS)
+    message = _read_message(MessageKind(kind), fields, decode_block)
     fields.end()
     return message
 

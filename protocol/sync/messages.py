@@ -21,6 +21,7 @@ RANGE_BYTES_MAX: Final = 4 * 1024 * 1024
 """A range ends before the block that would exceed this; the first block always goes, whatever its size."""
 
 SYNC_BYTES_MAX: Final = BLOCK_BYTES_MAX + RANGE_BLOCKS_MAX * (CERTIFICATE_BYTES_MAX + 64)
+SYNC_VALUES_MAX: Final = 4 + 3 * RANGE_BLOCKS_MAX
 
 
 class SyncKind(IntEnum):
@@ -30,6 +31,12 @@ class SyncKind(IntEnum):
     STATUS = 2
     GET_BLOCKS = 3
     BLOCKS = 4
+
+
+_BOUNDS: Final = {
+    int(kind): (SYNC_BYTES_MAX if kind is SyncKind.BLOCKS else codec.SMALL_BYTES, SYNC_VALUES_MAX)
+    for kind in SyncKind
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,9 +109,8 @@ def decode_sync(data: bytes) -> SyncMessage:
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
-    fields = Reader(codec.decode(data, SYNC_BYTES_MAX), "sync message")
-    fields.integer(SYNC_VERSION, SYNC_VERSION)
-    message = _read(SyncKind(fields.integer(SyncKind.GET_STATUS, SyncKind.BLOCKS)), fields)
+    kind, fields = codec.open_message(data, "sync message", SYNC_VERSION, _BOUNDS)
+    message = _read(SyncKind(kind), fields)
     fields.end()
     return message
 

@@ -57,10 +57,13 @@ ROW_WEIGHT: Final = 64
 CHUNK_BYTES_MAX: Final = PAGE_ENTRIES_MAX * (ROW_WEIGHT + STATE_KEY_BYTES_MAX + STATE_VALUE_BYTES_MAX)
 """The largest chunk: a page is never cut, however heavy."""
 
+CHUNK_VALUES_MAX: Final = 1 + 3 * (CHUNK_WEIGHT_MAX // ROW_WEIGHT)
+
 CHUNKS_MAX: Final = DECODE_LIST_ITEMS_MAX
 """Chunks of one snapshot: 4 GiB of state at the least."""
 
 MANIFEST_BYTES_MAX: Final = 512 + 48 * CHUNKS_MAX
+MANIFEST_VALUES_MAX: Final = 9 + 4 * CHUNKS_MAX
 ANCHOR_EPOCHS_MAX: Final = 10_000
 ANCHOR_BYTES_MAX: Final = 64 * 1024 * 1024
 
@@ -204,7 +207,7 @@ def decode_manifest(data: bytes) -> Manifest:
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
-    fields = Reader(codec.decode(data, MANIFEST_BYTES_MAX), "manifest", 8)
+    fields = Reader(codec.decode(data, MANIFEST_BYTES_MAX, MANIFEST_VALUES_MAX), "manifest", 8)
     fields.integer(SNAPSHOT_VERSION, SNAPSHOT_VERSION)
     return Manifest(
         Hash32(fields.data(32)),
@@ -345,7 +348,7 @@ def check_chunk(data: bytes, path: bytes, digest: Hash32, tree_bits: int) -> tup
 
     Cost: about 4 us a row.
     """
-    decoded = codec.decode(data, CHUNK_BYTES_MAX)
+    decoded = codec.decode(data, CHUNK_BYTES_MAX, CHUNK_VALUES_MAX)
     pairs = Reader((decoded,), "chunk", 1).records(DECODE_LIST_ITEMS_MAX, _read_row)
     rows = [make_row(key, value) for key, value in pairs]
     last = b""

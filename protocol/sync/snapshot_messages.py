@@ -10,10 +10,15 @@ from typing import Final, TypeAlias, assert_never
 
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
-from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, Certificate, read_certificate
+from protocol.chain.certificate import (
+    CERTIFICATE_BYTES_MAX,
+    CERTIFICATE_VALUES_MAX,
+    Certificate,
+    read_certificate,
+)
 from protocol.chain.validators import EPOCH_BYTES_MAX
 from protocol.codec import Reader, Value
-from protocol.params import INT64_MAX, UINT32_MAX
+from protocol.params import INT64_MAX, UINT32_MAX, VALIDATORS_MAX
 from protocol.sync.snapshot import (
     CHUNK_BYTES_MAX,
     MANIFEST_BYTES_MAX,
@@ -34,6 +39,8 @@ SNAPSHOT_MESSAGE_BYTES_MAX: Final = 1_024 + max(
     EPOCHS_A_PAGE_MAX * (HEADER_BYTES_MAX + CERTIFICATE_BYTES_MAX + EPOCH_BYTES_MAX),
     CHUNK_BYTES_MAX,
 )
+SNAPSHOT_VALUES_MAX: Final = 5 + EPOCHS_A_PAGE_MAX * (9 + CERTIFICATE_VALUES_MAX + 4 * VALIDATORS_MAX)
+"""The fullest page of seals; a manifest or chunk is one value."""
 
 
 class SnapshotKind(IntEnum):
@@ -45,6 +52,13 @@ class SnapshotKind(IntEnum):
     EPOCHS = 4
     GET_CHUNK = 5
     CHUNK = 6
+
+
+_ANSWERS: Final = (SnapshotKind.OFFER, SnapshotKind.EPOCHS, SnapshotKind.CHUNK)
+_BOUNDS: Final = {
+    int(kind): (SNAPSHOT_MESSAGE_BYTES_MAX if kind in _ANSWERS else codec.SMALL_BYTES, SNAPSHOT_VALUES_MAX)
+    for kind in SnapshotKind
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,9 +148,8 @@ def decode_snapshot_message(data: bytes) -> SnapshotMessage:
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
-    fields = Reader(codec.decode(data, SNAPSHOT_MESSAGE_BYTES_MAX), "snapshot message")
-    fields.integer(SNAPSHOT_WIRE_VERSION, SNAPSHOT_WIRE_VERSION)
-    message = _read(SnapshotKind(fields.integer(SnapshotKind.GET_OFFER, SnapshotKind.CHUNK)), fields)
+    kind, fields = codec.open_message(data, "snapshot message", SNAPSHOT_WIRE_VERSION, _BOUNDS)
+    message = _read(SnapshotKind(kind), fields)
     fields.end()
     return message
 

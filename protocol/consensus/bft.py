@@ -16,8 +16,8 @@ What is here beyond the paper, because the paper leaves it to a gossip that deli
         votes are never early, and nothing is early across a seal. Others keep the proposal until they get
         there. If its parent loses, the proposal is nobody's, and its author is silent in that round (B6).
     B7  A block that was built late is proposed even when we have prevoted nil: others may still wait for it.
-    B8  When no block can get a polka any more, nil is precommitted at once. The wait for precommits is never
-        shortened: a decision may be on its way.
+    B8  When no block can get a polka any more, nil is precommitted at once. The wait for precommits is not
+        shortened while a decision may be on its way.
     B9  f + 1 validators in later rounds take us to the least of these, however far it is (`rounds.py`).
     Status: everybody says regularly where it is and what it has; others send what it lacks, the newest polka
     above all. After it the next proposer who is correct knows every lock of a correct node.
@@ -29,6 +29,9 @@ Departures from the paper:
     - A block is executed before it is prevoted or precommitted; a proposal or polka waits for that.
     - On an idle chain the first round does not time out: the wait begins when something waits to be put into
       a block, when a proposal is there, or when f + 1 others vote.
+    - A proposer whose link is lost is not waited for, and its round ends with a quorum of nil precommits.
+      Only in its first round of a height, as others may hand its proposal on; only while at most f are lost.
+    - A proposal that came in time is not given up because we are slow to execute it.
     - Block time against the own clock (B10) is the business of those who execute.
 
 It does not know other epochs, buffers for later heights or block sync (`engine.py`), nor clocks and disks.
@@ -78,7 +81,7 @@ from protocol.consensus.polka import Polka, list_votes
 from protocol.consensus.promises import FIRST_VIEW, Promises
 from protocol.consensus.rounds import is_near
 from protocol.consensus.safety import BftSafety
-from protocol.consensus.timeouts import Timeouts, TimerKey, TimerKind, compute_round_ms
+from protocol.consensus.timeouts import ROUND_MS_MAX, Timeouts, TimerKey, TimerKind, compute_round_ms
 from protocol.consensus.timers import Timers
 from protocol.consensus.votes import is_decision
 from protocol.params import HEARTBEAT_BLOCK_SECONDS
@@ -106,6 +109,7 @@ class Bft:
         "_height",
         "_is_awake",
         "_is_decided",
+        "_lost",
         "_out",
         "_own",
         "_parent_id",
@@ -137,6 +141,7 @@ class Bft:
         self._exchange = Exchange(record.number, len(record.validators), own)
         self._timers = Timers(record.number)
         self._out: list[Effect] = []
+        self._lost: list[int] = []
         self._begin_height(height, parent_id)
 
     def _begin_height(self, height: Height, parent_id: BlockId) -> None:
@@ -247,6 +252,15 @@ class Bft:
     def wake(self) -> list[Effect]:
         """Begin the wait for a proposal: something waits to be put into a block."""
         self._wake()
+        if self._is_deserted():
+            self._react()
+        return self._take()
+
+    def lose(self, node_keys: frozenset[bytes]) -> list[Effect]:
+        """Take note of all nodes whose link is lost."""
+        lost = [index for index, one in enumerate(self._record.validators) if one.node_key in node_keys]
+        self._lost = lost if len(lost) < self._heard.rounds.blocking else []
+        self._react()
         return self._take()
 
     def built(self, height: Height, view: View, block: Block) -> list[Effect]:
@@ -317,7 +331,11 @@ class Bft:
     def _on_round_timer(self, kind: TimerKind) -> None:
         match kind:
             case TimerKind.PROPOSE:
-                if self._phase is Phase.PROPOSE:
+                is_executing = self._phase is Phase.PROPOSE and self._view in self._heard.proposals
+                if is_executing and kind not in self._waited:
+                    self._waited.add(kind)
+                    self._set_timer(kind, ROUND_MS_MAX)
+                elif self._phase is Phase.PROPOSE:
                     self._say_prevote(None, None)
             case TimerKind.PREVOTE:
                 if self._phase is Phase.PREVOTE:
@@ -418,7 +436,11 @@ class Bft:
     def _react(self) -> None:
         """Apply the rules until none applies."""
         while not self._is_decided and (
-            self._try_decide() or self._try_skip() or self._try_prevote() or self._try_precommit()
+            self._try_decide()
+            or self._try_skip()
+            or self._try_prevote()
+            or self._try_precommit()
+            or self._try_pass_over()
         ):
             pass
         if not self._is_decided:
@@ -474,6 +496,21 @@ class Bft:
             self._say_precommit(None)
             return True
         return has_moved
+
+    def _try_pass_over(self) -> bool:
+        """Do at once what the timers would do in the round of a proposer that is lost."""
+        if not self._is_deserted() or not self._is_awake:
+            return False
+        if self._phase is Phase.PROPOSE and self._view not in self._heard.proposals:
+            self._say_prevote(None, None)
+        elif self._phase is Phase.PRECOMMIT and self._heard.rounds.is_void(self._view):
+            self._begin_view(View(self._view + 1))
+        else:
+            return False
+        return True
+
+    def _is_deserted(self) -> bool:
+        return self.leader in self._lost and self._view < len(self._record.validators)
 
     def _follow_newest(self) -> bool:
         """Stand on the newest polka once its block is executed; propose it if it is still our turn."""

@@ -24,6 +24,7 @@ from protocol.consensus.inputs import (
     BlockCommitted,
     HandOverAsked,
     Input,
+    LinksLost,
     Received,
     Released,
     Start,
@@ -48,7 +49,7 @@ BUFFER_HEIGHTS: Final = 2
 """Heights above the undecided one whose proposals and votes wait for it (M9)."""
 
 BUFFER_MESSAGES_MAX: Final = 64
-"""Messages that wait for one of these heights; of each validator one proposal at most."""
+"""Messages of one validator that wait for one of these heights; one proposal at most."""
 
 SYNC_LAG_HEIGHTS: Final = 2
 """A validator this far above us makes us ask for block sync; below that, decisions come by themselves."""
@@ -76,6 +77,7 @@ class Consensus:
         "_height",
         "_is_held",
         "_is_started",
+        "_lost",
         "_own_key",
         "_record",
         "_restored",
@@ -104,6 +106,7 @@ class Consensus:
         self._sync_target = height
         self._is_started = False
         self._is_held = False
+        self._lost: frozenset[bytes] = frozenset()
 
     # --- what the outside may look at
 
@@ -142,6 +145,11 @@ class Consensus:
         """Return the engine of the epoch, to look at."""
         return self._engine
 
+    @property
+    def timeouts(self) -> Timeouts:
+        """Return the profile of timers."""
+        return self._timeouts
+
     # --- the one door
 
     def step(self, event: Input) -> list[Effect]:
@@ -160,6 +168,9 @@ class Consensus:
             was_held, self._is_held = self._is_held, False
             return self._begin(self._restored) if was_held else []
         engine = self._engine
+        if isinstance(event, LinksLost):
+            self._lost = event.node_keys
+            return engine.lose(self._lost) if isinstance(engine, Bft) else []
         if engine is None:
             return []
         match event:
@@ -217,7 +228,7 @@ class Consensus:
                 bft = self._engine = Bft(
                     self._genesis_hash, self._record, own, self.height, self._block_id, self._timeouts
                 )
-                return bft.start(restored)
+                return bft.start(restored) + bft.lose(self._lost)
             case _:
                 assert_never(self._record.engine)
 
@@ -277,7 +288,7 @@ class Consensus:
         waiting = self._buffers.setdefault(height, [])
         if isinstance(message, Proposal):
             waiting[:] = [w for w in waiting if not (w[0] == sender and isinstance(w[1], Proposal))]
-        if len(waiting) < BUFFER_MESSAGES_MAX:
+        if sum(1 for other, _ in waiting if other == sender) < BUFFER_MESSAGES_MAX:
             waiting.append((sender, message))
 
     def _replay(self) -> list[Effect]:

@@ -137,6 +137,13 @@ class WorkWaiting:
     """
 
 
+@dataclass(frozen=True, slots=True)
+class LinksLost:
+    """These are all nodes whose link is lost, or about to be cut. Right or wrong, it only shortens waits."""
+
+    node_keys: frozenset[bytes]
+
+
 Input: TypeAlias = (
     Start
     | Released
@@ -147,4 +154,5 @@ Input: TypeAlias = (
     | BlockCommitted
     | HandOverAsked
     | WorkWaiting
+    | LinksLost
 )

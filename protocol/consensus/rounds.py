@@ -134,6 +134,10 @@ class Rounds:
         gone = {validator for validator, newest in self._newest.items() if newest > view}
         return len(voters | gone) >= self._quorum
 
+    def is_void(self, view: View) -> bool:
+        """Tell whether a quorum precommitted nil, so that the round can decide nothing."""
+        return sum(vote.block_id is None for vote in self.get(view).precommits.values()) >= self._quorum
+
     def is_hopeless(self, view: View) -> bool:
         """Tell whether the prevotes that are still to come can make no polka for any block (B8)."""
         prevotes = self.get(view).prevotes.values()

@@ -35,6 +35,7 @@ class Faults:
         mute: nodes that never build a block, also in calm, whatever office they hold.
         rotten: nodes whose disks lose bits when they crash.
         rot: of a crash of such a node, that a stored block is damaged; an eighth of it, the safety record.
+        with_links: nodes are told whose link is lost, rightly or not.
     """
 
     nodes: int
@@ -69,6 +70,7 @@ class Faults:
     mute: frozenset[int] = frozenset()
     rotten: frozenset[int] = frozenset()
     rot: float = 0.0
+    with_links: bool = False
 
 
 class Plan(StrEnum):
@@ -94,6 +96,7 @@ def draw_faults(seed: int, random: Random, nodes: int | None = None, plan: Plan 
         case _:
             faults = _with_rot(random, _draw(random, nodes or random.choice((3, 3, 3, 5, 5, 1, 2, 4))))
     faults = replace(faults, unwelcome=Random(f"wishes of {seed}").choice((0.0, 0.0, 0.1, 0.5)))
+    faults = replace(faults, with_links=Random(f"sight of {seed}").random() < 0.5)
     return _with_mute(Random(f"silence of {seed}"), faults)
 
 

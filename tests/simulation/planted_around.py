@@ -3,7 +3,7 @@
 The engines' own, and the form of all, are in `planted.py`.
 """
 
-from tests.simulation.planted import LIGHT, T_LIGHT, Mutant
+from tests.simulation.planted import BFT, LIGHT, T_LIGHT, Mutant
 
 EPOCHS = "protocol/contracts/registry/epochs.py"
 EPOCH_CHAIN = "node/cli/member/epoch_chain.py"
@@ -18,6 +18,7 @@ T_REGISTRY = "tests/protocol/contracts/test_registry.py::"
 T_REACH = "tests/protocol/contracts/test_voting_reach.py::"
 T_EPOCH_CHAIN = "tests/node/cli/member/test_epoch_chain.py::"
 T_STORE = "tests/node/store/test_store.py::"
+T_LOST = "tests/protocol/consensus/test_bft_lost.py::"
 T_SIGNER = "tests/node/test_signer.py::"
 T_VIGIL = "tests/node/test_vigil.py::"
 
@@ -232,5 +233,27 @@ AROUND = (
         "        if len(same) >= HELD_FRAMES_MAX or same",
         "        if same",
         "tests/node/test_held.py::test_a_height_has_its_bound",
+    ),
+    # --- who is lost, and who is only slow
+    Mutant(
+        "lost-round-left-while-it-may-decide",
+        BFT,
+        " and self._heard.rounds.is_void(self._view)",
+        "",
+        T_LOST + "test_its_round_is_not_left_while_it_may_decide",
+    ),
+    Mutant(
+        "lost-in-every-round",
+        BFT,
+        " and self._view < len(self._record.validators)",
+        "",
+        T_LOST + "test_it_is_waited_for_when_its_turn_comes_again",
+    ),
+    Mutant(
+        "lost-more-than-f",
+        BFT,
+        "lost if len(lost) < self._heard.rounds.blocking else []",
+        "lost",
+        T_LOST + "test_who_lost_more_than_f_links_passes_nobody_over",
     ),
 )

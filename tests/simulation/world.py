@@ -34,6 +34,7 @@ from protocol.consensus.inputs import (
     BlockCommitted,
     HandOverAsked,
     Input,
+    LinksLost,
     OwnKey,
     Received,
     Released,
@@ -172,6 +173,7 @@ class World:
         self.random = Random(seed)
         self.faults = faults = faults or draw_faults(seed, self.random, nodes, plan)
         self.heights = heights
+        self._links = Random(f"links of {seed}")
         self.now_ms = 0
         self.steps = 0
         self.counts: Counter[str] = Counter()
@@ -550,7 +552,19 @@ class World:
         if node.is_up and is_following:
             node.sync_target = max(len(other.chain) for other in self.nodes)
             self._sync(node)
+        if node.is_up and self.faults.with_links:
+            self._tell_links(node)
         self._poll_later(node)
+
+    def _tell_links(self, node: Node) -> None:
+        """Say who is down, and name one who is not now and then, also in calm."""
+        lost = [
+            one.node_key
+            for one in node.machine.record.validators
+            if one.consensus_key != node.signer.public_key
+            and (not self.nodes[self.by_key[one.consensus_key]].is_up or self._links.random() < 0.15)
+        ]
+        self.step(node, LinksLost(frozenset(lost)))
 
     # --- trouble
 

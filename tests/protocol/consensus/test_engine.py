@@ -359,6 +359,15 @@ def test_buffers_are_bounded() -> None:
     assert [len(waiting) for waiting in machine._buffers.values()] == [BUFFER_MESSAGES_MAX] * BUFFER_HEIGHTS
 
 
+def test_who_fills_its_buffer_takes_nobody_elses_place() -> None:
+    machine = make_machine(5)
+    machine.step(Start(None))
+    for sender in [1] * BUFFER_MESSAGES_MAX + [2]:
+        vote = Vote(EpochNumber(0), VoteKind.ACK, Height(7), View(1), BlockId(bytes(32)), None, sender)
+        machine.step(Received(sender, vote, EpochNumber(0)))
+    assert machine._buffers[Height(7)][-1] == (2, vote)
+
+
 def test_one_proposal_of_a_validator_waits() -> None:
     machine = make_machine(5)
     machine.step(Start(None))

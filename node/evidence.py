@@ -100,11 +100,11 @@ class EvidencePool:
         Raises:
             Rejected: it convicts nobody; the peer is at fault.
         """
-        now = trio.current_time()
+        evidence, now = decode_evidence(payload), trio.current_time()
         if now < self._deaf_until.get(peer, now):
             return
         try:
-            self.add(decode_evidence(payload))
+            self.add(evidence)
         except Rejected as refusal:
             if refusal.retry or refusal.code in (Code.EXISTS, Code.EXPIRED):
                 return

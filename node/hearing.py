@@ -130,8 +130,9 @@ class Hearing:
         Raises:
             Rejected: it does not decode, or is not what was asked for; the peer is at fault.
         """
+        answer = decode_txs(payload)
         if self.gathering.is_asked(peer):
-            self._gather(self.gathering.add(peer, decode_txs(payload)), [])
+            self._gather(self.gathering.add(peer, answer), [])
 
     def on_starve(self, peer: PeerId, payload: bytes) -> None:
         """Take what another validator says of transactions that starve.

@@ -211,7 +211,8 @@ class BlockSync:
             Rejected: it does not decode, or nobody asked for so much; the peer is at fault.
         """
         if len(payload) > UNASKED_BYTES_MAX and not self._has_room(peer):
-            raise Rejected(Code.TOO_LARGE, "blocks that nobody asked for")
+            # They may have been asked for on the link before this one.
+            raise Rejected(Code.TOO_LARGE, "blocks that nobody asked for", retry=True)
         message = decode_sync(payload)
         match message:
             case GetStatus():

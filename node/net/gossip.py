@@ -10,6 +10,7 @@ Rules:
     2. `check` sees every message before it is passed on, cheaply. What it refuses goes nowhere.
     3. Both directions are bounded: publishing refuses when too much waits, receiving drops the oldest.
     4. GossipSub's own death is counted, and it is started anew; it never ends the node.
+    5. A neighbour's messages are read one by one, within its share of the time (`turns.py`).
 
 Departs from libp2p's defaults, each measured: its spam guard silences a node at 10 messages a second, its
 adaptive mode turns a heartbeat of 1 s into 30 s, its ids repeat after a restart, its message cache and its
@@ -17,17 +18,20 @@ equivocation map use those ids whatever ids we give, and its queues hold 32 mess
 """
 
 import logging
+import time
 from collections import defaultdict, deque
-from collections.abc import Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any, cast
 
 import trio
-from trio.lowlevel import ParkingLot, checkpoint_if_cancelled
+from trio.lowlevel import ParkingLot, checkpoint, checkpoint_if_cancelled
 
 from node.net.host import (
     ID,
+    RPC,
     CacheEntry,
     GossipSub,
     Host,
@@ -39,18 +43,26 @@ from node.net.host import (
     decode_libp2p_id,
     encode_libp2p_id,
     pipe_of,
+    read_varint_prefixed_bytes_limited,
 )
 from node.net.transport import PeerId
+from node.net.turns import Share
 
 PROTOCOL = "/meshsub/1.1.0"
 """1.2 would nearly double the cost of small messages: it announces every one to every peer."""
 
+ID_BYTES = 20
 MESSAGE_BYTES_MAX = 512 << 10
 RPC_BYTES_MAX = 1 << 20
 INBOX_BYTES_MAX = 16 << 20
 OUTBOX_BYTES_MAX = 16 << 20
 MESSAGE_COST_BYTES = 512
 """What an empty message costs us in memory."""
+
+RPC_WORDS_MAX = 64
+"""Subscriptions and control messages of one packet; a neighbour has a few for each topic."""
+RPC_IDS_MAX = 5_000
+"""Messages that one packet may offer or ask for, as in go-libp2p. Above either, none is heeded."""
 
 PEER_QUEUE_MAX = 8
 """Publishing pauses while a peer has this many messages waiting; its queue holds 32."""
@@ -75,7 +87,31 @@ class Gossip:
 
 def compute_message_id(message: Message) -> bytes:
     """Name a message by its content."""
-    return sha256(message.data).digest()[:20]
+    return sha256(message.data).digest()[:ID_BYTES]
+
+
+def _is_modest(packet: RPC) -> bool:
+    control = packet.control
+    naming = (control.ihave, control.iwant, control.idontwant)
+    words = (
+        len(packet.subscriptions)
+        + len(control.graft)
+        + len(control.prune)
+        + sum(len(kind) for kind in naming)
+    )
+    return (
+        words <= RPC_WORDS_MAX and sum(len(one.messageIDs) for kind in naming for one in kind) <= RPC_IDS_MAX
+    )
+
+
+def _ask_once(packet: RPC) -> None:
+    """Strike out what a packet asks for again; libp2p copies a message each time that it is named."""
+    wanted = dict.fromkeys(
+        name for ask in packet.control.iwant for name in ask.messageIDs if len(name) == ID_BYTES
+    )
+    if packet.control.iwant:
+        del packet.control.iwant[:]
+        packet.control.iwant.add(messageIDs=wanted)
 
 
 class _ContentCache(MessageCache):
@@ -119,11 +155,11 @@ class _Pubsub(Pubsub):
             _Router(),
             strict_signing=True,
             msg_id_constructor=compute_message_id,
-            max_inbound_rpc_size=RPC_BYTES_MAX,
             allowed_topics=frozenset(net.topics),
         )
         self._read_streams: set[INetStream] = set()
         self._opening: defaultdict[ID, trio.Lock] = defaultdict(trio.Lock)
+        self._shares: defaultdict[ID, Share] = defaultdict(Share)
 
     async def stream_handler(self, stream: INetStream) -> None:
         """Read a stream of a neighbour. If it began anew or after us, ours to it is dead or was refused."""
@@ -136,6 +172,43 @@ class _Pubsub(Pubsub):
             await super().stream_handler(stream)
         finally:
             self._read_streams.discard(stream)
+
+    async def continuously_read_stream(self, stream: INetStream) -> None:
+        """Read packets; libp2p's own loop begins a task for each message, 100,000 for one packet."""
+        peer_id = stream.muxed_conn.peer_id
+        while self.manager.is_running:
+            try:
+                data = await read_varint_prefixed_bytes_limited(stream, RPC_BYTES_MAX)
+            except Exception as error:  # its end, or a length that cannot be
+                log.debug("a gossip stream ended: %r", error)
+                pipe_of(stream).reset()
+                return
+            async with self._turn_of(peer_id):
+                packet = RPC.FromString(data)
+                if _is_modest(packet):
+                    for subscription in packet.subscriptions:
+                        self.handle_subscription(peer_id, subscription)
+                    if packet.HasField("control"):
+                        _ask_once(packet)
+                        await self.router.handle_rpc(packet, peer_id)
+            for message in packet.publish:
+                if pipe_of(stream).connection.closed.is_set():
+                    return
+                async with self._turn_of(peer_id):
+                    await self.push_msg(peer_id, message)
+
+    @asynccontextmanager
+    async def _turn_of(self, peer_id: ID) -> AsyncIterator[None]:
+        """Wait while a neighbour rests, whichever of its streams caused that; then count the work."""
+        share = self._shares[peer_id]
+        await checkpoint()
+        while share.rests_until > trio.current_time():  # noqa: ASYNC110
+            await trio.sleep_until(share.rests_until)
+        began = time.thread_time()
+        try:
+            yield
+        finally:
+            share.charge(time.thread_time() - began, trio.current_time())
 
     async def _handle_new_peer(self, peer_id: ID) -> None:
         async with self._opening[peer_id]:  # or two callers would open a stream each

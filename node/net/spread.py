@@ -10,7 +10,7 @@ import trio
 
 from node.net.gossip import GossipNet
 from node.net.host import Host
-from node.net.transport import Channel, Transport
+from node.net.transport import Channel, PeerId, Transport
 
 
 class Spread:
@@ -22,7 +22,7 @@ class Spread:
         chain_name: part of the topic, so that chains do not mix.
         host: lends gossip its connections.
         check: refuses at a glance what is no batch.
-        take: gets the bytes of each batch that came by gossip.
+        take: gets each batch that came by gossip, and who signed it.
     """
 
     def __init__(
@@ -31,7 +31,7 @@ class Spread:
         network: Transport,
         host: Host,
         check: Callable[[bytes], bool],
-        take: Callable[[bytes], None],
+        take: Callable[[PeerId, bytes], None],
     ) -> None:
         self._topic = f"coopd/{chain_name}/tx/1"
         self._network = network
@@ -73,4 +73,4 @@ class Spread:
         while True:
             batch = await self._gossip.receive()
             self.received_batches += 1
-            self._take(batch.data)
+            self._take(batch.origin, batch.data)

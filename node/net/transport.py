@@ -83,7 +83,7 @@ class Transport(Protocol):
         1. A peer is named only after it proved its key; its frames come between its PeerUp and its PeerDown,
            except that bulk frames read before a PeerDown may come after it.
         2. A frame is delivered whole and in the order of its channel, or not at all; PeerDown announces loss.
-        3. `receive` lets other tasks run each time, so a flood stops nobody.
+        3. `receive` lets other tasks run every few frames, so a flood stops nobody.
     """
 
     @property

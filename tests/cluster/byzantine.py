@@ -8,6 +8,7 @@
     lie          proposals with a wrong state root, votes for blocks that nobody made, decisions with forged
                  certificates, and evidence that convicts nobody
     snapshot     snapshots of a state that no block has; everything else as it should be
+    junk         once the file HOME/junk names a key of `JUNK`: such frames to its peers, without pause
 
 It reads, executes and commits as any node does, so a test can ask it how the chain looks.
 """
@@ -48,6 +49,7 @@ from protocol.consensus.messages import (
 from protocol.crypto import SecretKey
 from protocol.sync.snapshot_messages import GetChunk, GetEpochs, GetOffer, Offer, SnapshotMessage
 from protocol.types import BlockId, Hash32, Signature, TimeMs, View
+from tests.node.junk import JUNK
 
 FORGED: Final = Signature(bytes([1]) * 64)
 
@@ -158,6 +160,25 @@ class _Spoiler(joining.SnapshotServer):
         return replace(answer, manifest=replace(answer.manifest, chunks=(wrong, *others)))
 
 
+class _Flooder(daemon.Daemon):
+    """Take part as any node does, and keep the bulk lanes full of junk."""
+
+    async def _listen(self) -> None:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(super()._listen)
+            await self._flood()
+
+    async def _flood(self) -> None:
+        order = trio.Path(self.config.home / "junk")
+        while not await order.exists():
+            await trio.sleep(0.05)
+        for number, data in enumerate(JUNK[await order.read_text()]()):
+            if len(data) > 1_000 or not number % 100:
+                await trio.lowlevel.checkpoint()
+            while not self.network.broadcast(Channel.BULK, data):
+                await trio.sleep(0.01)
+
+
 def _other_id(vote: Vote) -> BlockId:
     return BlockId(crypto.sha256(b"nobody made it" + (vote.block_id or b"")))
 
@@ -189,6 +210,8 @@ def main(mode: str, home: str) -> None:
     set_up(config.log_level, config.log_format)
     if mode == "silent":
         vars(daemon)["CuttableTransport"] = _Mute
+    elif mode == "junk":
+        vars(daemon)["Daemon"] = _Flooder
     elif mode == "snapshot":
         vars(joining)["SnapshotServer"] = _Spoiler
     else:

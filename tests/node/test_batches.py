@@ -14,8 +14,8 @@ ONE, TWO = PeerId(b"\2" + bytes(32)), PeerId(b"\3" + bytes(32))
 async def take_all(batches: Batches) -> list[tuple[bytes, ...]]:
     taken = []
     with trio.move_on_after(0):
-        while batches._queues:
-            taken.append(await batches.take())
+        while batches._held_bytes.total():
+            taken.append((await batches.take())[1])
     return taken
 
 
@@ -58,7 +58,7 @@ async def test_take_waits(nursery: trio.Nursery) -> None:
     found: list[tuple[bytes, ...]] = []
 
     async def take() -> None:
-        found.append(await batches.take())
+        found.append((await batches.take())[1])
 
     nursery.start_soon(take)
     await trio.testing.wait_all_tasks_blocked()

@@ -10,9 +10,11 @@ from trio.testing import MockClock
 
 from node import intake as intake_module
 from node.backpressure import HOLD_SECONDS_EACH
-from node.intake import REPEAT_SECONDS, REPEAT_SECONDS_MAX, TURN_TXS_MAX, Intake
+from node.batches import REFUSED_BYTE_SECONDS
+from node.intake import REPEAT_SECONDS, REPEAT_SECONDS_MAX, TURN_BYTES, TURN_TXS_MAX, Intake
 from node.mempool import Mempool, MempoolLimits
 from node.net.transport import Channel
+from node.net.turns import BURST_SECONDS
 from node.wire import BATCH_FLUSH_BYTES, BATCH_TXS_MAX, decode_batch, split
 from protocol import crypto
 from protocol.chain.transaction import SignedTransaction, assemble
@@ -250,3 +252,23 @@ async def test_what_a_block_has_brought_is_not_worked_on_again(stage, nursery):
     nursery.start_soon(stage.intake.accept_waiting)
     await trio.testing.wait_all_tasks_blocked()
     assert stage.pool.ids() == [proposed.id] and stage.intake.signatures_checked == 2
+
+
+async def test_a_peer_answers_for_what_no_node_can_have_admitted(stage: Stage) -> None:
+    good = stage.pay()
+    for wrong in (b"junk", stage.forge().raw):
+        assert await stage.intake.accept([wrong, good.raw]) is not None
+        assert stage.pool.ids() == [good.id], "junk before it keeps nobody's payment out"
+    assert await stage.intake.accept([good.raw]) is None
+
+
+async def test_who_makes_work_for_nothing_rests(
+    stage: Stage, mock_clock: MockClock, nursery: trio.Nursery
+) -> None:
+    good, wrongs = stage.pay(), []
+    stage.intake.queue(b"liar", [bytes([number]) * TURN_BYTES for number in range(100)])
+    stage.intake.queue(b"honest", [good.raw])
+    nursery.start_soon(stage.intake.accept_waiting, lambda peer, _: wrongs.append(peer))
+    await trio.testing.wait_all_tasks_blocked()
+    assert wrongs == [b"liar"] * (1 + int(BURST_SECONDS / REFUSED_BYTE_SECONDS / TURN_BYTES))
+    assert stage.pool.ids() == [good.id]

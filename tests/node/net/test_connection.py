@@ -7,9 +7,10 @@ import pytest
 import trio
 from trio.testing import MockClock, lockstep_stream_pair, memory_stream_pair, wait_all_tasks_blocked
 
-from node.net.connection import Connection, ConnectionLost, Keepalive, Pipe
+from node.net.connection import STREAM_S, Connection, ConnectionLost, Keepalive, Pipe
 from node.net.mux import HEADER, Flag, Kind, MuxLimits, StreamClosed, StreamReset
 from node.net.transport import PeerId
+from node.net.turns import BURST_SECONDS
 
 PEER = PeerId(bytes(33))
 
@@ -199,3 +200,19 @@ async def test_two_busy_peers_with_stream_opens_do_not_block_each_other(clock: M
                     nursery.start_soon(come_and_go, connection)
                     nursery.start_soon(drain, connection, got)
         assert sum(got) == 2 * (total + opens)
+
+
+async def test_a_stall_of_ours_is_no_silence_of_the_peer(mock_clock: MockClock) -> None:
+    async with connected() as (one, two):
+        for _ in range(5):
+            await wait_all_tasks_blocked()
+            mock_clock.jump(60)
+        assert not one.closed.is_set() and not two.closed.is_set()
+
+
+async def test_who_opens_stream_after_stream_rests(clock: MockClock) -> None:
+    async with connected() as (one, two):
+        for _ in range(round(2 * BURST_SECONDS / STREAM_S)):
+            one.open_stream()
+            (await two.accept_stream()).reset()
+        assert trio.current_time() > BURST_SECONDS and not two.closed.is_set()

@@ -12,7 +12,17 @@ import trio.testing
 
 from node.net import gossip as gossip_module
 from node.net.connection import Connection
-from node.net.gossip import MESSAGE_BYTES_MAX, PEER_QUEUE_MAX, PROTOCOL, RPC_BYTES_MAX, Gossip, GossipNet
+from node.net.gossip import (
+    MESSAGE_BYTES_MAX,
+    PEER_QUEUE_MAX,
+    PROTOCOL,
+    RPC_BYTES_MAX,
+    RPC_IDS_MAX,
+    RPC_WORDS_MAX,
+    Gossip,
+    GossipNet,
+    compute_message_id,
+)
 from node.net.host import RPC, Host, Message, peer_id_from_secret
 from node.net.mux import StreamReset
 from node.net.transport import Address
@@ -263,3 +273,31 @@ async def test_publishing_waits_while_a_neighbour_has_so_many_before_it(
         await net._publish_forever(queues)  # type: ignore[arg-type]
     is_held = queues.published_at - began >= gossip_module.PATIENCE_S
     assert queues.published_at >= 0 and is_held is (waiting >= PEER_QUEUE_MAX)
+
+
+async def hand_in(sender: GossipNet, receiver: GossipNet, packet: RPC) -> None:
+    """Send a packet with a bad message at its end, and wait until all its messages were refused."""
+    packet.publish.add(data=b"bad", topicIDs=[TX])
+    pipe = await sender.host.open_stream(sender.host.connections[0], PROTOCOL)
+    await pipe.write(varint(packet.ByteSize()) + packet.SerializeToString())
+    await until(lambda: receiver.refused_messages == len(packet.publish))
+
+
+@pytest.mark.parametrize(("more_words", "more_ids"), [(0, 0), (1, 0), (0, 1)])
+async def test_a_packet_says_so_much_at_most(more_words: int, more_ids: int) -> None:
+    packet = RPC(subscriptions=[RPC.SubOpts(subscribe=False, topicid=TX)] * (RPC_WORDS_MAX - 1 + more_words))
+    packet.control.iwant.add(messageIDs=[b""] * (RPC_IDS_MAX + more_ids))
+    async with line(2) as (one, two):
+        await hand_in(one, two, packet)
+        assert (one.host.me in two.neighbours(TX)) is bool(more_words or more_ids)
+
+
+async def test_what_is_asked_for_many_times_is_sent_once() -> None:
+    async with line(2) as (one, two):
+        message, packet = Message(data=b"bad, and kept", topicIDs=[TX]), RPC()
+        name = compute_message_id(message)
+        two._pubsub.router.mcache.msgs[name] = message
+        packet.control.iwant.add(messageIDs=[name, name.hex().encode()] * 50)
+        await hand_in(one, two, packet)
+        assert two.publish(TX, b"after it") and (await receive(one)).data == b"after it"
+        assert one.refused_messages == 1

@@ -4,9 +4,11 @@ import pytest
 
 from node.net.offences import (
     BAN_SECONDS,
+    BAN_SECONDS_MAX,
     FORGIVEN_A_SECOND,
     OVER_RATE_POINTS,
     POINTS_MAX,
+    SUSPECT_POINTS,
     WRONG_POINTS,
     Offences,
     Rate,
@@ -66,3 +68,24 @@ def test_ten_times_the_rate_is_cut_off_and_the_rate_is_not(kind: int) -> None:
                 cut_at = now
         assert (cut_at is not None) is (peer is LIAR), (peer, cut_at)
         assert read <= 100 * RATES[kind].frames_a_second + RATES[kind].burst_frames
+
+
+def test_each_ban_is_twice_as_long_until_he_has_behaved() -> None:
+    offences, bans = Offences(RATES), []
+    for _ in range(7):
+        assert offences.note(LIAR, POINTS_MAX, sum(bans))
+        bans.append(offences.get_ban_seconds(LIAR))
+    assert bans == [10, 20, 40, 80, 160, BAN_SECONDS_MAX, BAN_SECONDS_MAX]
+    assert offences.note(LIAR, POINTS_MAX, sum(bans) + BAN_SECONDS_MAX)
+    assert offences.get_ban_seconds(LIAR) == BAN_SECONDS
+
+
+def test_a_liar_is_suspect_before_his_ban_and_after_it() -> None:
+    offences = Offences(RATES)
+    offences.note(HONEST, SUSPECT_POINTS - 1, 0.0)
+    offences.note(LIAR, SUSPECT_POINTS, 0.0)
+    assert offences.list_suspects(0.0) == {LIAR}
+    offences.note(LIAR, POINTS_MAX, 0.0)
+    assert offences.list_suspects(2 * BAN_SECONDS - 1) == {LIAR} and not offences.list_suspects(
+        2 * BAN_SECONDS
+    )

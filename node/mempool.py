@@ -43,8 +43,8 @@ MEMPOOL_PAYER_TXS_MAX: Final = 2_000
 TURN_GAS_MIN: Final = 1_000
 """What a turn counts at least, so that transactions without gas end."""
 
-SEEN_IDS_MAX: Final = 65_536
-"""Ids remembered after they left; about 10 MB."""
+SEEN_IDS_MAX: Final = MEMPOOL_TXS_MAX
+"""Ids remembered after they left, about 4 MB: what a peer that lags may still offer."""
 
 
 _LaneKey: TypeAlias = tuple[Address, int]

@@ -208,6 +208,15 @@ def test_typed_programs_are_kept_up_to_a_limit(world: World, monkeypatch: pytest
         assert list(transition.REGISTRY.typed) == [one.id for one in kept]
 
 
+@pytest.mark.parametrize("above", [0, 1])
+def test_a_large_program_is_not_kept(world: World, monkeypatch: pytest.MonkeyPatch, above: int) -> None:
+    tx = world.pay(ALICE, BOB, 1)
+    monkeypatch.setattr(admission, "TYPED_TX_BYTES_MAX", len(tx.raw) - above)
+    monkeypatch.setattr(transition.REGISTRY, "typed", {})
+    check_admission(world.state, world.rules, world.time, tx)
+    assert len(transition.REGISTRY.typed) == 1 - above
+
+
 def test_gas_limit_below_the_envelope(world: World) -> None:
     enough = world.pay(ALICE, BOB, 1)
     envelope = 1_000 + len(enough.raw) // 16

@@ -23,6 +23,7 @@ from node.cluster.time_travel import compute_now_ms
 from node.errors import OperationError
 from node.load.connection import Connection
 from node.load.transfers import Transfers
+from protocol.contracts.parameters import QUOTA
 
 FASTEST_TPS: Final = 10_000
 """What is signed beforehand for each second when as much as possible is offered."""
@@ -83,6 +84,10 @@ class LoadReport(msgspec.Struct, rename="camel"):
         lines.append(f"{'loader':<10}{self.loader_us:>14.0f}")
         for slug, count in sorted(self.refusals.items()):
             lines.append(f"refused: {slug}  {count:,}  {by_slug(slug).en.what}")
+        if "tx.no_quota" in self.refusals:
+            lines.append(
+                f"for a longer load: coopd params set {QUOTA.name} {QUOTA.high}, or more --load-members"
+            )
         return "\n".join(lines)
 
 

@@ -229,13 +229,15 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: str =
     Raises:
         Failure: it is neither.
     """
+    from node.typed_input import BadInput, read_moment, straighten
+
+    text = straighten(text)
     number, unit = text[:-1], {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}.get(text[-1:])
     if unit is not None and number.isascii() and number.isdecimal() and len(number) <= 9:
         return now_ms + int(number) * unit * 1_000
     try:
-        zone = datetime.timezone(datetime.timedelta(seconds=utc_offset_seconds))
-        date = datetime.datetime.fromisoformat(text).replace(tzinfo=zone)
-    except ValueError:
+        return read_moment(text, utc_offset_seconds, now_ms // 1_000) * 1_000
+    except BadInput:
         raise Failure(
             refusal,
             f"{text[:40]!r} is neither a span of time nor a date.",
@@ -243,7 +245,6 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: str =
             "cli.usage",
             Exit.USAGE,
         ) from None
-    return int(date.timestamp()) * 1_000
 
 
 def _read_founding_ms(text: str) -> int:

@@ -13,7 +13,15 @@ EAST = 8 * 3_600
 
 @pytest.mark.parametrize(
     ("text", "later_seconds"),
-    [("90s", 90), ("5m", 300), ("12h", 43_200), ("30d", 2_592_000), ("2w", 1_209_600), ("0d", 0)],
+    [
+        ("90s", 90),
+        ("5m", 300),
+        ("12h", 43_200),
+        ("30d", 2_592_000),
+        ("2w", 1_209_600),
+        ("0d", 0),
+        ("３０d", 2_592_000),
+    ],
 )
 def test_a_span_of_time_counts_from_now(text: str, later_seconds: int) -> None:
     assert read_time_ms(text, NOW_MS, EAST) == NOW_MS + later_seconds * 1_000
@@ -21,7 +29,8 @@ def test_a_span_of_time_counts_from_now(text: str, later_seconds: int) -> None:
 
 def test_a_date_is_one_of_the_calendar_of_the_co_op() -> None:
     assert format_time(NOW_MS // 1_000, EAST) == "2026-01-01 08:00"
-    assert read_time_ms("2026-01-01T08:00", 0, EAST) == NOW_MS
+    for text in ("2026-01-01T08:00", "1.1.2026 8:00", "2026年1月1日8点", "2026-01-01T00:00Z"):
+        assert read_time_ms(text, 0, EAST) == NOW_MS
     assert read_time_ms("2026-01-01", 0, EAST) == NOW_MS - 8 * 3_600_000
 
 

@@ -39,7 +39,11 @@ VOTERS = NAMES[:10]
 
 
 @pytest.mark.cluster
-@pytest.mark.parametrize("archive", ARCHIVES, ids=lambda archive: archive.name.split(".")[0])
+@pytest.mark.parametrize(
+    "archive",
+    [pytest.param(one, marks=pytest.mark.slow if "bft" in one.name else ()) for one in ARCHIVES],
+    ids=lambda archive: archive.name.split(".")[0],
+)
 def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:
     net = unpack_books(archive, tmp_path / "ln", own_port())
     try:

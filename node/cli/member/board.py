@@ -6,27 +6,46 @@ from typing import Any
 import msgspec
 from cyclopts import App
 
+from node.books.memo_text import show_line
+from node.cli.columns import pad
 from node.cli.council import Account
 from node.cli.member.acting import act, act_and_show, ask, ask_all, open_actor, open_words, show_receipt
 from node.cli.member.call_words import list_calls
 from node.cli.member.calls import show_answer
 from node.cli.member.deciding import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.decision_words import describe_program
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
 from node.cli.member.typed import NOTHING, Words
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
 from node.rpc.amounts import format_amount
+from node.typed_input import find_name, read_json_file, read_name
 from protocol import crypto
 from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.contracts import REGISTRY
-from protocol.contracts.policies import compute_address
+from protocol.contracts.policies import compute_address, read_policy
+from protocol.errors import Rejected
+from protocol.params import POLICY_LEAVES_MAX
 
 treasury_app = App(name="treasury", help="The co-op's money: funds, budget, payments.")
 multisig_app = App(name="multisig", help="Decide together: programs that wait for the signers of an account.")
 
-STATES = {1: "requested", 2: "approved, waits", 3: "paid", 4: "rejected"}
+STATES = {
+    1: ("requested", "待审批"),
+    2: ("approved, waits until {due}", "已批准，{due} 起可付"),
+    3: ("paid", "已付"),
+    4: ("rejected", "未批准"),
+}
+BUDGET = (("budget", "预算"), ("spent", "已付"), ("promised", "待付"), ("left", "剩余"))
+REPORT = {
+    "assets": "资产",
+    "liabilities": "负债",
+    "equity": "所有者权益",
+    "income": "收入",
+    "cost": "支出",
+    "result": "本年盈余",
+}
 
 
 @treasury_app.command
@@ -68,16 +87,20 @@ def show(payment: int, /) -> None:
     row = ask(client, "treasury_payment", payment=payment)
     line = ask(client, "treasury_line", line=row["line"])
     fund = ask(client, "treasury_fund", fund=line["fund"])
-    asset = words.asset(fund["asset"])
     names = [session.home.name_of(session.home.find_address(a)) for a in row["approvals"]]
     payee = session.home.name_of(session.home.find_address(row["payee"]))
-    due = f" until {words.show_time(row['due'])}" if row["state"] == 2 else ""
-    session.terminal.show(
-        row,
-        f"payment {payment}: {format_amount(int(row['amount']), asset.decimals, asset.symbol)} to {payee} "
-        f"out of {line['name']}: {STATES.get(row['state'], '-')}{due}"
-        + (f"; approved by {', '.join(names)}" if names else ""),
+    text = say(
+        "payment {payment}: {amount} to {payee} out of {line}: {state}",
+        "{payment} 号付款：从“{line}”付给 {payee} {amount}，{state}",
+        payment=payment,
+        amount=words.show_amount(int(row["amount"]), fund["asset"]),
+        payee=payee,
+        line=show_line(line["name"]),
+        state=say(*STATES[row["state"]], due=words.show_time(row["due"])),
     )
+    if names:
+        text += say("; approved by ", "；审批人：") + say(", ", "、").join(names)
+    session.terminal.show(row, text)
 
 
 @treasury_app.command
@@ -91,12 +114,15 @@ def budget(fund: int = 1, /) -> None:
     def money(amount: str | int) -> str:
         return f"{format_amount(int(amount), asset.decimals):>12}"
 
-    lines = [f"{found['name']}: {format_amount(int(found['balance']), asset.decimals, asset.symbol)}"]
-    lines.append(f"  {'line':<18}{'budget':>12}{'spent':>12}{'promised':>12}{'left':>12}")
+    lines = [
+        show_line(found["name"]) + say(": ", "：") + words.show_amount(int(found["balance"]), asset.number)
+    ]
+    headings = "".join([pad(say(*heading), 12, is_right=True) for heading in BUDGET])
+    lines.append(f"  {pad(say('line', '预算项目'), 18)}{headings}")
     for row in rows:
         left = int(row["amount"]) - int(row["spent"]) - int(row["committed"])
         amounts = (row["amount"], row["spent"], row["committed"], left)
-        lines.append(f"  {row['line']} {row['name']:<16}{''.join(map(money, amounts))}")
+        lines.append(f"  {row['line']} {pad(show_line(row['name']), 16)}{''.join(map(money, amounts))}")
     session.terminal.show(rows, "\n".join(lines))
 
 
@@ -107,10 +133,15 @@ def report(*, currency: str = "") -> None:
     asset = words.find_asset(currency)
     found = ask(client, "treasury_report", asset=asset.number)
     lines = [
-        f"{name:<12}{format_amount(int(found[name]), asset.decimals, asset.symbol):>24}"
-        for name in ("assets", "liabilities", "equity", "income", "cost", "result")
+        pad(say(name, chinese), 12)
+        + pad(words.show_amount(int(found[name]), asset.number), 24, is_right=True)
+        for name, chinese in REPORT.items()
     ]
-    lines.append("The books balance." if found["isBalanced"] else "THE BOOKS DO NOT BALANCE.")
+    lines.append(
+        say("The books balance.", "账目平衡。")
+        if found["isBalanced"]
+        else say("THE BOOKS DO NOT BALANCE.", "注意：账目不平。")
+    )
     session.terminal.show(found, "\n".join(lines))
 
 
@@ -123,14 +154,15 @@ def new_account(name: str, threshold: int, /, *keys: str) -> None:
         threshold: So many of the keys decide.
         keys: Names of keys on this machine, or public keys in hex.
     """
-    ring = session.home.keyring
-    publics = [ring.entry(key).public_key.hex() if key in ring.names() else key for key in keys]
+    name, publics = read_name(name), [session.home.find_public_key(key).hex() for key in keys]
     address = format_address(compute_address(_policy_of(threshold, publics)), session.home.chain().hrp)
-    session.home.save_contacts({**session.home.contacts(), name: address})
     account = {"threshold": threshold, "keys": publics}
     write_whole(_account_file(name), msgspec.json.encode(account))
+    session.home.save_contacts({**session.home.contacts(), name: address})
     session.terminal.show(
-        {"name": name, "address": address, **account}, f"{name}   {address}   {threshold} of {len(keys)} keys"
+        {"name": name, "address": address, **account},
+        f"{name}   {address}   "
+        + say("{least} of {all} keys", "{all} 把密钥中须 {least} 把签名", least=threshold, all=len(keys)),
     )
 
 
@@ -139,7 +171,22 @@ def _account_file(name: str) -> Path:
 
 
 def _policy_of(threshold: int, publics: list[str]) -> Value:
-    return (threshold, tuple([(0, bytes.fromhex(key), 1) for key in publics]))
+    policy = (threshold, tuple([(0, bytes.fromhex(key), 1) for key in publics]))
+    try:
+        read_policy(policy)
+    except Rejected:
+        raise Failure(
+            say("These keys make no account.", "这些密钥不能组成账户。"),
+            say(
+                "it takes 1 to {most} different keys, of which one or more decide.",
+                "须有 1 到 {most} 把不同的密钥；签名数至少为 1，不超过密钥数。",
+                most=POLICY_LEAVES_MAX,
+            ),
+            say("as in: ", "例如：") + "coop multisig new board 2 ada bo cy",
+            "cli.usage",
+            Exit.USAGE,
+        ) from None
+    return policy
 
 
 @multisig_app.command
@@ -190,12 +237,13 @@ def propose(
         show_receipt(act(actor, list_calls(raw), dry_run=dry_run), actor.words)
         return
     calls = [("multisig.propose", [account, "0x" + raw.hex(), expires])]
-    known = actor.client.call("auth_account", address=format_address(address, session.home.chain().hrp))[
-        "value"
-    ]
-    file = _account_file(account)
-    if known is not None and known["policy"] is None and file.exists():
-        saved = msgspec.json.decode(file.read_bytes(), type=Account)
+    file, written = (
+        _account_file(find_name(account, session.home.contacts()) or account),
+        session.home.write_address(address),
+    )
+    known = actor.client.call("auth_account", address=written)["value"] if file.exists() else None
+    if known is not None and known["policy"] is None:
+        saved = read_json_file(file, Account)
         leaves = [[0, "0x" + key, 1] for key in saved.keys]
         calls.insert(
             0, ("multisig.reveal", [account, msgspec.json.encode([saved.threshold, leaves]).decode()])
@@ -233,9 +281,10 @@ def cancel(number: int, /, *, dry_run: bool = False) -> None:
 def list_pending(account: str, /) -> None:
     """List what waits for the signers of an account."""
     client, _ = _open()
-    address = session.home.contacts().get(account, account)
+    address = session.home.write_address(session.home.find_address(account))
     found = ask_all(client, "multisig_open", account=address)
-    session.terminal.show(found, "\n".join(f"program {number}" for number in found) or "nothing waits")
+    lines = [say("program {number}", "待签事项 {number}", number=number) for number in found]
+    session.terminal.show(found, "\n".join(lines) or say("nothing waits", "没有待签事项"))
 
 
 def _read_pending(number: int) -> tuple[list[str], bytes]:
@@ -243,7 +292,8 @@ def _read_pending(number: int) -> tuple[list[str], bytes]:
     client, words = _open()
     raw = bytes.fromhex(str(ask(client, "multisig_program", pending=number))[2:])
     digest = crypto.sha256(raw)
-    return [f"program {number}:", *describe_program(raw, words)], digest
+    heading = say("program {number}:", "待签事项 {number}：", number=number)
+    return [heading, *describe_program(raw, words)], digest
 
 
 def _open() -> tuple[Any, Words]:

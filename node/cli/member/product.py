@@ -7,10 +7,12 @@ from typing import Any, Final
 
 from cyclopts import App
 
+from node.books.memo_text import show_line
+from node.cli.columns import pad
 from node.cli.member.acting import open_words
 from node.cli.member.deciding import Values, failure_of_terms, find_form, find_named, read_options
 from node.cli.member.existing import LISTS, list_existing, open_coop
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
 from node.cli.member.typed import Words
 from node.terms.form import CHANGES, LIKE, BadTerms, Form, choose_like, read_terms, write_terms
 from node.terms.forms import SECTIONS, SINGLE
@@ -47,11 +49,12 @@ def list_products(form: str = "", /) -> None:
         for row in list_existing(name, words)
     ]
     lines = [
-        f"{row['form']:<8} {row['number']:>3}  {row['name']}{'' if row['isOpen'] else ', closed'}"
+        f"{row['form']:<8} {row['number']:>3}  {show_line(row['name'])}"
+        + ("" if row["isOpen"] else say(", closed", "，已停办"))
         for row in rows
     ]
     for name in forms:
-        lines.append(f"{name:<8} templates: {', '.join(list_templates(name))}")
+        lines.append(f"{name:<8} {say('templates: ', '模板：')}{', '.join(list_templates(name))}")
     session.terminal.show(rows, "\n".join(lines))
 
 
@@ -90,13 +93,13 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
         return
     lines = []
     for key in found.keys:
-        first, *more = wrap(show_value(table[key.name]) or "none", VALUE_COLUMNS)
-        lines.append(f"  {key.name:<18} {first:<{VALUE_COLUMNS}} {session.terminal.say(key.doc)}")
+        first, *more = wrap(show_value(table[key.name]) or say("none", "无"), VALUE_COLUMNS)
+        lines.append(f"  {key.name:<18} {pad(first, VALUE_COLUMNS)} {session.terminal.say(key.doc)}")
         lines += [f"{'':<21}{line}" for line in more]
     title = " ".join(
         filter(None, [session.terminal.say(found.title), str(existing.number or ""), existing.name])
     )
-    session.terminal.show(table, "\n".join([title, *lines]))
+    session.terminal.show(table, "\n".join(map(show_line, [title, *lines])))
 
 
 def _print(form: Form, first: dict[str, Any], table: dict[str, Any]) -> None:

@@ -125,6 +125,17 @@ def launch(
     except Fork as fork:
         session.home.save_evidence(fork.evidence)
         raise
+    except OSError as error:
+        if error.filename is None:
+            raise
+        raise Failure(
+            say("{file} cannot be used.", "无法使用 {file}。", file=str(error.filename)[-200:]),
+            f"{error.strerror}.",
+            "check the name of the file and its owner",
+            "cli.bad_file",
+            Exit.UNKNOWN if session.has_sent else Exit.USAGE,
+            is_applied_unknown=session.has_sent,
+        ) from None
 
 
 def _run(tokens: tuple[str, ...]) -> Any:

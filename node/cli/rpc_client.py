@@ -22,7 +22,7 @@ FIND_KEY: Final = "member_findKey"
 """Its refusal is of the key that it was asked about, not of the caller's."""
 
 ASK_ANOTHER: Final = frozenset(
-    {"rpc.unreachable", "rpc.unusable", "node.not_ready", "node.unreachable", "node.timeout"}
+    {"rpc.unreachable", "rpc.unusable", "rpc.rate", "node.not_ready", "node.unreachable", "node.timeout"}
 )
 """Failures after which another gateway may do what this one did not."""
 

@@ -18,6 +18,8 @@ import hashlib
 import hmac
 import secrets
 import unicodedata
+from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -85,12 +87,16 @@ class Vault:
 
     Args:
         secret: the registrar's own key, under which all keys here are sealed.
+        load_earlier: gives the keys that he had before; asked only for what this one does not open.
     """
 
-    __slots__ = ("_folder", "_key")
+    __slots__ = ("_folder", "_key", "_load_earlier")
 
-    def __init__(self, folder: Path, secret: SecretKey) -> None:
+    def __init__(
+        self, folder: Path, secret: SecretKey, load_earlier: Callable[[], Iterable[SecretKey]] = tuple
+    ) -> None:
         self._folder = folder
+        self._load_earlier = load_earlier
         self._key = crypto.digest(Domain.PAPERS, secret.reveal())
 
     # --- tags
@@ -116,7 +122,7 @@ class Vault:
         path = self._folder / "pepper"
         if not path.exists():
             self.set_pepper(secrets.token_bytes(PEPPER_BYTES))
-        return self._unseal(self._key, path, b"pepper")
+        return self._unseal_own(path, b"pepper")
 
     def set_pepper(self, pepper: bytes) -> None:
         """Take over the secret of another registrar, so that both make the same tags.
@@ -128,7 +134,7 @@ class Vault:
         if len(pepper) != PEPPER_BYTES:
             why = f"it has {PEPPER_BYTES} bytes; this has {len(pepper)}."
             raise _refused("pepper", "This is no pepper.", why, "copy it again: coop papers pepper")
-        if path.exists() and self._unseal(self._key, path, b"pepper") != pepper:
+        if path.exists() and self._unseal_own(path, b"pepper") != pepper:
             why = f"{path} holds another one: the tags made with it would match no more."
             do = "keep it, or move that file away by hand"
             raise _refused("pepper", "The pepper was not replaced.", why, do)
@@ -158,7 +164,7 @@ class Vault:
         Raises:
             OperationError: papers.missing, papers.damaged, papers.disk.
         """
-        key = self._unseal(self._key, self._path(commitment, "key"), commitment)
+        key = self._unseal_own(self._path(commitment, "key"), commitment)
         record = self._unseal(key, self._path(commitment, "box"), commitment)
         end = _LENGTH_BYTES + int.from_bytes(record[:_LENGTH_BYTES], "big")
         try:
@@ -201,6 +207,15 @@ class Vault:
         with disk_errors("papers.disk", "keep the papers"):
             self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, data)
+
+    def _unseal_own(self, path: Path, bound: bytes) -> bytes:
+        try:
+            return self._unseal(self._key, path, bound)
+        except OperationError:
+            for secret in self._load_earlier() if path.exists() else ():
+                with suppress(OperationError):
+                    return self._unseal(crypto.digest(Domain.PAPERS, secret.reveal()), path, bound)
+            raise
 
     def _unseal(self, key: bytes, path: Path, bound: bytes) -> bytes:
         with disk_errors("papers.disk", "read the papers"):

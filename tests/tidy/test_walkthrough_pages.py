@@ -10,7 +10,14 @@ import pytest
 
 from tests.cluster.walkthrough import ROOT, copy_blocks, read_blocks
 
-PAGES = ("walkthrough", "walkthrough-2", "bank-walkthrough", "bank-walkthrough-2", "voting-walkthrough")
+PAGES = (
+    "walkthrough",
+    "walkthrough-2",
+    "bank-walkthrough",
+    "bank-walkthrough-2",
+    "voting-walkthrough",
+    "keys",
+)
 
 
 @pytest.mark.parametrize("name", PAGES)

@@ -212,6 +212,7 @@ def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], 
     )
     outbox, one = Outbox(session.home), Unanswered(signed, record)
     with outbox.awaiting(one):
+        session.has_sent = True
         session.terminal.note(session.terminal.translate(f"sent      {one.ref}  waiting"))
         try:
             receipt = send(actor.client, signed)

@@ -15,6 +15,7 @@ from node.cli.member.calls import show_answer
 from node.cli.member.deciding import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.decision_words import describe_program
 from node.cli.member.member_session import say, session
+from node.cli.member.names import add_contact
 from node.cli.member.typed import NOTHING, Words
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
@@ -157,8 +158,8 @@ def new_account(name: str, threshold: int, /, *keys: str) -> None:
     name, publics = read_name(name), [session.home.find_public_key(key).hex() for key in keys]
     address = format_address(compute_address(_policy_of(threshold, publics)), session.home.chain().hrp)
     account = {"threshold": threshold, "keys": publics}
+    name = add_contact(name, session.home.find_address(address))
     write_whole(_account_file(name), msgspec.json.encode(account))
-    session.home.save_contacts({**session.home.contacts(), name: address})
     session.terminal.show(
         {"name": name, "address": address, **account},
         f"{name}   {address}   "

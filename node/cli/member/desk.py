@@ -111,7 +111,7 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "") -> Non
 
 
 @desk_app.command
-def reissue(member: int, name: str, file: Path, /, *, page: str = "") -> None:
+def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: bool = False) -> None:
     """Replace a lost letter, as one of the board. A second one confirms; seven days later it counts.
 
     Args:
@@ -119,24 +119,28 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "") -> None:
         name: For the letter alone; it is sent nowhere.
         file: HTML to print, and then to delete.
         page: Address of the members' page; that of your gateway without it.
+        dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
     account = _find_account(actor, member)
     printed, key = _draw(actor, name, file, page)
     printed = printed._replace(member=member)
-    act(
+    receipt = act(
         actor,
         (make_call("recovery.attest", account, letter_policy(key), bytes(32)),),
         keep=lambda: _write(file, printed),
+        dry_run=dry_run,
     )
+    if dry_run:
+        return show_receipt(receipt, actor.words)
     _hand_out(file, printed, account)
     _note(f"It counts in seven days, if another one of the board types: coop desk confirm {member}")
 
 
 @desk_app.command
-def confirm(member: int, /) -> None:
+def confirm(member: int, /, *, dry_run: bool = False) -> None:
     """Confirm a member's new letter, as the second one of the board."""
-    act_and_show([("recovery.confirm", [_name(_find_account(open_actor(), member))])])
+    act_and_show([("recovery.confirm", [_name(_find_account(open_actor(), member))])], dry_run=dry_run)
 
 
 @desk_app.command

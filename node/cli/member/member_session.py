@@ -14,7 +14,7 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
 from node.rpc.sign_in import sign_proof
 from node.vocabulary import reword
-from protocol.contracts import REGISTRY
+from protocol.contracts import NEWEST, REGISTRY
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 from protocol.vm.contract import Registry
@@ -29,6 +29,7 @@ class Session:
     Attributes:
         again: sign even what equals a transaction without an answer.
         command: digest of the words that were typed.
+        has_sent: a transaction has left this machine.
     """
 
     def __init__(self) -> None:
@@ -39,6 +40,7 @@ class Session:
         self.account: str | None = None
         self.again = False
         self.command = ""
+        self.has_sent = False
         self.sponsor: str | None = None
         self.has_plugins = False
         self._contracts: Registry | None = None
@@ -121,13 +123,13 @@ class Session:
         self.has_plugins = True
 
     def contracts(self) -> Registry:
-        """Return the contracts in the versions that the chain runs; of plugins those that are loaded here.
+        """Return the builtins in their newest versions; with plugins, all as the chain runs them.
 
         Raises:
             Failure: the node does not answer; asked only when there are plugins.
         """
         if self._contracts is None:
-            pairs = self.ask_versions() if self.has_plugins else []
+            pairs = self.ask_versions() if self.has_plugins else list(NEWEST)
             self._contracts = REGISTRY.at(tuple([pair for pair in pairs if REGISTRY.find(*pair) is not None]))
         assert self._contracts is not None, "every version in it was found"
         return self._contracts
@@ -152,6 +154,11 @@ class Session:
     def load_key(self, name: str) -> SecretKey:
         """Open a key of this folder."""
         return self.home.keyring.load(name, self.passphrase(name))
+
+    def load_other_keys(self) -> Iterator[SecretKey]:
+        """Open one by one the account's other keys of this folder: what an earlier one sealed, it opens."""
+        acting, address = self.me()
+        return (self.load_key(name) for name in self.home.list_keys_of(address) if name != acting)
 
 
 session = Session()

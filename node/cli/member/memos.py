@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from functools import cache
+from itertools import chain
 
 from cyclopts import App
 
@@ -70,7 +71,9 @@ def _open(event: Event, view: Callable[[], SecretKey]) -> str | None:
         return None
     if not is_private(memo):
         return show_memo(memo, "")
-    return open_memo(memo, view(), Address(payer), Address(payee))
+    views = chain([view()], map(derive_view_key, session.load_other_keys()))
+    texts = (open_memo(memo, one, Address(payer), Address(payee)) for one in views)
+    return next((text for text in texts if text is not None), None)
 
 
 def seal_for(client: RpcClient, name: str, text: str, payer: Address, payee: Address, auditor: str) -> bytes:

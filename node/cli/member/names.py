@@ -17,7 +17,7 @@ from node.cli.rpc_client import WRONG_KEY
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError
 from node.rpc.values import to_hex
-from node.typed_input import FILE_BYTES_MAX, decode_text, find_name, read_name
+from node.typed_input import find_name, read_name
 from node.wallet.derivation import BOARD_KEY_INDEX
 from node.wallet.letters import compute_check_number
 from protocol.addresses import format_address
@@ -70,11 +70,11 @@ def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> No
 
 
 def _read_typed_phrase() -> "Phrase":
-    """Read a phrase to the end of the input; at a terminal, one whole line, or lines up to an empty one."""
-    from node.wallet.phrase import read_phrase
+    """Read a phrase from a pipe; at a terminal, one whole line, or lines up to an empty one."""
+    from node.wallet.phrase import read_phrase, read_piped_phrase
 
     if not sys.stdin.isatty():
-        return read_phrase(decode_text(sys.stdin.buffer.read(FILE_BYTES_MAX), "stdin"))
+        return read_phrase(read_piped_phrase(sys.stdin.buffer))
     typed = session.terminal.secret(say("recovery phrase: ", "请按顺序输入恢复词（不显示）: "))
     with suppress(OperationError):
         return read_phrase(typed)
@@ -186,11 +186,22 @@ def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
         address: As its owner sees it with coop me.
         replace: The name stands for another address so far; change that.
     """
+    found = session.home.find_address(address)
+    name, text = add_contact(name, found, replace=replace), session.home.write_address(found)
+    session.terminal.show({"name": name, "address": text}, f"{name}   {text}")
+
+
+def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
+    """Save a contact; returns its name as it is kept.
+
+    Raises:
+        Failure: it cannot be a name, or is somebody else's.
+    """
     home, name = session.home, read_name(name)
     if is_address(name) or name.lower().startswith("coop:"):
         why = say("an address cannot be a name.", "不能用账号当名字。")
         raise _not_saved(why, say("as in: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号"))
-    text, contacts = home.write_address(home.find_address(address)), home.contacts()
+    text, contacts = home.write_address(address), home.contacts()
     known = find_name(name, [*contacts, *home.keyring.names()])
     if known is not None:
         name, before = known, contacts[known] if known in contacts else _address_text(known)
@@ -200,11 +211,12 @@ def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
             )
             if not (replace or session.terminal.yes):
                 raise _not_saved(
-                    why, say("choose another name, or add --replace", "请换个名字，或加上 --replace")
+                    why,
+                    say("choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换"),
                 )
             session.terminal.note(why)
     home.save_contacts({**contacts, name: text})
-    session.terminal.show({"name": name, "address": text}, f"{name}   {text}")
+    return name
 
 
 @contacts_app.command(name="ls")

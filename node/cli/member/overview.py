@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from node.books.memo_text import show_line
 from node.books.schedule_form import parse_rows, show_date
 from node.cli.member.acting import Actor, ask_all, ask_all_at, open_actor
 from node.cli.member.member_session import say, session
@@ -108,7 +109,7 @@ def _list_votes(actor: Actor, member: int) -> Iterator[Matter]:
             continue
         if words.now < until:
             times = {"ends": words.show_time(proposal["ends"]), "until": words.show_time(until)}
-            said = say(*texts, title=row["title"], number=number, **times)
+            said = say(*texts, title=show_line(row["title"]), number=number, **times)
             yield Matter({"kind": kind, "proposal": number, "time": until}, said)
 
 

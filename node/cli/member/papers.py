@@ -7,6 +7,7 @@ machine (`node/wallet/vault.py`). A desk gets a sealed copy of the register's en
 import json
 import os
 import sys
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +19,7 @@ from node.cli.member.national_number import ask_national_number
 from node.cli.member.typed import Words
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.errors import disk_errors
+from node.errors import OperationError, disk_errors
 from node.files import write_new, write_over
 from node.rpc.values import from_hex
 from node.wallet.memo import derive_view_key
@@ -27,7 +28,7 @@ from node.wallet.vault import Papers, Vault, shape_name
 from protocol.addresses import format_address
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
-from protocol.types import Hash32, PublicKey
+from protocol.types import Address, Hash32, PublicKey
 
 KIND = "papers"
 
@@ -40,7 +41,7 @@ def open_vault() -> Vault:
     Raises:
         Failure: no key, or one must be named.
     """
-    return Vault(_find_folder(), _load_secret())
+    return Vault(_find_folder(), _load_secret(), session.load_other_keys)
 
 
 def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
@@ -49,8 +50,8 @@ def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
     if commitments and folder.exists():
         secret = _load_secret()
         for copy in folder.glob("*.copy"):
-            found |= open_copy(copy.read_bytes(), derive_view_key(secret))[1]
-        vault = Vault(folder, secret)
+            found |= _open_copy(copy.read_bytes(), secret)[1]
+        vault = Vault(folder, secret, session.load_other_keys)
         for record in map(vault.open, filter(vault.has, commitments)):
             if record.name == ENTRY_FILE:
                 found[record.compute_commitment()] = read_entry(record.content)
@@ -223,7 +224,7 @@ def take(file: Path, /) -> None:
     """Take a registrar's copy of the register, in the place of the one before."""
     with disk_errors("papers.file", "read the papers"):
         copy = file.read_bytes()
-    registrar, entries = open_copy(copy, derive_view_key(_load_secret()))
+    registrar, entries = _open_copy(copy, _load_secret())
     kept = _find_folder() / f"{registrar.hex()}.copy"
     with disk_errors("papers.disk", "keep the papers"):
         kept.parent.mkdir(mode=0o700, exist_ok=True)
@@ -270,6 +271,16 @@ def pepper(*, take: bool = False) -> None:
 
 def _find_folder() -> Path:
     return session.home.path / f"papers-{session.me()[1].hex()[:16]}"
+
+
+def _open_copy(copy: bytes, secret: SecretKey) -> tuple[Address, dict[bytes, Entry]]:
+    try:
+        return open_copy(copy, derive_view_key(secret))
+    except OperationError:
+        for earlier in session.load_other_keys():
+            with suppress(OperationError):
+                return open_copy(copy, derive_view_key(earlier))
+        raise
 
 
 def _load_secret() -> SecretKey:

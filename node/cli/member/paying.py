@@ -3,6 +3,7 @@
 import time
 from urllib.parse import quote, urlencode
 
+from node.books.memo_text import show_line
 from node.cli.member.acting import (
     Actor,
     check_not_twice,
@@ -146,7 +147,7 @@ def _describe_payment(actor: Actor, payee: Address, minor: int, asset: Asset, me
         address=session.home.write_address(payee),
     )
     if memo:
-        said += say(', memo "{memo}"', "附言：{memo}。", memo=memo)
+        said += say(', memo "{memo}"', "附言：{memo}。", memo=show_line(memo))
     if session.terminal.language == "zh":
         has = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
         if has and payee != actor.address and (left := int(has["available"]) - minor) >= 0:

@@ -14,7 +14,7 @@ import msgspec
 
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
 from node.job_proof import JobProof, verify_run
-from node.typed_input import BadInput, decode_text
+from node.typed_input import BadInput, decode_json, decode_text
 from protocol import crypto
 from protocol.addresses import format_tx_id
 from protocol.chain.block import Header
@@ -95,10 +95,14 @@ def load_bundle(path: Path) -> Bundle:
 
     Raises:
         OSError: it cannot be read.
+        BadInput: it is no JSON; with the line.
         Rejected: as `decode_bundle`.
     """
     with path.open("rb") as file:
-        return decode_bundle(file.read(BUNDLE_BYTES_MAX + 1))
+        data = file.read(BUNDLE_BYTES_MAX + 1)
+    if len(data) <= BUNDLE_BYTES_MAX:
+        decode_json(decode_text(data, str(path)), object, str(path))
+    return decode_bundle(data)
 
 
 def decode_bundle(data: bytes) -> Bundle:

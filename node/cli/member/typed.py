@@ -362,7 +362,7 @@ def pin_program(calls: tuple[Value, ...]) -> bytes:
     used = sorted({call[0] for call in calls if isinstance(call, tuple) and isinstance(call[0], int)})
     versions = {number: known_contracts().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):
-        versions.update(session.ask_versions())
+        versions = dict.fromkeys(used, 1) | dict(session.ask_versions())
     return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
 
 

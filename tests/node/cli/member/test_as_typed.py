@@ -39,6 +39,7 @@ def test_what_was_not_read_is_not_written_over(typed: Village) -> None:
         for line in lines:
             code, text = typed(f"--as ada {line}")
             assert code == 2 and name in text and "line 2" in text and file.read_text() == broken
+    assert "line 2" in typed(f"verify receipt {file}").text
     (typed.home.path / "evidence.json").write_text(broken)
     typed.home.save_evidence([typed.chain.double_vote(0)])
     assert [file.read_text() for file in typed.home.path.glob("evidence.unread-*")] == [broken]
@@ -49,6 +50,7 @@ def test_a_name_never_leads_to_somebody_else_unnoticed(typed: Village) -> None:
     typed.ok("contacts add Miller bo")
     for name in ("miller", "bo", "''", bo, bo.upper()):
         assert typed(f"contacts add {name} {cy}").code == 2
+        assert typed(f"multisig new {name} 2 ada cy").code == 2
     assert typed.json("contacts list") == {"Miller": bo}
     assert bo in typed.ok("contacts add miller cy --replace") and typed.json("contacts show") == {
         "Miller": cy
@@ -72,7 +74,7 @@ def test_a_request_is_paid_and_shown_in_words(typed: Village) -> None:
     assert "将付给 bo 1,200.50 元" in said and "附言：种子 & {x}。付款后可用余额 48,799.50 元。" in said
     paid = typed.json(f"--as ada -y pay '{request}'")
     shown = typed.ok(f"--as bo tx show {paid['id']}")
-    assert "1,200.50 CNY" in shown and "tcoop1" not in shown
+    assert "1,200.50 CNY" in shown and "种子 & {x}" in shown and "tcoop1" not in shown
     typed.advance(86_400)
     assert "has expired" in typed(f"--as ada -y pay '{request}'").text
 
@@ -82,7 +84,7 @@ def test_a_newcomer_is_told_the_next_step(typed: Village) -> None:
     for line in ("apply", "pay bo 1", "device ls"):
         text = typed(f"--as mia -y {line}").text
         assert "has not opened your account" in text and address in text
-    for line in ("savings show", "loan show"):
+    for line in ("savings show", "loan show", "shares list"):
         assert "no member yet" in typed(f"--as mia {line}").text
 
 

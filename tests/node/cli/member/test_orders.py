@@ -56,8 +56,8 @@ def test_an_order_that_is_refused_or_tried_leaves_no_grant(typed: Village) -> No
     assert not typed.daemon.submitted
 
 
-def test_grant_and_order_come_and_go_together_when_somebody_takes_the_number(typed_at_node: Village) -> None:
-    typed, others = typed_at_node, ["ada"]
+def test_grant_and_order_come_and_go_together_when_somebody_takes_the_number(typed: Village) -> None:
+    others = ["ada"]
 
     def come_between(method: str) -> bool:
         if method == "node_getStatus" and others:

@@ -1,6 +1,8 @@
 """After a recovery or a rotation the member goes on with the same account."""
 
+from node.cluster.founding import demo_phrase
 from protocol.contracts.recovery import DELAY_SECONDS
+from tests.cluster.walkthrough import ROOT, check_page, read_steps
 from tests.node.cli.member.typing_member import Village
 
 BROWSER = "0x136b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296"
@@ -65,3 +67,26 @@ def test_a_rotation_to_another_machine_ends_although_the_old_key_reads_no_receip
     typed.ok("--home new key new next --plain")
     typed.ok("--home new -y key rotate next")
     assert typed.json("--home new me")["name"] == "next"
+
+
+def test_what_the_old_key_sealed_opens_after_a_rotation(typed_at_node: Village) -> None:
+    typed = typed_at_node
+    typed.ok("--as cy -y memo publish")
+    paid = typed.json("--as ada -y pay cy 1 --memo seeds --private")
+    pepper = typed.ok("--as cy papers pepper")
+    typed.ok("key new next --plain")
+    typed.ok("--as cy -y key rotate next")
+    assert typed.ok(f"--as next memo read {paid['id']}") == "seeds\n"
+    assert typed.ok("--as next papers pepper") == pepper
+
+
+def test_the_chapter_shows_what_its_commands_show(typed_at_node: Village) -> None:
+    def run(command: str) -> str:
+        if command.startswith("coopd localnet advance 7d"):
+            typed_at_node.advance(DELAY_SECONDS)
+            return ""
+        line, _, file = command.removeprefix("coop ").partition(" < ")
+        return typed_at_node(line, demo_phrase(file).reveal().encode()).text
+
+    page = ROOT / "docs" / "keys.md"
+    check_page(page, {step.line: run(step.command) for step in read_steps(page.read_text(encoding="utf-8"))})

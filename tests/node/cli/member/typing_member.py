@@ -45,6 +45,7 @@ class Village:
         monkeypatch.setenv("COOP_HOME", str(folder))
         monkeypatch.setenv("COOPD_HOME", str(folder / "no-node"))
         monkeypatch.setenv("COOP_LANG", "en")
+        monkeypatch.setattr("getpass.getpass", input)
 
     def _carry(self, client: RpcClient, verb: str, path: str, body: bytes | None) -> tuple[int, bytes]:
         asked = json.loads(body or "{}")

@@ -137,10 +137,11 @@ class DaemonClient:
             singles += 1
             await asyncio.sleep(0)
         batch, self._batch = self._batch, []
-        # Apart, since a busy daemon holds the answer to a large request back for longer.
-        for part in (batch[:singles], batch[singles:]):
-            if part:
-                self._start(self._send(part))
+        if 0 < singles < len(batch):
+            # Apart, since a busy daemon holds the answer to a large request back for longer.
+            self._start(self._send(batch[singles:]))
+            del batch[singles:]
+        await self._send(batch)
 
     async def _send(self, batch: list[tuple[bytes, asyncio.Future[Verdict]]]) -> None:
         for start in range(0, len(batch), SUBMIT_TXS_MAX):

@@ -28,6 +28,7 @@ from node.rpc.sign_in import SCHEME, Proof
 
 LOCAL_NAMES: Final = frozenset({"localhost", "127.0.0.1", "[::1]"})
 _PROXY_HEADERS: Final = ("forwarded", "x-forwarded-for", "x-real-ip")
+_is_loopback: Final = lru_cache(1_024)(is_loopback)
 JSON_TYPES: Final = ("application/json", "application/json-rpc", "application/jsonrequest")
 """A browser sends none of them to another origin without asking it first."""
 
@@ -134,7 +135,7 @@ def judge(
         return _OTHER_ORIGIN
     if needs_json and headers.get("content-type", "").partition(";")[0].strip().lower() not in JSON_TYPES:
         return _NO_JSON
-    is_near = is_loopback(client_host) and not any(name in headers for name in _PROXY_HEADERS)
+    is_near = _is_loopback(client_host) and not any(name in headers for name in _PROXY_HEADERS)
     if shown is None:
         if is_near and door.trusts_machine:
             return Trust.TRUSTED
@@ -155,7 +156,7 @@ def find_address(headers: Mapping[str, str], client_host: str) -> str:
     A proxy on this machine is believed in the last address that it names: the caller wrote those before.
     """
     told = headers.get("x-forwarded-for") or headers.get("x-real-ip")
-    if told and is_loopback(client_host):
+    if told and _is_loopback(client_host):
         return _read_network(told.rpartition(",")[2].strip()[:64]) or client_host
     return _read_network(client_host) or client_host
 

@@ -8,8 +8,8 @@ height. They begin in their order, in turns with other bodies; what they wait fo
 *Source*: JSON-RPC 2.0 specification; interfaces.md 5.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any, Final, Generic, TypeVar
 
@@ -30,6 +30,8 @@ BODY_VALUES_MAX: Final = 10_000
 BATCH_ANSWER_BYTES_MAX: Final = 10 * 1024 * 1024
 BATCH_WORK_MS_MAX: Final = 5_000
 """Once a batch is beyond either, its further calls are refused. A call that has begun is answered whole."""
+PARAM_ALIASES: Final = {"class": "class_"}
+"""Second names of params whose own is a reserved word of most languages."""
 _VALUE_BYTES: Final = 100
 """Memory of a parsed value, beside its characters."""
 
@@ -95,6 +97,7 @@ class Method(Generic[C]):
         run: gets the context and the params; returns the result, or `Later`.
         result: a type that msgspec can describe, for the OpenRPC document.
         errors: slugs it may refuse with, beside those that every method shares.
+        param_texts: what params mean, where `param_texts.py` does not say it.
     """
 
     name: str
@@ -104,6 +107,7 @@ class Method(Generic[C]):
     run: Callable[[C, Any], Awaitable[Any]]
     errors: tuple[str, ...] = ()
     scope: Scope = Scope.READ
+    param_texts: Mapping[str, str] = field(default_factory=dict)
 
 
 class Dispatcher(Generic[C]):
@@ -146,23 +150,18 @@ class Dispatcher(Generic[C]):
             return write_json(_refusal(None, failure, language))
         replies: list[_Reply] = []
         body_bytes, answer_bytes = work.held_bytes, 0
-
-        async def advance(reply: _Reply, step: Awaitable[Any]) -> None:
-            nonlocal answer_bytes
-            await self._settle(reply, step, language)
-            if reply.later is None:
-                answer_bytes += len(reply.text)
-                work.hold(body_bytes + answer_bytes)
-
         for call in value if isinstance(value, list) else [value]:
             if replies:
                 await work.turn()
             replies.append(reply := _Reply())
-            await advance(reply, self._begin(reply, call, context, answer_bytes, work))
+            await self._settle(reply, self._begin(reply, call, context, answer_bytes, work), language)
+            answer_bytes += len(reply.text)
+            work.hold(body_bytes + answer_bytes)
         for reply in replies:
-            if (later := reply.later) is not None:
-                reply.later = None
-                await advance(reply, later.finish())
+            if reply.later is not None:
+                await self._settle(reply, reply.later.finish(), language)
+                answer_bytes += len(reply.text)
+                work.hold(body_bytes + answer_bytes)
         said = [reply.text for reply in replies if reply.text]
         if said and isinstance(value, list):
             return b"".join([b"[", *[part for text in said for part in (b",", text)][1:], b"]"])
@@ -252,6 +251,10 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
         if len(given) > len(names):
             raise RpcFailure("rpc.bad_params", detail=f"{len(given)} params, at most {len(names)} are taken")
         given = dict(zip(names, given, strict=False))
+    else:
+        for name, alias in PARAM_ALIASES.items():
+            if alias in given and name not in given:
+                given[name] = given.pop(alias)
     try:
         return msgspec.convert(given, kind, strict=True)
     except msgspec.ValidationError as invalid:

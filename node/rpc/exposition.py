@@ -3,8 +3,8 @@
 *Source*: Prometheus text format, written by prometheus_client.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable
-from functools import cache
 from typing import Final
 
 from prometheus_client import (
@@ -32,10 +32,7 @@ class Exposition:
         self._registry = CollectorRegistry()
         self._registry.register(self)
         self._status: Status | None = None
-        self._requests = Counter(
-            f"{PREFIX}rpc_requests", "Calls by method and code.", ("method", "code"), registry=self._registry
-        )
-        self._counter_of = cache(self._requests.labels)
+        self._calls: defaultdict[tuple[str, int], int] = defaultdict(int)
         self._seconds = Histogram(
             f"{PREFIX}rpc_seconds", "Time to answer one body.", buckets=_SECONDS, registry=self._registry
         )
@@ -44,7 +41,7 @@ class Exposition:
 
     def count_call(self, method: str, code: int) -> None:
         """Count one answered call."""
-        self._counter_of(method, code).inc()
+        self._calls[method, code] += 1
 
     def count_event(self) -> None:
         """Count one event sent."""
@@ -60,10 +57,16 @@ class Exposition:
         return generate_latest(self._registry)
 
     def collect(self) -> Iterable[Metric]:
-        """Give the daemon's numbers to the library."""
+        """Give the counts of calls and the daemon's numbers to the library."""
         info = GaugeMetricFamily(f"{PREFIX}build_info", "Version of this program.", labels=["version"])
         info.add_metric([VERSION], 1)
         yield info
+        calls = CounterMetricFamily(
+            f"{PREFIX}rpc_requests", "Calls by method and code.", labels=["method", "code"]
+        )
+        for (method, code), count in self._calls.items():
+            calls.add_metric([method, str(code)], count)
+        yield calls
         status = self._status
         if status is None:
             return

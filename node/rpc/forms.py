@@ -19,6 +19,7 @@ from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.types import Address
+from protocol.vm.contract import Contract, Method
 from protocol.vm.program import NO_ACTOR, TAG_LIST
 
 
@@ -259,9 +260,9 @@ def _instruction_form(instruction: Value, actors: list[str], facts: ChainFacts) 
             plain = _instruction_form((contract_id, method_id, actor, arguments), actors, facts)
             return msgspec.structs.replace(plain, grant=grant)
         case (int(contract_id), int(method_id), int(actor), tuple(arguments)):
-            known = facts.registry.methods.get((contract_id, method_id))
+            known = _find_method(facts, contract_id, method_id, len(arguments))
             name = None if actor == NO_ACTOR or actor >= len(actors) else actors[actor]
-            if known is None or len(known[1].arguments) != len(arguments):
+            if known is None:
                 return CallForm(str(contract_id), str(method_id), name, plain_json(arguments))
             contract, method = known
             named = {
@@ -271,6 +272,14 @@ def _instruction_form(instruction: Value, actors: list[str], facts: ChainFacts) 
             return CallForm(contract.name, camel(method.name), name, named)
         case _:
             return CallForm("?", "?", None, plain_json(instruction))
+
+
+def _find_method(facts: ChainFacts, contract: int, number: int, count: int) -> tuple[Contract, Method] | None:
+    for version in facts.list_versions(contract):
+        for method in version.methods:
+            if method.id == number and len(method.arguments) == count:
+                return version, method
+    return None
 
 
 def _untag(argument: Value) -> Value:
@@ -325,7 +334,7 @@ def event_form(event: Event, facts: ChainFacts) -> EventForm:
     contract = facts.registry.by_id.get(event.contract)
     if contract is None:
         return EventForm(str(event.contract), str(event.event), plain_json(event.fields))
-    for declared in contract.events:
+    for declared in (one for version in facts.list_versions(contract.id) for one in version.events):
         if declared.id == event.event and len(declared.fields) == len(event.fields):
             named = {
                 camel(field.name): kind_json(field.kind, value, facts.hrp)

@@ -48,6 +48,7 @@ class Line:
             _places[loop] = Places(), Places()
         self._connections, self._buffers = _places[loop]
         self._transport = transport
+        self._counted_bytes = 0
         self.caller = find_address({}, host)
         self.is_spared = False
         self.drop: Callable[[], None] | None = None
@@ -64,7 +65,10 @@ class Line:
         """Say what waits to be handed on."""
         if self._transport is not None and not self.gone.done():
             size = received_bytes + self._transport.get_write_buffer_size()
-            self._buffers.hold(self, size, BUFFERED_BYTES_MAX)
+            size = size if size > PIECE_BYTES else 0  # what an ordinary request holds is not worth counting
+            if size != self._counted_bytes:
+                self._counted_bytes = size
+                self._buffers.hold(self, size, BUFFERED_BYTES_MAX)
 
     def give_way(self) -> None:
         """End at once, whatever is unsent."""
@@ -137,7 +141,7 @@ class BoundedHttp(HttpToolsProtocol):
         super().on_headers_complete()
         if self.cycle is not before:  # else it becomes a WebSocket
             self._unanswered.append(self.cycle)
-        self._line.renew(is_used=True)
+        self._line.is_spared = True
 
     def on_response_complete(self) -> None:
         """Drop what was not read of the request."""

@@ -15,6 +15,7 @@ import msgspec
 JSON_DEPTH_MAX: Final = 16
 INTEGER_CHARS_MAX: Final = 20
 NUMBER_CHARS_MAX: Final = 128
+_SHORT_BYTES: Final = 512
 
 
 class BadJson(ValueError):
@@ -61,7 +62,8 @@ def parse_json(data: bytes, depth_max: int = JSON_DEPTH_MAX) -> Any:
 
 def write_json(value: Any) -> bytes:
     """Write a text that takes no more memory than its length: msgspec leaves half as much again behind it."""
-    return bytes(memoryview(msgspec.json.encode(value)))
+    text = msgspec.json.encode(value)
+    return text if len(text) < _SHORT_BYTES else bytes(memoryview(text))
 
 
 def _explain(failure: Exception) -> str:
@@ -106,18 +108,11 @@ def _depth(value: Any) -> int:
     """Count the levels of arrays and objects, without recursion."""
     depth = 0
     level = [value]
-    while level:
-        deeper: list[Any] = []
-        for item in level:
-            if type(item) is dict:
-                deeper += item.values()
-            elif type(item) is list:
-                deeper += item
-        containers = any(type(item) in (dict, list) for item in level)
-        if not containers:
-            return depth
+    while containers := [item for item in level if type(item) is dict or type(item) is list]:
         depth += 1
-        level = deeper
+        level = []
+        for item in containers:
+            level += item.values() if type(item) is dict else item
     return depth
 
 

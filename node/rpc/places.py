@@ -5,7 +5,6 @@ of equal ones the oldest. So no quota has to be guessed, and many members behind
 while there is room.
 """
 
-from collections import Counter
 from itertools import islice
 from typing import Protocol
 
@@ -30,14 +29,14 @@ class Places:
 
     def __init__(self) -> None:
         self.used = 0
-        self._by_caller: Counter[str] = Counter()
+        self._by_caller: dict[str, int] = {}
         self._held: dict[str, dict[Holder, int]] = {}
 
     def hold(self, holder: Holder, amount: int, limit: int) -> None:
         """Set what somebody holds; then holders give way, maybe this one, until all fits the limit."""
         held = self._held.setdefault(holder.caller, {})
         more, held[holder] = amount - held.get(holder, 0), amount
-        self._by_caller[holder.caller] += more
+        self._by_caller[holder.caller] = self._by_caller.get(holder.caller, 0) + more
         self.used += more
         while self.used > limit:
             chosen = self._choose()
@@ -57,10 +56,11 @@ class Places:
 
     def is_owed_one(self, caller: str, limit: int) -> bool:
         """Tell whether a place is free, or can be taken from a caller who then still has as many."""
-        return self.used < limit or self._by_caller[caller] + 1 < max(self._by_caller.values(), default=0)
+        most = max(self._by_caller.values(), default=0)
+        return self.used < limit or self._by_caller.get(caller, 0) + 1 < most
 
     def _choose(self) -> Holder:
-        held = self._held[self._by_caller.most_common(1)[0][0]]
+        held = self._held[max(self._by_caller, key=self._by_caller.__getitem__)]
         most = max(held.values())
         largest = [holder for holder, amount in held.items() if amount == most]
         # The newer ones have had no time yet to show that they should be spared.

@@ -10,7 +10,7 @@ import re
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing, suppress
-from functools import partial
+from functools import cached_property, partial
 from sys import getsizeof
 from typing import Any, Final
 
@@ -21,7 +21,7 @@ from starlette.middleware.cors import CORSMiddleware
 from starlette.requests import ClientDisconnect, HTTPConnection, Request
 from starlette.responses import Response
 from starlette.routing import Route, WebSocketRoute
-from starlette.types import Receive, Scope, Send
+from starlette.types import ASGIApp, Receive, Scope, Send
 from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from node.catalog import by_number, by_slug, choose_language
@@ -44,6 +44,7 @@ from node.rpc.events import Cursor, EventFilter, Topic, parse_cursor, parse_topi
 from node.rpc.exposition import Exposition
 from node.rpc.failure import RpcFailure, error_object, failure_of
 from node.rpc.http_protocol import line_of
+from node.rpc.openrpc import describe_for_generators
 from node.rpc.page_files import load_page
 from node.rpc.pages import PATHS, Pages, takes
 from node.rpc.places import Places
@@ -110,13 +111,27 @@ class Web:
         self._pages = Pages(service.site)
         self._numbers = exposition
         self._dispatcher: Dispatcher[Call] = Dispatcher(methods, self._count_call, on_bug)
+        self._on_bug = on_bug
         self._turns = Turns()
         self.memory, self.requests, self.sockets, self.streams = Places(), Places(), Places(), Places()
         exposition.ws_clients.set_function(lambda: self.sockets.used)
         self._has_told_of_token = False
 
-    def app(self) -> Starlette:
+    def app(self) -> ASGIApp:
         """Return the ASGI application."""
+        routed = self._route()
+
+        async def app(scope: Scope, receive: Receive, send: Send) -> None:
+            # A call that needs no CORS goes past router and middleware: it is most of all work.
+            is_call = scope.get("method") == "POST" and scope["path"] == "/rpc"
+            if is_call and b"origin" not in dict(scope["headers"]):
+                await (await self._rpc(Request(scope, receive)))(scope, receive, send)
+            else:
+                await routed(scope, receive, send)
+
+        return app
+
+    def _route(self) -> Starlette:
         return Starlette(
             routes=[
                 Route("/rpc", self._rpc, methods=["POST"]),
@@ -125,6 +140,7 @@ class Web:
                 Route("/livez", self._livez, methods=["GET"]),
                 Route("/readyz", self._readyz, methods=["GET"]),
                 Route("/metrics", self._metrics, methods=["GET"]),
+                Route("/openrpc.json", self._openrpc, methods=["GET"]),
                 Route("/version", self._version, methods=["GET"]),
                 Route("/e/{number}", self._explain, methods=["GET"]),
                 *[Route(path, self._page, methods=["GET"]) for path in PATHS],
@@ -199,7 +215,8 @@ class Web:
         call = self._service.open_call(caller, language, work)
         answer = await self._dispatcher.answer(body, call, limits, language, work)
         if answer is None:
-            return Response(status_code=204)
+            # jsonrpclib, which sends this type, takes every other status than 200 for a failure.
+            return Response(status_code=200 if "json-rpc" in request.headers["content-type"] else 204)
         if PACKED_BYTES_MIN <= len(answer) <= PACKED_BYTES_MAX and takes(request, "gzip"):
             return Response(gzip.compress(answer, 1), 200, {"Content-Encoding": "gzip"}, "application/json")
         return Response(answer, media_type="application/json")
@@ -234,6 +251,7 @@ class Web:
             caller,
             lambda proof: self._sign_in(proof, socket),
             visit,
+            self._on_bug,
         )
 
         async def serve() -> None:
@@ -246,6 +264,7 @@ class Web:
             if not await visit.stay(self.sockets, WEBSOCKETS_MAX, line.gone, serve()):
                 line.give_way()
         finally:
+            line.count_buffers(0)  # what is unsent outlives the visit
             await session.close()
 
     async def _events(self, request: Request) -> Response:
@@ -326,6 +345,18 @@ class Web:
             {"version": VERSION, "chainId": self._service.facts.chain_id, "page": load_page().digest}, 200
         )
 
+    async def _openrpc(self, request: Request) -> Response:
+        caller = self._admit(request, request.headers.get("authorization"))
+        return (
+            caller
+            if isinstance(caller, Response)
+            else Response(self._document, 200, None, "application/json")
+        )
+
+    @cached_property
+    def _document(self) -> bytes:
+        return msgspec.json.encode(describe_for_generators(self._methods))
+
     async def _explain(self, request: Request) -> Response:
         text = request.path_params["number"]
         entry = by_number(int(text)) if re.fullmatch(r"-?[0-9]{1,6}", text, re.ASCII) else None
@@ -364,7 +395,7 @@ class Web:
         Args:
             shown: what the caller shows of himself, in the form of the header Authorization.
         """
-        headers = dict(connection.headers)
+        headers = dict(reversed(connection.headers.items()))  # of two the first
         if len(connection.headers.getlist("host")) != 1:
             headers["host"] = ""  # two names are none (RFC 9112, 3.2)
         client = connection.client
@@ -410,7 +441,12 @@ async def _read_body(request: Request, limits: Limits, work: Work) -> bytes:
     if declared.isascii() and declared.isdigit():
         check_size(int(declared[-20:]), limits)
     parts, size_bytes, line = [], 0, line_of(request.scope)
-    async for part in request.stream():
+    has_more = True
+    while has_more:
+        message = await request.receive()
+        if message["type"] == "http.disconnect":
+            raise ClientDisconnect
+        part, has_more = message.get("body", b""), message.get("more_body", False)
         size_bytes += len(part)
         check_size(size_bytes, limits)
         parts.append(part)

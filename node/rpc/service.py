@@ -28,7 +28,7 @@ from protocol.chain.genesis import Genesis
 from protocol.contracts.members.records import find_by_account
 from protocol.errors import Code, Rejected
 from protocol.types import Address, Hash32, Height, Seconds, TimeMs, TxId
-from protocol.vm.contract import Registry
+from protocol.vm.contract import Contract, Registry
 from protocol.vm.view import StateReader, View
 
 SUBMITTED_KEPT_MAX: Final = 20_000
@@ -51,6 +51,11 @@ class ChainFacts:
     genesis_hash: Hash32
     hrp: str
     registry: Registry
+
+    def list_versions(self, contract: int) -> list[Contract]:
+        """List all versions of a builtin, first to newest: the books hold calls and events of each."""
+        first = self.registry.by_id.get(contract)
+        return [] if first is None else [first, *[one for one in self.registry.newer if one.id == contract]]
 
     @property
     def chain_id(self) -> str:
@@ -180,18 +185,18 @@ class Service:
 
 
 async def check_verdict(tx_id: TxId, coming: asyncio.Future[Verdict], work: Work) -> None:
-    """Wait for what the daemon says of a transaction, and then for a turn.
+    """Wait for what the daemon says of a transaction.
 
     Raises:
         RpcFailure: its refusal; node.not_ready, or node.unreachable when it may have arrived.
     """
     try:
         # Shielded: the transaction is remembered also when its sender leaves.
-        verdict = await asyncio.shield(coming)
+        verdict = coming.result() if coming.done() else await asyncio.shield(coming)
     except DaemonUnreachable as failure:
         raise _failure_of_silence(failure) from None
-    await work.turn()
     if verdict.code not in _TAKEN:
+        await work.turn()  # a refusal is written in words
         raise failure_of_rejection(verdict.code, verdict.detail, id=to_hex(tx_id))
 
 

@@ -12,6 +12,7 @@ import asyncio
 import itertools
 from collections.abc import AsyncGenerator, Awaitable, Callable
 from contextlib import aclosing, nullcontext, suppress
+from dataclasses import replace
 from typing import Any, Final
 
 import msgspec
@@ -21,14 +22,13 @@ from node.rpc.dispatch import Dispatcher, Limits, Method
 from node.rpc.events import (
     SUBSCRIPTIONS_MAX,
     Cursor,
-    EventFilter,
     Reading,
     Topic,
     parse_cursor,
     parse_topic,
 )
 from node.rpc.failure import RpcFailure
-from node.rpc.methods.params import CursorParam, Params
+from node.rpc.methods.following import SOCKET_METHODS, SignInParams, SubscribeParams, UnsubscribeParams
 from node.rpc.readers import check_topic, guard
 from node.rpc.service import Call, Service
 from node.rpc.visits import Visit, Work
@@ -37,26 +37,6 @@ CALLS_RUNNING_MAX: Final = 64
 """Calls of one socket that are answered at once; further ones wait in the socket."""
 QUIET_SECONDS: Final = 15
 """A stream or socket on which nothing happened for so long says that it is there: proxies cut silent ones."""
-
-
-class SubscribeParams(Params):
-    """A topic, a filter, and the cursor behind which to begin; without one, behind the head."""
-
-    topic: str
-    filter: EventFilter | None = None
-    from_: CursorParam = msgspec.field(default=None, name="from")
-
-
-class UnsubscribeParams(Params):
-    """The id that `coop_subscribe` gave."""
-
-    sub: str
-
-
-class SignInParams(Params):
-    """A member's proof, as it stands behind `Member` in the header Authorization."""
-
-    proof: str
 
 
 async def follow(
@@ -122,6 +102,7 @@ class Session:
         caller: Caller,
         sign_in: Callable[[str], Caller],
         visit: Visit | None = None,
+        on_bug: Callable[[str, BaseException], None] = lambda name, bug: None,
     ) -> None:
         self._visit = visit
         self._reading = asyncio.Lock()
@@ -134,19 +115,10 @@ class Session:
         self._answers: set[asyncio.Task[None]] = set()
         self._room = asyncio.Semaphore(CALLS_RUNNING_MAX)
         self._ids = itertools.count(1)
-        own: tuple[Method[Any], ...] = (
-            Method(
-                "coop_subscribe",
-                SubscribeParams,
-                str,
-                "Follow a topic.",
-                self._subscribe,
-                ("chain.no_topic", "chain.too_many_subscriptions", "chain.cursor_too_old"),
-            ),
-            Method("coop_unsubscribe", UnsubscribeParams, bool, "End a subscription.", self._unsubscribe),
-            Method("coop_signIn", SignInParams, bool, "Be seen as a member from now on.", self._take_proof),
-        )
-        self._dispatcher: Dispatcher[Call] = Dispatcher((*methods, *map(guard, own)), on_call)
+        runs: tuple[Any, ...] = (self._subscribe, self._unsubscribe, self._take_proof)
+        own = [guard(replace(method, run=run)) for method, run in zip(SOCKET_METHODS, runs, strict=True)]
+        by_name = {method.name: method for method in (*methods, *own)}
+        self._dispatcher: Dispatcher[Call] = Dispatcher(list(by_name.values()), on_call, on_bug)
 
     async def receive(self, data: bytes, limits: Limits, language: str) -> None:
         """Begin to answer one text of the client; waits while too many others are being answered.

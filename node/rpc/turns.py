@@ -72,10 +72,12 @@ class Turns:
         """Return the share of a caller; it is forgotten with its last child."""
         return self._callers.setdefault(caller, Share(self._root))
 
+    def is_turn_of(self, leaf: Share) -> bool:
+        """Tell whether a leaf may go on working."""
+        return self._holder is leaf and time.perf_counter() < self._ends
+
     async def take(self, leaf: Share) -> None:
-        """Wait for a turn, unless the leaf has one that is not over."""
-        if self._holder is leaf and time.perf_counter() < self._ends:
-            return
+        """Wait for a new turn."""
         if self._holder is None:
             self._give(leaf)
         else:

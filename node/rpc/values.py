@@ -127,23 +127,27 @@ def kind_schema(kind: Kind) -> dict[str, Any]:
                     camel(f.name): {**kind_schema(f.kind), **({"description": f.doc} if f.doc else {})}
                     for f in fields
                 },
+                "required": [camel(f.name) for f in fields if not isinstance(f.kind, Maybe)],
             }
         case Integer(name=name) if name in AMOUNT_NAMES:
             return {"type": "string", "pattern": "^-?[0-9]{1,19}$", "description": "minor units"}
         case Integer(low=low, high=high) if high <= JSON_INTEGER_MAX:
             return {"type": "integer", "minimum": low, "maximum": high}
         case Integer():
-            return {"type": ["integer", "string"]}
+            return {"anyOf": [{"type": "integer"}, {"type": "string", "pattern": "^-?[0-9]{1,19}$"}]}
         case Data(name="address"):
             return {"type": "string", "description": "address, bech32m"}
         case Data(low=low, high=high):
-            return {"type": "string", "pattern": f"^0x[0-9a-f]{{{2 * low},{2 * high}}}$"}
+            return {"type": "string", "pattern": f"^0x([0-9a-fA-F]{{2}}){{{low},{high}}}$"}
         case Text(high=high):
             return {"type": "string", "maxLength": high}
         case Flag():
             return {"type": "boolean"}
         case _:
-            return {"description": kind.name}
+            return {
+                "anyOf": [{"type": one} for one in ("string", "integer", "boolean", "null")],
+                "description": kind.name,
+            }
 
 
 def read_address(text: str, hrp: str) -> Address:

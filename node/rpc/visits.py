@@ -17,7 +17,7 @@ from protocol.types import TxId
 HELD_BYTES_MAX: Final = 32 * 1024 * 1024
 """Bodies and answers of all visits together."""
 WORK_BYTES: Final = 8 * 1024
-"""What a work is counted as while it holds nothing else: its task and frames."""
+"""Memory is counted in such steps, rounded up: the first is for the task and its frames."""
 
 T = TypeVar("T")
 
@@ -87,26 +87,31 @@ class Work:
         self.visit = visit or Visit("", Turns(), Places())
         self.share = Share(self.visit.share)
         self.held_bytes = 0
+        self._counted_bytes = 0
 
     def __enter__(self) -> Self:
-        self.visit.count_bytes(WORK_BYTES)
+        self.hold(0)
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.visit.count_bytes(-WORK_BYTES - self.held_bytes)
+        self.visit.count_bytes(-self._counted_bytes)
 
     async def turn(self) -> None:
         """Let others work if it is their turn. No reader of the store may be open."""
         if self.visit.is_over:
             await asyncio.Future()  # its cancellation is on the way
-        await self.visit.turns.take(self.share)
+        if not self.visit.turns.is_turn_of(self.share):
+            await self.visit.turns.take(self.share)
 
     def hold(self, size_bytes: int) -> None:
         """Say how much memory this work holds now."""
-        # Never counted as all there is: the largest block is given to who alone asks for so much.
-        size_bytes = min(size_bytes, HELD_BYTES_MAX * 3 // 4)
-        self.visit.count_bytes(size_bytes - self.held_bytes)
         self.held_bytes = size_bytes
+        counted = (size_bytes // WORK_BYTES + 1) * WORK_BYTES
+        if counted != self._counted_bytes:
+            # Never as all there is: the largest block is given to who alone asks for so much.
+            counted = min(counted, HELD_BYTES_MAX * 3 // 4)
+            self.visit.count_bytes(counted - self._counted_bytes)
+            self._counted_bytes = counted
 
     async def collect(self, rows: Iterable[T]) -> list[T]:
         """Make the rows of an answer in turns. They come back as JSON, fit for the answer alone."""

@@ -4,7 +4,7 @@ Nothing here knows a contract: a query that is added to one appears in JSON-RPC 
 """
 
 from collections.abc import Awaitable, Callable
-from typing import Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -12,14 +12,14 @@ from node.queries import StoredJournal
 from node.rpc.dispatch import Method
 from node.rpc.methods.params import At, Read
 from node.rpc.service import Call
-from node.rpc.values import camel, kind_json, kind_value
+from node.rpc.values import camel, kind_json, kind_schema, kind_value
 from protocol.codec import Value
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.errors import CallFailed, Rejected, VersionsMissing
 from protocol.transition import answer_query, list_missing_versions
 from protocol.types import Seconds
 from protocol.vm.contract import Contract, Query, Registry
-from protocol.vm.kinds import Maybe
+from protocol.vm.kinds import Field, Maybe
 from protocol.vm.view import StateReader, View
 
 
@@ -36,7 +36,9 @@ def _method(contract: Contract, query: Query) -> Method[Any]:
         f"{contract.name.title()}{camel(query.name)[:1].upper()}{camel(query.name)[1:]}Params",
         [
             *(
-                (field.name, Any, None) if isinstance(field.kind, Maybe) else (field.name, Any)
+                (field.name, _type_of(field), None)
+                if isinstance(field.kind, Maybe)
+                else (field.name, _type_of(field))
                 for field in query.arguments
             ),
             ("at", At, None),
@@ -46,7 +48,13 @@ def _method(contract: Contract, query: Query) -> Method[Any]:
         rename="camel",
         frozen=True,
     )
-    return Method(name, params, Read, query.doc, _runner(contract, query))
+    texts = {camel(field.name): field.doc for field in query.arguments}
+    return Method(name, params, Read, query.doc, _runner(contract, query), param_texts=texts)
+
+
+def _type_of(field: Field) -> Any:
+    """Return a type that is described as the kind of a field; `kind_value` checks it."""
+    return Annotated[Any, msgspec.Meta(extra_json_schema=kind_schema(field.kind))]
 
 
 def _runner(contract: Contract, query: Query) -> Callable[[Call, Any], Awaitable[Read]]:

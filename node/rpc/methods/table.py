@@ -25,6 +25,7 @@ from node.rpc.methods import (
     tx,
 )
 from node.rpc.methods.contracts import query_methods
+from node.rpc.methods.following import SOCKET_METHODS
 from node.rpc.methods.params import CursorParam, Limit, Params
 from node.rpc.openrpc import describe
 from node.rpc.readers import guard
@@ -92,6 +93,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
             get_events,
             ("chain.no_topic", "chain.cursor_too_old"),
         ),
+        *SOCKET_METHODS,
         *query_methods(registry),
     ]
 

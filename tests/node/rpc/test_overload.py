@@ -257,10 +257,12 @@ def test_the_largest_body_gives_way_when_memory_is_short(
     gateway: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def use(host: str, port: int) -> None:
-        small, large = [await say(port, post("x" * size, missing=1)) for size in (10_000, 20_000)]
-        await until(lambda: gateway.web.memory.used > 30_000 + 2 * visits.WORK_BYTES)
-        monkeypatch.setattr(visits, "HELD_BYTES_MAX", gateway.web.memory.used)
-        small.writer.write(b" ")
+        step = visits.WORK_BYTES
+        monkeypatch.setattr(visits, "HELD_BYTES_MAX", 5 * step)
+        small, large = [await say(port, post("x" * size, missing=step)) for size in (1, 3 * step)]
+        await until(lambda: gateway.web.memory.used > 4 * step)
+        assert gateway.web.requests.used == 2
+        small.writer.write(b" " * step)
         assert await large.refusal() == "rpc.rate"
         assert (await small.hear())["error"]["code"] == -32600
 

@@ -57,10 +57,10 @@ def ask(gateway: Any, method: str, proof: str | None = None, **params: Any) -> A
 def test_every_method_is_decided() -> None:
     names = {method.name for method in build_methods(REGISTRY)}
     sets = [
-        PUBLIC - {"coop_signIn", "coop_unsubscribe"},
+        PUBLIC,
         set(OWN),
         FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
-        BY_TOPIC - {"coop_subscribe"},
+        BY_TOPIC,
         set(TRUSTED_ALONE.split()),
     ]
     assert set().union(*sets) == names

@@ -8,9 +8,10 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.acting import act_and_show, open_words
-from node.cli.member.member_session import session
+from node.cli.member.member_session import say, session
+from node.cli.member.value_words import show_percent
 from node.cli.terminal import Exit, Failure
-from node.rpc.amounts import format_amount
+from node.typed_input import find_name
 from protocol.addresses import format_address
 from protocol.contracts.credit.records import PART_POINTS
 
@@ -18,9 +19,9 @@ credit_app = App(name="credit", help="Your score: what your record at the co-op 
 
 PARTS: Final = {
     "punctuality": ("paid in time", "按时还款"),
-    "regularity": ("saving regularly", "定期储蓄"),
-    "depth": ("savings beside debt", "储蓄与负债"),
-    "tenure": ("time as a member", "会龄"),
+    "regularity": ("saving regularly", "坚持存款"),
+    "depth": ("savings beside debt", "存款与欠款"),
+    "tenure": ("time as a member", "入社时间"),
     "guarantees": ("guarantees given", "担保记录"),
     "use": ("use of loans", "贷款使用"),
     "attestations": ("attestations", "证明"),
@@ -29,20 +30,20 @@ _NONE: Final = ("no record yet: two fifths of the points", "尚无记录：按�
 _REASONS: Final = {
     "punctuality": (
         "{count} instalments counted; in time is worth 1,000, your average {value}",
-        "计入{count}期还款；按时为1,000，平均{value}",
+        "计入 {count} 期还款；按时计 1,000 分，平均 {value} 分",
     ),
     "regularity": (
         "a deposit in {count} of the last 24 months; a member for {beside}",
-        "近24个月中有{count}个月存款；入会{beside}个月",
+        "近 24 个月中有 {count} 个月存入；入社 {beside} 个月",
     ),
-    "depth": ("{count} saved for each 1,000 owed", "每欠1,000有储蓄{count}"),
-    "tenure": ("{count} months; all points from 36 on", "入会{count}个月；满36个月得满分"),
+    "depth": ("{count} saved for each 1,000 owed", "每欠 1,000，有存款 {count}"),
+    "tenure": ("{count} months; all points from 36 on", "入社 {count} 个月；满 36 个月得满分"),
     "guarantees": (
         "{count} halves of guarantees ended well, {beside} did not",
-        "担保良好结束{count}个半份，未良好结束{beside}个半份",
+        "担保过的贷款：顺利还清计 {count} 分，出问题计 {beside} 分（每笔 2 分，互保圈内 1 分）",
     ),
-    "use": ("{count} of each 1,000 lent is still out", "每借1,000尚欠{count}"),
-    "attestations": ("{count} of income, community, courses", "收入、社区、课程中有{count}项"),
+    "use": ("{count} of each 1,000 lent is still out", "每借 1,000，还有 {count} 没还"),
+    "attestations": ("{count} of income, community, courses", "收入、社区、课程中有 {count} 项"),
 }
 _DEBT_FREE: Final = ("nothing is owed", "没有欠款")
 
@@ -56,17 +57,27 @@ def me() -> None:
     words = open_words(client, chain.genesis)
     asset = words.asset()
     offer = client.call("credit_offer", member=found["member"], asset=asset.number)["value"]
-    lines = [f"{name}   {found['score']:,} of 1,000 points"]
+    lines = [f"{name}   {_show_score(found)}"]
     lines += [_show_part(part) for part in found["parts"]]
-    carried = format_amount(int(offer["amount"]), asset.decimals, asset.symbol)
-    addon = f"{offer['addonPpm'] // 10_000}.{offer['addonPpm'] % 10_000 // 100:02} %"
-    lines.append(f"carries {carried} by your savings; adds {addon} a year to the rate of a loan")
+    lines.append(
+        say(
+            "carries {amount} by your savings; adds {rate} a year to the rate of a loan",
+            "按您的存款可借 {amount}；贷款年利率加 {rate}",
+            amount=words.show_amount(int(offer["amount"])),
+            rate=show_percent(offer["addonPpm"]),
+        )
+    )
     session.terminal.show({**found, "offer": offer}, "\n".join(lines))
 
 
+def _show_score(found: dict[str, Any]) -> str:
+    return say("{score:,} of 1,000 points", "信用分 {score:,}，满分 1,000", score=found["score"])
+
+
 def _show_part(part: dict[str, Any]) -> str:
-    name = _say(PARTS[part["part"]])
-    return f"  {part['points']:>4} of {part['most']:>3}  {name}"
+    return say("  {points:>4} of {most:>3}  ", "  {points:>4} / {most:>3}  ", **part) + say(
+        *PARTS[part["part"]]
+    )
 
 
 @credit_app.command
@@ -79,7 +90,7 @@ def explain(member: str = "", /) -> None:
     client, chain = session.client(), session.home.chain()
     address = session.home.find_address(member) if member else session.me()[1]
     found = client.call("member_getCredit", address=format_address(address, chain.hrp))
-    lines = [f"{found['score']:,} of 1,000 points"]
+    lines = [_show_score(found)]
     for part in found["parts"]:
         lines += [_show_part(part), f"               {explain_part(part)}"]
     session.terminal.show(found, "\n".join(lines))
@@ -88,16 +99,12 @@ def explain(member: str = "", /) -> None:
 def explain_part(part: dict[str, Any]) -> str:
     """Say in words what a part of a score comes from."""
     if not part["evidence"]:
-        said = _say(_NONE)
+        said = say(*_NONE)
     elif part["part"] in ("depth", "use") and not part["count"] and part["value"]:
-        said = _say(_DEBT_FREE)
+        said = say(*_DEBT_FREE)
     else:
-        said = _say(_REASONS[part["part"]]).format(**part)
-    return said if not part["relief"] else f"{said}; +{part['relief']}"
-
-
-def _say(texts: tuple[str, str]) -> str:
-    return texts[session.terminal.language == "zh"]
+        said = say(*_REASONS[part["part"]], **part)
+    return said + (say("; +{relief}", "；异议后加 {relief} 分", **part) if part["relief"] else "")
 
 
 @credit_app.command
@@ -109,11 +116,13 @@ def dispute(part: str, document: str, /, *, dry_run: bool = False) -> None:
         document: What shows it: @FILE, of which only the digest is sent, or 0x and its digest.
         dry_run: Sign and send nothing; show what would happen.
     """
-    if part not in PARTS:
+    numbers = {name: n for n, (key, both) in enumerate(PARTS.items(), 1) for name in (key, *both, say(*both))}
+    found = find_name(part, numbers)
+    if found is None:
         raise Failure(
             f"{part} is no part of a score.", "Each part has one name.", f"one of {', '.join(PARTS)}",
             "cli.usage", Exit.USAGE,
         )  # fmt: skip
-    number = list(PARTS).index(part) + 1
+    number = numbers[found]
     assert number <= len(PART_POINTS)
     act_and_show([("credit.dispute", [str(number), document])], dry_run=dry_run)

@@ -4,12 +4,15 @@ Everything is a call of the contracts `lending` and `security`; what they ask an
 """
 
 import datetime
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Literal
 
 from cyclopts import App
 
-from node.books.schedule_form import Schedule, parse_rows, show_date, write_csv, write_icalendar
+from node.books.schedule_form import Schedule, parse_rows, write_csv, write_icalendar
+from node.cli.exporting import save_export
+from node.cli.member import loan_words as told
 from node.cli.member.acting import (
     act,
     act_and_show,
@@ -21,16 +24,15 @@ from node.cli.member.acting import (
     show_receipt,
 )
 from node.cli.member.cash import EACH_DAY, place_order
-from node.cli.member.member_session import session
-from node.cli.member.typed import Words, find_method, read_words
-from node.cli.member.value_words import name_of
-from node.cli.payments import Asset
+from node.cli.member.member_session import say, session
+from node.cli.member.typed import NoMember, Words, find_method
+from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure
-from node.rpc.amounts import format_amount, parse_amount
-from protocol.addresses import format_address, parse_address
+from node.cli.terminal import Exit, Failure, in_language
+from node.typed_input import read_amount, read_date, read_number
+from protocol.addresses import format_address
 from protocol.codec import Value
-from protocol.contracts.lending.records import EVENT_FIELDS
+from protocol.contracts.lending.records import ACTIVE, CHARGED_OFF, ID, LOAN, PRODUCT
 from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
 from protocol.vm.program import TAG_RESULT
@@ -48,15 +50,8 @@ def products() -> None:
     """List what members can borrow."""
     client, words = _open()
     rows = client.call("lending_products")["value"]
-    lines = []
-    for row in rows:
-        asset = words.asset(row["asset"])
-        low, high = (_money(row[name], asset) for name in ("principalMin", "principalMax"))
-        closed = "" if row["isOpen"] else "   closed"
-        rate = _percent(row["ratePpm"]) + (", more by score" if row["byScore"] else "")
-        rows_of = f"{row['rowsMin']} to {row['rowsMax']} rows"
-        lines.append(f"{row['product']:>3}  {row['name']:<20} {low} to {high}, {rows_of}, {rate}{closed}")
-    session.terminal.show(rows, "\n".join(lines) or "there are none yet")
+    lines = [told.show_product(row, _money(words, row["asset"])) for row in rows]
+    session.terminal.show(rows, "\n".join(lines) or say("there are none yet", "还没有贷款品种"))
 
 
 @loan_app.command
@@ -70,50 +65,36 @@ def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
         income: What you earn in a year: then it is also said what would be decided if you asked.
     """
     client, words = _open()
-    kept = ask(client, "lending_product", product=product)
-    asset = words.asset(kept["asset"])
-    principal = parse_amount(amount, asset.decimals)
+    kept = ask(client, "lending_product", product=read_number(product, PRODUCT.low, PRODUCT.high, "PRODUCT"))
+    asset = words.usual_asset = words.asset(kept["asset"])
+    principal = read_amount(amount, asset.decimals, asset.symbol)
+    read_number(rows, kept["rowsMin"], kept["rowsMax"], "ROWS")
     asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
     if income:
         asked["address"] = format_address(session.me()[1], session.home.chain().hrp)
-        asked["income"] = str(parse_amount(income, asset.decimals))
+        asked["income"] = str(read_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
     found = client.call("loan_quote", **asked)
-    decision, low, high = found["decision"], found["rateFromPpm"], found["rateToPpm"]
-    cost = int(found["interest"]) + int(found["fee"])
-    lines = [
-        f"{kept['name']}   {_money(principal, asset)} in {rows} rows at {_percent(low)}",
-        f"  interest {_money(found['interest'], asset)}, fee {_money(found['fee'], asset)}, "
-        f"in all {_money(cost, asset)}",
-    ]
-    if found["ratePpm"] is not None:
-        lines.append(f"  {_percent(found['ratePpm'])} a year, all that it costs included")
-    if low != high:
-        lines.append(
-            f"  this is the best score's; others pay up to {_percent(high)}: --income says what you do"
-        )
-    lines += [
-        f"  {show_date(row['dueDay'])}  {_money(int(row['principal']) + int(row['interest']), asset):>16}"
-        for row in found["rows"]
-    ]
-    if decision is not None:
-        lines += _show_decision(decision, asset, words)
+    lines = told.show_quote(kept["name"], principal, found, _money(words))
+    if found["decision"] is not None:
+        lines += [f"  {line}" for line in _show_decision(found["decision"], words)]
     session.terminal.show(found, "\n".join(lines))
 
 
-def _show_decision(found: dict[str, Any], asset: Asset, words: Words) -> list[str]:
-    lines = [
-        {
-            "approved": "  you would be approved at once",
-            "committee": "  the committee would decide",
-            "refused": "  it would be refused",
-        }[found["outcome"]]
-    ]
+def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
+    yield say(*told.OUTCOMES[found["outcome"]])
     if found["rule"] is not None:
-        limit, actual = (show_bound(found["rule"], found[name], words) for name in ("limit", "actual"))
-        lines.append(f"  Rule {found['rule']}: the limit is {limit}, here it is {actual}.")
-    carried = _money(found["carries"], asset)
-    lines.append(f"  your score of {found['score']:,} and your savings carry {carried}")
-    return lines
+        yield say(
+            "Rule {rule}: the limit is {limit}, here it is {actual}.",
+            "规定为 {limit}，本次为 {actual}（{rule}）。",
+            rule=found["rule"],
+            **{name: show_bound(found["rule"], found[name], words) for name in ("limit", "actual")},
+        )
+    yield say(
+        "your score of {score:,} and your savings carry {amount}",
+        "按您的信用分 {score:,} 和存款，可借 {amount}",
+        score=found["score"],
+        amount=_money(words)(found["carries"]),
+    )
 
 
 @loan_app.command(name="apply")
@@ -141,7 +122,8 @@ def apply_for(
     except Failure as refused:
         if not refused.label.endswith("lending.committee"):
             raise
-        session.terminal.note(f"Not decided yet. {refused.why}")
+        _, why, _ = in_language(refused, session.terminal.language)
+        session.terminal.note(say("Not decided yet. {why}", "还没有批准：{why}签名后等待审批。", why=why))
         receipt = act(actor, (asked,), dry_run=dry_run)
     show_receipt(receipt, actor.words)
 
@@ -174,16 +156,23 @@ def decide(loan: int, /, *, dry_run: bool = False) -> None:
 def accept(loan: int, /, *, dry_run: bool = False) -> None:
     """Accept the exact terms of today, which are shown before you sign, and be paid out."""
     client, words = _open()
-    kept = ask(client, "lending_loan", loan=loan)
-    asset = _asset_of(client, words, kept["product"])
-    offer = client.call("lending_offer", loan=loan, day=_today(words))["value"]
-    for row in offer["rows"]:
-        amount = int(row["principal"]) + int(row["interest"])
-        session.terminal.note(f"  {show_date(row['dueDay'])}  {_money(amount, asset):>16}")
-    session.terminal.note(f"  fee {_money(offer['fee'], asset)}, terms {offer['termsHash'][:10]}...")
-    annual = offer["annualPpm"] or 0
-    session.terminal.note(f"  {_percent(annual)} a year, all that it costs included")
-    act_and_show([("lending.accept", [str(loan), offer["termsHash"], str(annual)])], dry_run=dry_run)
+    kept, _ = _ask_loan(words, loan)
+    offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
+    head = say(
+        "Borrow {amount} as loan {loan}, get {net} after the fee, and pay back in {count}:",
+        "将接受 {loan} 号贷款 {amount}，扣除手续费后到账 {net}，分 {count}归还：",
+        loan=loan,
+        amount=money(kept["principal"]),
+        net=money(int(kept["principal"]) - int(offer["fee"])),
+        count=told.show_count(kept["rows"]),
+    )
+    lines = [
+        head,
+        *told.show_instalments(offer["rows"], money),
+        *told.show_cost(offer, offer["annualPpm"], money),
+    ]
+    terms = [str(loan), offer["termsHash"], str(offer["annualPpm"] or 0)]
+    act_and_show([("lending.accept", terms)], dry_run=dry_run, said="\n".join(lines))
 
 
 @loan_app.command
@@ -195,41 +184,25 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
         loan: Number of one loan, whatever has become of it.
     """
     client, words = _open()
-    numbers = [loan]
+    numbers = [read_number(loan, 0, LOAN.high, "--loan")]
     if not loan:
         who = member or format_address(session.me()[1], session.home.chain().hrp)
-        rows = client.call("lending_loans", member=words.member(who))["value"]
+        try:
+            rows = client.call("lending_loans", member=words.member(who))["value"]
+        except NoMember:
+            if member:
+                raise
+            session.terminal.show([], say("no loans yet: you are no member yet", "还没有贷款：您还不是社员"))
+            return
         numbers = [row["loan"] for row in rows]
     found = [client.call("loan_get", loan=number)["loan"] for number in numbers]
-    lines = [line for one in found for line in _show_loan(one, words.asset(one["asset"]))]
-    session.terminal.show(found, "\n".join(lines) or "nothing is borrowed")
-
-
-def _show_loan(one: dict[str, Any], asset: Asset) -> list[str]:
-    status = one["status"].replace("_", " ")
-    lines = [f"loan {one['loan']}   {_money(one['principal'], asset)} in {one['rows']} rows   {status}"]
-    if one["owed"] is not None:
-        lines.append(f"  owed     {_money(one['owed'], asset)}")
-    elif one["status"] == "active":
-        lines.append(f"  due      {_money(one['due'], asset)}{_show_late(one)}")
-        lines.append(f"  pays off {_money(one['payoff'], asset)}")
-    if int(one["advance"]):
-        lines.append(f"  advance  {_money(one['advance'], asset)}")
-    if int(one["cover"]):
-        lines.append(f"  secured by {_money(one['cover'], asset)}")
-    return lines
-
-
-def _show_late(one: dict[str, Any]) -> str:
-    if not one["daysLate"]:
-        return ""
-    told = "no notice yet" if not one["notices"] else f"notice {one['notices']} sent"
-    return f", {one['daysLate']} days late: class {one['loanClass']}, {told}"
+    lines = [line for one in found for line in told.show_loan(one, _money(words, one["asset"]))]
+    session.terminal.show(found, "\n".join(lines) or say("nothing is borrowed", "没有贷款"))
 
 
 @loan_app.command
 def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file: Path | None = None) -> None:
-    """Show the rows of a loan, or write them for a spreadsheet or a calendar.
+    """Show the instalments of a loan, or write them for a spreadsheet or a calendar.
 
     Args:
         loan: Number: see coop loan show.
@@ -237,24 +210,27 @@ def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file
         file: Where to write csv or ics; standard output without it.
     """
     client, words = _open()
-    kept = ask(client, "lending_loan", loan=loan)
-    asset = _asset_of(client, words, kept["product"])
-    rows = client.call("lending_rows", loan=loan)["value"]
-    made = Schedule(session.home.chain().genesis.name, loan, asset.symbol, asset.decimals, parse_rows(rows))
+    kept, product = _ask_loan(words, loan)
+    answer, asset = client.call("lending_rows", loan=loan), words.asset()
+    rows = parse_rows(answer["value"])
     if form == "text":
-        lines = [
-            f"{number:>3}  {show_date(row.due_day)}  {_money(row.principal + row.interest, asset):>16}"
-            + ("   paid" if row.paid == row.principal + row.interest else "")
-            for number, row in enumerate(made.rows, 1)
-        ]
-        session.terminal.show(rows, "\n".join(lines) or "not paid out yet")
+        lines = [told.show_row(number, row, _money(words)) for number, row in enumerate(rows, 1)]
+        session.terminal.show(answer["value"], "\n".join(lines) or say("not paid out yet", "还没有放款"))
         return
-    text = write_csv(made) if form == "csv" else write_icalendar(made, words.now)
+    if form == "ics" and not rows:
+        raise _not_running(loan, kept)
+    chain, former = (
+        session.home.chain().genesis.compute_hash().hex(),
+        product["rowsMax"] if kept["reschedules"] else 0,
+    )
+    made = Schedule(chain, loan, asset.symbol, asset.decimals, rows, answer["height"], former)
+    text = write_csv(made) if form == "csv" else write_icalendar(made, words.now, say)
     if file is None:
         session.terminal.show({"form": form, "text": text}, text)
         return
-    file.write_bytes(text.encode())
-    session.terminal.show({"form": form, "file": str(file)}, f"{len(made.rows)} rows in {file}")
+    save_export(file, text)
+    saved = say("{count} in {file}", "{count}还款已写入 {file}", count=told.show_count(len(rows)), file=file)
+    session.terminal.show({"form": form, "file": str(file)}, saved)
 
 
 @loan_app.command
@@ -270,44 +246,64 @@ def repay(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
 
 
 @loan_app.command
-def order(loan: int, /, *, most: str = "", until: str = "") -> None:
+def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = False) -> None:
     """Let the chain pay what is due of a loan by itself, each day, as far as your balance goes.
 
     Args:
         loan: Number: see coop loan show; yours or anybody's.
         most: That one day may take, as in 600; what is due without it.
-        until: Date of the last day; 30 days after the last row if not said. See coop order list, cancel.
+        until: Date of the last day; 30 days after the last instalment if not said. See coop order list, cancel.
+        dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
     client, words = actor.client, actor.words
-    asset = _asset_of(client, words, ask(client, "lending_loan", loan=loan)["product"])
+    kept, _ = _ask_loan(words, loan)
+    asset = words.asset()
     rows = parse_rows(client.call("lending_rows", loan=loan)["value"])
     waiting = [row.due_day for row in rows if row.paid < row.principal + row.interest]
-    if not waiting:
-        raise _nothing_owed(loan)
+    if not waiting or kept["status"] != ACTIVE:
+        raise _not_running(loan, kept)
     offset, first_day = actor.genesis.utc_offset_seconds, max(waiting[0], _today(words) + 1)
-    at_most = parse_amount(most, asset.decimals) if most else AMOUNT_MAX
+    at_most = read_amount(most, asset.decimals, asset.symbol) if most else AMOUNT_MAX
     first = compute_midnight(first_day, offset) + ORDER_SECOND
     last = compute_midnight(max(waiting[-1], first_day) + ORDER_DAYS_AFTER, offset) + ORDER_SECOND
-    ends = words.seconds(until) if until else last
+    ends = words.last_second(until) if until else last
     contract, method = find_method("lending.pay_due")
-    session.terminal.note(f"Pay what is due of loan {loan} each day, from {show_date(first_day)} on")
+    said = say(
+        "Pay what is due of loan {loan} each day, from {day} on",
+        "自 {day}起，每天将从可用余额自动归还 {loan} 号贷款的到期款。",
+        loan=loan,
+        day=show_day(first_day),
+    )
+    if most:
+        said += say(", at most {amount} a day", "每天最多 {amount}。", amount=words.show_amount(at_most))
     payment: tuple[int, int, list[Value]] = (contract.id, method.id, [loan, at_most])
     caps = ((asset.number, at_most, AMOUNT_MAX),)
-    place_order(actor, payment, caps, (), first, EACH_DAY, ends, per_period=False)
+    place_order(actor, payment, caps, (), first, EACH_DAY, ends, per_period=False, said=said, dry_run=dry_run)
 
 
 @loan_app.command
 def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     """Pay a loan off today, with all that it owes."""
-    client, words = _open()
-    kept = ask(client, "lending_loan", loan=loan)
-    asset = _asset_of(client, words, kept["product"])
-    state = ask(client, "lending_state", loan=loan)
-    if not int(state["payoff"]):
-        raise _nothing_owed(loan)
-    amount = format_amount(int(state["payoff"]), asset.decimals).replace(",", "")
-    act_and_show([("lending.repay", [str(loan), amount])], dry_run=dry_run)
+    actor = open_actor()
+    kept, _ = _ask_loan(actor.words, loan)
+    if kept["status"] != ACTIVE:
+        raise _not_running(loan, kept)
+    payoff = int(ask(actor.client, "lending_state", loan=loan)["payoff"])
+    contract, method = find_method("lending.repay")
+    # Only a payment closes a loan that its money in advance has come to cover.
+    call: Value = (contract.id, method.id, 0, (actor.address, loan, max(payoff, 1)))
+    receipt = act(actor, (call,), dry_run=dry_run)
+    show_receipt(receipt, actor.words)
+    if not dry_run and (left := int(ask(actor.client, "lending_state", loan=loan)["payoff"])):
+        session.terminal.note(
+            say(
+                "{left} was added meanwhile. To pay that, too: coop loan prepay {loan}",
+                "这期间又产生了 {left}。要全部还清，请再输入：coop loan prepay {loan}",
+                left=actor.words.show_amount(left),
+                loan=loan,
+            )
+        )
 
 
 @loan_app.command
@@ -343,6 +339,38 @@ def reverse(loan: int, payment: int, /, *, dry_run: bool = False) -> None:
 
 
 @loan_app.command
+def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) -> None:
+    """Let a payment count from the day on which its money was taken, as an officer.
+
+    Args:
+        loan: Number: see coop loan show.
+        payment: Number: see coop loan payments.
+        date: Its value date, within the last 31 days.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    today = datetime.date.fromordinal(_today(actor.words) + _DAY_ZERO)
+    day = max(read_date(date, today).toordinal() - _DAY_ZERO, 0)
+    if dict(session.ask_versions()).get(ID, 1) == 1:
+        raise Failure(
+            "Nothing was signed.",
+            "value dates come with version 2 of lending, which this co-op has not decided.",
+            "forgive what the delay has cost: coop loan waive",
+            "cli.usage",
+            Exit.USAGE,
+        )
+    said = say(
+        "Count payment {payment} of loan {loan} from {day}, with interest and penalties as they follow",
+        "{loan} 号贷款的第 {payment} 笔还款将从 {day}起算，利息和罚息随之重算。",
+        loan=loan,
+        payment=payment,
+        day=show_day(day),
+    )
+    call = actor.words.read_call("lending.backdate", [str(loan), str(payment), str(day)], None)
+    show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
+
+
+@loan_app.command
 def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
     """Pay on a loan that was charged off; it is still owed.
 
@@ -358,17 +386,10 @@ def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
 def payments(loan: int, /) -> None:
     """List what was paid on a loan, forgiven, given back, or taken from what stands for it."""
     client, words = _open()
-    asset = _asset_of(client, words, ask(client, "lending_loan", loan=loan)["product"])
+    _ask_loan(words, loan)
     rows = ask_all(client, "lending_events", "event", 0, loan=loan)
-    kinds = read_words(EVENT_FIELDS[0].doc)
-    lines = []
-    for row in rows:
-        who = name_of(parse_address(row["payer"])[1])
-        lines.append(
-            f"{row['event']:>3}  {show_date(row['day'])}  {_money(row['amount'], asset):>16}  "
-            f"{kinds[row['kind']]}, {who}" + ("   reversed" if row["isReversed"] else "")
-        )
-    session.terminal.show(rows, "\n".join(lines) or "nothing was paid yet")
+    lines = [told.show_payment(row, _money(words)) for row in rows]
+    session.terminal.show(rows, "\n".join(lines) or say("nothing was paid yet", "还没有还款记录"))
 
 
 @loan_app.command
@@ -416,23 +437,20 @@ def risk(currency: str = "", /) -> None:
     client, words = _open()
     asset = words.find_asset(currency)
     found = client.call("loan_getRisk", asset=asset.number)
-    lines = [
-        f"{found['loans']:,} loans   {_money(found['principal'], asset)} out   "
-        f"{_money(found['allowance'], asset)} set aside   {show_date(found['asOf'])}"
-    ]
-    for line in found["atRisk"]:
-        name = "late " if line["days"] == 1 else f"PAR{line['days']}"
-        part = f"{line['partBp'] // 100}.{line['partBp'] % 100:02} %"
-        lines.append(
-            f"  {name}  {line['loans']:>6,} loans  {_money(line['principal'], asset):>18}  {part:>8}"
+    session.terminal.show(found, "\n".join(told.show_risk(found, _money(words, asset.number))))
+
+
+def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
+    what, why, do = "Nothing is owed.", f"loan {loan} is paid.", "nothing to do"
+    if not kept["start"]:
+        why = f"loan {loan} was not paid out."
+    elif kept["status"] == CHARGED_OFF:
+        what, why, do = (
+            "Nothing was signed.",
+            f"loan {loan} was charged off.",
+            "pay on it with: coop loan recover",
         )
-    if not found["isComplete"]:
-        lines.append("  there are more loans than one answer holds")
-    session.terminal.show(found, "\n".join(lines))
-
-
-def _nothing_owed(loan: int) -> Failure:
-    return Failure("Nothing is owed.", f"loan {loan} is paid.", "nothing to do", "cli.nothing", Exit.USAGE)
+    return Failure(what, why, do, "cli.nothing", Exit.USAGE)
 
 
 def _open() -> tuple[RpcClient, Words]:
@@ -440,17 +458,17 @@ def _open() -> tuple[RpcClient, Words]:
     return client, open_words(client, session.home.chain().genesis)
 
 
-def _asset_of(client: RpcClient, words: Words, product: int) -> Asset:
-    return words.asset(ask(client, "lending_product", product=product)["asset"])
+def _ask_loan(words: Words, loan: int) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Return a loan and its product; its currency is the usual one from then on."""
+    kept = ask(words.client, "lending_loan", loan=read_number(loan, LOAN.low, LOAN.high, "LOAN"))
+    product = ask(words.client, "lending_product", product=kept["product"])
+    words.usual_asset = words.asset(product["asset"])
+    return kept, product
 
 
 def _today(words: Words) -> int:
     return datetime.datetime.fromtimestamp(words.now, words.zone).toordinal() - _DAY_ZERO
 
 
-def _money(amount: int | str, asset: Asset) -> str:
-    return format_amount(int(amount), asset.decimals, asset.symbol)
-
-
-def _percent(ppm: int) -> str:
-    return f"{ppm // 10_000}.{ppm % 10_000 // 100:02} %"
+def _money(words: Words, asset: int | None = None) -> told.Money:
+    return lambda amount: words.show_amount(int(amount), asset)

@@ -56,6 +56,7 @@ from protocol.contracts.lending.records import (
     get_state,
     get_version,
     pack_exact,
+    put_diverted,
     put_instalment,
     put_loan,
     put_state,
@@ -171,8 +172,7 @@ def save_state(ctx: Context, number: int, book: Book, before: State, outside: by
     if has_ended:
         close_loan(ctx, number, book)
     if isinstance(book, Book2):
-        day, events, _ = get_sequel(ctx.view, number, before)
-        SEQUELS.put(ctx.view, SEQUELS.key(number), (SCHEMA, day, events, book.diverted))
+        put_diverted(ctx.view, number, before, book.diverted)
     # Version 1 frees no security when the last thing paid was interest or a penalty.
     tell(ctx, number, book, before, has_ended and isinstance(book, Book2))
 

@@ -471,6 +471,14 @@ def get_sequel(view: View, number: int, state: State) -> tuple[int, int, int]:
     return (state.as_of, state.events, 0) if row is None else row[1:]
 
 
+def put_diverted(view: View, number: int, stored: State, diverted: int) -> None:
+    """Write the sequel of a loan if it is new or another; reading it was paid for by `get_sequel`."""
+    row = SEQUELS.peek(view, SEQUELS.key(number))
+    if row is None or row[3] != diverted:
+        day, events = (stored.as_of, stored.events) if row is None else row[1:3]
+        SEQUELS.put(view, SEQUELS.key(number), (SCHEMA, day, events, diverted))
+
+
 def pack_exact(value: int) -> bytes:
     """Return an accumulator as the bytes that are kept."""
     return value.to_bytes(EXACT_BYTES, "big", signed=True)

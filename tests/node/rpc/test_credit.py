@@ -95,4 +95,4 @@ def test_a_part_is_explained_in_two_languages(monkeypatch: pytest.MonkeyPatch) -
     assert explain_part(part("use", count=0)) == "nothing is owed"
     assert explain_part(part("tenure", relief=9)).endswith("; +9")
     monkeypatch.setattr(session.terminal, "language", "zh")
-    assert explain_part(part("regularity")) == "近24个月中有3个月存款；入会7个月"
+    assert explain_part(part("regularity")) == "近 24 个月中有 3 个月存入；入社 7 个月"

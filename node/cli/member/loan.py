@@ -252,7 +252,7 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
     Args:
         loan: Number: see coop loan show; yours or anybody's.
         most: That one day may take, as in 600; what is due without it.
-        until: Date of the last day; 30 days after the last instalment if not said. See coop order list, cancel.
+        until: Date of the last day; else 30 days after the last instalment. See coop order list, cancel.
         dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()

@@ -9,12 +9,14 @@ from node.rpc.failure import RpcFailure
 from node.rpc.methods import loan
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.members.records import UNKNOWN_MEMBER
 from protocol.errors import Rejected
 from tests.node.rpc.test_credit import StateOnly
 from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.test_lending import Lender
+from tests.protocol.contracts.test_lending import Lender, product
 from tests.protocol.contracts.test_lending import call as lend
+from tests.protocol.contracts.test_lending_2 import Borrowed
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.contracts.test_lending_products import set_table
 from tests.protocol.contracts.test_security import offer
@@ -192,3 +194,15 @@ def test_an_application_is_shown_as_secured_and_an_approval_as_lapsed() -> None:
 
 def test_every_status_has_a_name() -> None:
     assert len(loan.STATUSES) == l.LAPSED
+
+
+def test_quotes_and_payoffs_follow_the_version_that_runs() -> None:
+    lender = Borrowed(1, is_daily=True, cap_bp=700)
+    lender.gov(product(rate_ppm=180_000, instalment_unit=1_000))
+    lender.go(8, -2)
+    call: Any = StateOnly(lender)
+    asked = loan.QuoteParams(2, "1000000", 60, address=format_address(BOB.address, HRP_TEST))
+    for versions, instalment, payoff in (((), 25_393, "129520"), ((VERSION_2,), 26_000, "128400")):
+        lender.take(*versions)
+        first = asyncio.run(loan.quote(call, asked)).rows[0]
+        assert (int(first.principal) + int(first.interest), get_one(lender, 1).payoff) == (instalment, payoff)

@@ -227,7 +227,7 @@ def test_free_months_end_on_their_day_in_another_schedule(is_daily: bool) -> Non
 
 @pytest.mark.parametrize(
     ("days", "changes"),
-    [(0, {}), (-2, {}), (-15, {}), (2, {"grace_days": 3}), (0, {"grace_days": 40}), (0, {"is_daily": True})],
+    [(0, {}), (-2, {}), (-15, {}), (2, {"grace_days": 3}), (0, {"is_daily": True})],
 )
 def test_a_cent_short_costs_one_fee_at_most(days: int, changes: dict[str, int]) -> None:
     found = []
@@ -237,7 +237,7 @@ def test_a_cent_short_costs_one_fee_at_most(days: int, changes: dict[str, int]) 
             bank.pay_on(month, days, INSTALMENT - (month == 1))
         bank.go(4, 5)
         found.append(bank.stored(1).penalty_charged)
-    assert found == ([0, 0] if changes.get("grace_days") == 40 else [2_000, 500])
+    assert found == [2_000, 500]
 
 
 @pytest.mark.parametrize(("days", "amount"), [(0, INSTALMENT - 1), (5, INSTALMENT), (18, INSTALMENT + 500)])

@@ -357,3 +357,40 @@ def test_less_principal_in_the_same_parts_lowers_every_instalment_alike() -> Non
     restated = restate_interest(future, ((early, out),), LOAN.rate_ppm, LOAN.day_count)
     before = rows[0].principal + rows[0].interest
     assert all(abs(2 * (row.principal + row.interest) - before) <= 3 for row in restated[:-1])
+
+
+@pytest.mark.parametrize("count", list(DayCount))
+@pytest.mark.parametrize(("years", "percent"), [(30, 18), (20, 24), (7, 60), (4, 120)])
+def test_version_2_carries_the_shortfall_of_a_long_month(years: int, percent: int, count: DayCount) -> None:
+    start = days_from_date(2027, 1, 15)
+    terms = Terms(
+        500_000_000,
+        percent * 10_000,
+        12 * years,
+        Method.EQUAL_INSTALMENT,
+        count,
+        PeriodUnit.MONTHS,
+        1,
+        start,
+        version=2,
+    )
+    *first, last = [row.principal + row.interest for row in build_schedule(terms)]
+    assert len(set(first)) == 1 and abs(last - first[0]) < first[0] // 500
+    if (years, count) == (30, DayCount.ACT_365F):
+        assert first[0] == 7_537_253
+
+
+def test_version_2_keeps_the_unit_of_equal_principals() -> None:
+    terms = Terms(
+        85_050,
+        0,
+        60,
+        Method.EQUAL_PRINCIPAL,
+        DayCount.ACT_360,
+        PeriodUnit.MONTHS,
+        1,
+        20_000,
+        instalment_unit=1_000,
+        version=2,
+    )
+    assert [row.principal for row in build_schedule(terms)] == [2_000] * 25 + [1_000] * 34 + [1_050]

@@ -5,6 +5,7 @@ Portfolio at risk is what is out, whole, of loans of which anything is so many d
 How late a loan is, is lending's (`contracts/lending/book.py`).
 """
 
+from bisect import bisect_right
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -63,8 +64,7 @@ from protocol.vm.view import View
 LATE_DAYS: Final = (1, 30, 60, 90)
 LOANS_WALKED_MAX: Final = 100_000
 """Loans that one answer looks at; `isComplete` says whether there are more."""
-
-
+LOANS_A_TURN: Final = 20
 PAGE_MAX: Final = 100
 SECURED: Final = "secured"
 """An application for which all stands that its product asks for: derived, since it can change any day."""
@@ -406,34 +406,38 @@ class Risk(Form):
 
 async def get_risk(call: Call, params: RiskParams) -> Risk:
     """Add up what is out by how late it is."""
-    with _open(call, params.at) as (view, height, today):
-        found, is_complete = _walk(view, params.asset, today)
-    principal = sum([out for out, _, _ in found])
-    lines = []
-    for days in LATE_DAYS:
-        late = [out for out, _, days_late in found if days_late >= days + (days > 1)]
-        part = sum(late) * WHOLE_BP // principal if principal else 0
-        lines.append(RiskLine(days, len(late), str(sum(late)), part))
-    allowance = sum([kept for _, kept, _ in found])
-    return Risk(height, today, len(found), str(principal), str(allowance), lines, is_complete)
+    # Least days late of each line, after a first one for all loans.
+    least = (0, *[days + (days > 1) for days in LATE_DAYS])
+    counts, sums, allowance = [0] * len(least), [0] * len(least), 0
+    at, after, left, has_more = params.at, 0, LOANS_WALKED_MAX, True
+    while has_more and left:
+        await call.work.turn()
+        with _open(call, at) as (view, height, today):
+            size = min(LOANS_A_TURN, left)
+            walk = islice(STATES.scan(view, start=STATES.key(after) + b"\x00"), size + 1)
+            numbers = [int(str(STATES.parts(key)[0])) for key, _ in walk]
+            for out, kept, days_late in _walk(view, numbers[:size], params.asset, today):
+                allowance += kept
+                for n in range(bisect_right(least, days_late)):
+                    counts[n] += 1
+                    sums[n] += out
+        at, after, left, has_more = height, max(numbers[:size], default=0), left - size, len(numbers) > size
+    lines = [
+        RiskLine(days, counts[n], str(sums[n]), sums[n] * WHOLE_BP // (sums[0] or 1))
+        for n, days in enumerate(LATE_DAYS, 1)
+    ]
+    return Risk(height, today, counts[0], str(sums[0]), str(allowance), lines, not has_more)
 
 
-def _walk(view: View, asset: int, today: int) -> tuple[list[tuple[int, int, int]], bool]:
-    """List (principal that is out, allowance, days late) of the loans of an asset that are out."""
-    found: list[tuple[int, int, int]] = []
-    for count, (key, _) in enumerate(STATES.scan(view)):
-        if count == LOANS_WALKED_MAX:
-            return found, False
-        number = STATES.parts(key)[0]
-        assert type(number) is int
+def _walk(view: View, numbers: list[int], asset: int, today: int) -> Iterator[tuple[int, int, int]]:
+    """Give (principal that is out, allowance, days late) of those loans that are out in an asset."""
+    for number in numbers:
         loan, kept = get_loan(view, number), get_state(view, number)
         product = get_product(view, loan.product)
-        if product.asset != asset or not kept.principal_out:
-            continue
-        allowance = kept.allowance
-        book = open_book(view, number, loan, product, kept, today, get_next_version(view))
-        found.append((book.state.principal_out, allowance, book.days_late()))
-    return found, True
+        if product.asset == asset and kept.principal_out:
+            allowance = kept.allowance
+            book = open_book(view, number, loan, product, kept, today, get_next_version(view))
+            yield book.state.principal_out, allowance, book.days_late()
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -15,6 +15,7 @@ from node.cli.member.member_session import session
 from node.cluster.founding import demo_address
 from node.rpc.methods import credit
 from node.rpc.service import Call
+from node.rpc.visits import Work
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.credit.records import PART_POINTS
 from protocol.contracts.members.records import UNKNOWN_MEMBER
@@ -50,6 +51,7 @@ class StateOnly:
 
     def __init__(self, bureau: Coop) -> None:
         self.bureau = bureau
+        self.work = Work()
         self.facts = SimpleNamespace(hrp=HRP_TEST, genesis=bureau.genesis)
 
     def state_height_of(self, at: Any) -> int:

@@ -49,7 +49,11 @@ def test_a_portfolio_is_at_risk_from_the_day_after_the_thirtieth(monkeypatch: py
     assert risk.loans == 1 and int(risk.allowance) > 0
     assert (risk.at_risk[0].part_bp, risk.at_risk[0].principal) == (10_000, risk.principal)
     lender.borrow(BOB, 12_000, 12)
-    monkeypatch.setattr(loan, "LOANS_WALKED_MAX", 1)
+    whole = ask_risk(lender)
+    monkeypatch.setattr(loan, "LOANS_A_TURN", 1)
+    monkeypatch.setattr(loan, "LOANS_WALKED_MAX", 3)
+    assert ask_risk(lender) == whole
+    monkeypatch.setattr(loan, "LOANS_WALKED_MAX", 2)
     assert not ask_risk(lender).is_complete
 
 

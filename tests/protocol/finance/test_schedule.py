@@ -362,7 +362,7 @@ def test_less_principal_in_the_same_parts_lowers_every_instalment_alike() -> Non
 @pytest.mark.parametrize("count", list(DayCount))
 @pytest.mark.parametrize(("years", "percent"), [(30, 18), (20, 24), (7, 60), (4, 120)])
 def test_version_2_carries_the_shortfall_of_a_long_month(years: int, percent: int, count: DayCount) -> None:
-    start = days_from_date(2027, 1, 15)
+    start = days_from_date(2026, 1, 15)
     terms = Terms(
         500_000_000,
         percent * 10_000,

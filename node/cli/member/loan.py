@@ -32,9 +32,10 @@ from node.cli.terminal import Exit, Failure, in_language
 from node.typed_input import read_amount, read_date, read_number
 from protocol.addresses import format_address
 from protocol.codec import Value
-from protocol.contracts.lending.records import ACTIVE, CHARGED_OFF, ID, LOAN, PRODUCT
+from protocol.contracts.lending.records import ACTIVE, BACKDATE_METHOD, CHARGED_OFF, ID, LOAN, PRODUCT
 from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
+from protocol.vm.kinds import U32
 from protocol.vm.program import TAG_RESULT
 
 loan_app = App(name="loan", help="Loans: what they cost, how you ask for one, and how you pay it back.")
@@ -366,7 +367,8 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
         payment=payment,
         day=show_day(day),
     )
-    call = actor.words.read_call("lending.backdate", [str(loan), str(payment), str(day)], None)
+    numbers = read_number(loan, LOAN.low, LOAN.high, "LOAN"), read_number(payment, 1, U32.high, "PAYMENT")
+    call: Value = (ID, BACKDATE_METHOD, 0, (*numbers, day))
     show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
 
 

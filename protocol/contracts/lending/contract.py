@@ -19,6 +19,7 @@ from protocol.contracts.lending.product import PRODUCT_FIELDS, PRODUCTS, get_pro
 from protocol.contracts.lending.records import (
     APPROVALS,
     ARCHIVE,
+    BACKDATE_METHOD,
     BY_MEMBER,
     CLAIMS,
     COMMITTEE,
@@ -588,7 +589,7 @@ VERSION_2: Final = replace(
     methods=(
         *CONTRACT.methods,
         Method(
-            20,
+            BACKDATE_METHOD,
             "backdate",
             (_LOAN, Field("event", U32, "0: the newest"), Field("day", U32, "on which the money was taken")),
             AMOUNT,

@@ -92,6 +92,7 @@ FRESH_DAYS: Final = 30
 """Days after another loan in which what is paid may have been paid with it."""
 REPLAY_EVENTS_MAX: Final = 400
 """Events after the oldest one that a reversal can do over."""
+BACKDATE_METHOD: Final = 20
 BACKDATE_DAYS_MAX: Final = 31
 """Days by which the value date of a payment may lie before today."""
 OFFER_DAYS: Final = 30

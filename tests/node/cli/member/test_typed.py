@@ -198,7 +198,7 @@ def fields_of(kind: Kind) -> tuple[Field, ...]:
 def test_rules_that_are_shown_as_money_or_days_are_rules_of_a_contract() -> None:
     """A rule that is renamed would be shown as a bare number."""
     folder = Path(ledger.__file__).parent
-    sources = "".join(path.read_text(encoding="utf-8") for path in folder.parent.rglob("*.py"))
+    sources = "".join(path.read_text(encoding="utf-8") for path in folder.parents[1].rglob("*.py"))
     assert [rule for rule in sorted(MONEY_RULES | DAY_RULES) if f'"{rule}"' not in sources] == []
 
 

@@ -4,7 +4,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from node.rpc.amounts import BadAmount, format_amount
+from node.rpc.amounts import format_amount
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
@@ -73,10 +73,7 @@ async def parse_uri(call: Call, params: UriParams) -> PaymentForm:
 
 async def format_params(call: Call, params: FormatParams) -> str:
     """Write minor units as people read them."""
-    try:
-        return format_amount(int(params.amount), params.decimals, params.currency)
-    except BadAmount as bad:
-        raise RpcFailure("rpc.bad_params", detail=f"{bad} - at `$.amount`") from None
+    return format_amount(int(params.amount), params.decimals, params.currency)
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -4,7 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.rpc.amounts import BadAmount, format_amount, parse_amount
+from node.rpc.amounts import format_amount
+from node.typed_input import BadInput, read_amount
 from protocol.params import AMOUNT_MAX
 
 
@@ -22,11 +23,11 @@ from protocol.params import AMOUNT_MAX
     ],
 )
 def test_typed_amounts(text: str, minor: int) -> None:
-    assert parse_amount(text, 2, "CNY") == minor
+    assert read_amount(text, 2, "CNY") == minor
 
 
 def test_the_largest_amount_with_its_groups() -> None:
-    assert parse_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
+    assert read_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
 
 
 @pytest.mark.parametrize(
@@ -53,19 +54,19 @@ def test_the_largest_amount_with_its_groups() -> None:
     ],
 )
 def test_other_texts_are_refused(text: str) -> None:
-    with pytest.raises(BadAmount):
-        parse_amount(text, 2, "CNY")
+    with pytest.raises(BadInput):
+        read_amount(text, 2, "CNY")
 
 
 def test_the_largest_amount_passes_and_one_above_does_not() -> None:
-    assert parse_amount(str(AMOUNT_MAX), 0) == AMOUNT_MAX
-    with pytest.raises(BadAmount):
-        parse_amount(str(AMOUNT_MAX + 1), 0)
+    assert read_amount(str(AMOUNT_MAX), 0) == AMOUNT_MAX
+    with pytest.raises(BadInput):
+        read_amount(str(AMOUNT_MAX + 1), 0)
 
 
 @given(st.integers(1, AMOUNT_MAX), st.integers(0, 9))
 def test_what_is_shown_can_be_typed_again(minor: int, decimals: int) -> None:
-    assert parse_amount(format_amount(minor, decimals, "CNY"), decimals, "CNY") == minor
+    assert read_amount(format_amount(minor, decimals, "CNY"), decimals, "CNY") == minor
 
 
 def test_shown_amounts() -> None:

@@ -25,8 +25,8 @@ from pathlib import Path
 
 import pytest
 
-from node.rpc.amounts import BadAmount, parse_amount
 from node.rpc.values import kind_value
+from node.typed_input import BadInput, read_amount
 from protocol.codec import Value, decode
 from protocol.contracts.treasury import records as t
 from protocol.errors import Code, Rejected
@@ -117,8 +117,8 @@ def test_sixty_four_calls_at_the_gas_edge(coop: Coop) -> None:
 def test_integers_of_4300_digits(digits: int) -> None:
     """No number from outside is longer than its kind, however it is written; and none is turned into text."""
     text = "9" * digits
-    with pytest.raises(BadAmount):
-        parse_amount(text, 2, "CNY")
+    with pytest.raises(BadInput):
+        read_amount(text, 2, "CNY")
     for given in (text, 10**digits - 1):
         with pytest.raises(Rejected):
             kind_value(AMOUNT, given, "coop", "amount")

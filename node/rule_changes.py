@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
+from node.vocabulary import reword
 from protocol.codec import Value
 from protocol.contracts import NEWEST, REGISTRY
 from protocol.contracts.registry import contract as registry
@@ -95,7 +96,7 @@ def explain_version(later: Contract) -> tuple[Saying, ...]:
     """Return a heading, then what a later version of a builtin changes."""
     en, zh = SUBJECTS[later.name]
     heading = Saying(f"{en}: version {later.version} of the rules", f"{zh}：第 {later.version} 版规则")
-    return (heading, *CHANGES[later.name, later.version])
+    return tuple(Saying(one.en, reword(one.zh)) for one in (heading, *CHANGES[later.name, later.version]))
 
 
 def make_upgrade(later: Contract) -> Value:

@@ -395,7 +395,16 @@ def ask(client: RpcClient, method: str, **params: Any) -> Any:
     if value is None:
         shown = ", ".join(f"{name} {given}" for name, given in params.items())
         raise Failure(
-            "There is nothing of that number or name.", f"{method}: {shown}.", "check it", "cli.nothing"
+            "There is nothing of that number or name.",
+            say(
+                "{method}: {shown}.",
+                "没有找到 {values}（{method}）。",
+                method=method,
+                shown=shown,
+                values="、".join(map(str, params.values())),
+            ),
+            "check it",
+            "cli.nothing",
         )
     return value
 

@@ -214,7 +214,25 @@ def show(member: str = "", /) -> None:
     for row in rows:
         product = ask(client, "savings_product", product=row["product"])
         lines += _show_account(row, product, words)
+        if row["matures"]:
+            lines.append(_say_rate(row["account"], number, words))
     session.terminal.show(rows, "\n".join(lines) or say("nothing is saved", "还没有存款"))
+
+
+def _say_rate(account: int, member: int, words: Words) -> str:
+    """Say what a term deposit earns, which need not be what its product offers today."""
+    address = ask(words.client, "members_member", member=member)["account"]
+    own = next(
+        one
+        for one in words.client.call("savings_get", address=address)["accounts"]
+        if one["account"] == account
+    )
+    rates = say(", ", "、").join(map(show_percent, own["rates"]))
+    if own["isRateFixed"]:
+        return say("  rate     {rates} a year, until it ends", "  年利率   {rates}，到期前不变", rates=rates)
+    return say(
+        "  rate     {rates} a year; the co-op can change it", "  年利率   {rates}，本社可以调整", rates=rates
+    )
 
 
 def _show_account(row: dict[str, Any], product: dict[str, Any], words: Words) -> list[str]:

@@ -295,9 +295,10 @@ class Words:
     def show_time(self, seconds: int) -> str:
         """Write a time as the co-op's calendar and clocks show it."""
         try:
-            return f"{datetime.datetime.fromtimestamp(seconds, self.zone):%Y-%m-%d %H:%M}"
+            at = datetime.datetime.fromtimestamp(seconds, self.zone)
         except (ValueError, OverflowError, OSError):
             return f"{seconds:,}"  # beyond the calendar
+        return say("{at:%Y-%m-%d %H:%M}", "{at.year}年{at.month}月{at.day}日 {at:%H:%M}", at=at)
 
     def _all_assets(self) -> dict[int, Asset]:
         if not self._assets:

@@ -15,6 +15,11 @@ def test_who_is_no_member_has_no_savings_yet(typed: Village) -> None:
     assert "mia is no member yet" in typed("--as mia shares list").text
 
 
+def test_a_term_deposit_shows_its_own_rate(typed: Village) -> None:
+    typed.ok("--as ada -y savings open 3 5000")
+    assert "4.00 % a year, until it ends" in typed.ok("--as ada savings show")
+
+
 def test_an_order_reads_dates_as_typed_and_leaves_nothing_when_it_is_not_made(typed: Village) -> None:
     typed.ok("--as ada -y savings open 1 100")
     assert "+100.00  your account" in typed.ok("--as ada savings statement 1")

@@ -5,7 +5,6 @@ chain's epochs before (`epoch_chain.py`): no node, no network. What it proves: t
 certified a block that holds this transaction with this result.
 """
 
-from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
@@ -16,7 +15,6 @@ from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
 from node.job_proof import JobProof, verify_run
 from node.typed_input import BadInput, decode_json, decode_text
 from protocol import crypto
-from protocol.addresses import format_tx_id
 from protocol.chain.block import Header
 from protocol.chain.certificate import Certificate
 from protocol.chain.receipt import RECEIPT_BYTES_MAX, Receipt
@@ -25,7 +23,7 @@ from protocol.chain.validators import EpochRecord
 from protocol.errors import Code, Rejected
 from protocol.light import verify_header, verify_receipt
 from protocol.merkle.proof import PAGE_BYTES_MAX, SIBLINGS_BYTES, ListProof, StateProof
-from protocol.params import JOB_INDEX_FIRST, STATE_VALUE_BYTES_MAX, TX_SIGNED_BYTES_MAX
+from protocol.params import STATE_VALUE_BYTES_MAX, TX_SIGNED_BYTES_MAX
 
 FORMAT: Final = "coop-receipt/1"
 BUNDLE_BYTES_MAX: Final = 4 * 1024 * 1024
@@ -159,20 +157,3 @@ def _read_run_proof(given: RunProof) -> JobProof:
     page = read_hex(given.page, PAGE_BYTES_MAX)
     siblings = tuple(read_hex(level, SIBLINGS_BYTES) for level in given.siblings)
     return JobProof(read_hex(given.value, STATE_VALUE_BYTES_MAX), StateProof.from_value((page, siblings)))
-
-
-def explain(proven: Proven) -> Iterator[str]:
-    """Say in one line each what was proved."""
-    yield f"chain        genesis {proven.header.genesis_hash.hex()[:16]}... is the one you pinned"
-    signers, total = proven.signers, len(proven.record.validators)
-    signed = f"{len(signers)} of {total} operators signed block {proven.header.height:,}"
-    yield f"certificate  {signed}: {', '.join(signers)}"
-    yield f"epoch        {proven.record.number}, {proven.record.engine.name}, proved from genesis on"
-    if proven.signed is None:
-        place = proven.receipt.index - JOB_INDEX_FIRST
-        yield f"receipt      stands at place {place} among the jobs that the state root of that block names"
-        yield f"job run      {format_tx_id(proven.receipt.tx_id)}"
-    else:
-        yield f"receipt      stands at place {proven.receipt.index} under the receipts root of that block"
-        yield f"transaction  {format_tx_id(proven.signed.id)}"
-    yield f"result       {'applied' if proven.receipt.is_ok else f'failed with code {proven.receipt.code}'}"

@@ -3,19 +3,22 @@
 What proves a receipt is `proving.py`, what is believed of the chain of epochs `epoch_chain.py`.
 """
 
+from collections.abc import Iterator
 from pathlib import Path
 
 import msgspec
 from cyclopts import App
 
+from node.cli.member.call_words import say_code
 from node.cli.member.epoch_chain import EpochChain, Seal
 from node.cli.member.member_session import say, session
 from node.cli.member.proving import prove, verify
-from node.cli.member.receipts import explain, load_bundle
+from node.cli.member.receipts import Proven, load_bundle
 from node.cli.member.served_page import verify_page
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
 from protocol.addresses import format_tx_id, parse_tx_id
+from protocol.params import JOB_INDEX_FIRST
 from protocol.types import TxId
 
 EPOCHS_PAGE = 30
@@ -122,6 +125,48 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
         },
         "\n".join([*explain(proven), say("The receipt is valid. ", "回执有效。") + trust[0], *trust[1:]]),
     )
+
+
+def explain(proven: Proven) -> Iterator[str]:
+    """Say in one line each what was proved."""
+    receipt, record = proven.receipt, proven.record
+    yield say(
+        "chain        genesis {hash}... is the one you pinned",
+        "账本      正是您连接时记下的那一本（{hash}……）",
+        hash=proven.header.genesis_hash.hex()[:16],
+    )
+    yield say(
+        "certificate  {n} of {all} operators signed block {height:,}: {who}",
+        "签名      第 {height:,} 页账，{all} 家运营方中有 {n} 家签名确认：{who}",
+        n=len(proven.signers),
+        all=len(record.validators),
+        height=proven.header.height,
+        who=say(", ", "、").join(proven.signers),
+    )
+    yield say(
+        "epoch        {n}, {engine}, proved from genesis on",
+        "运营方    第 {n} 届（{engine}），从创立起已核对",
+        n=record.number,
+        engine=record.engine.name,
+    )
+    if proven.signed is None:
+        yield say(
+            "receipt      stands at place {n} among the jobs that the state root of that block names",
+            "回执      在这一页的定时任务中，位置 {n}",
+            n=receipt.index - JOB_INDEX_FIRST,
+        )
+        yield say("job run      ", "定时任务  ") + format_tx_id(receipt.tx_id)
+    else:
+        yield say(
+            "receipt      stands at place {n} under the receipts root of that block",
+            "回执      就在这一页，位置 {n}",
+            n=receipt.index,
+        )
+        yield say("transaction  ", "业务      ") + format_tx_id(proven.signed.id)
+    result = (
+        say("applied", "已入账") if receipt.is_ok else say("failed: ", "没有办成：") + say_code(receipt.code)
+    )
+    yield say("result       ", "结果      ") + result
 
 
 @verify_app.command(name="accuse")

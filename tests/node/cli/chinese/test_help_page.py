@@ -1,0 +1,33 @@
+"""Every help page of `coop` is Chinese."""
+
+import json
+from collections.abc import Iterator
+
+import pytest
+from cyclopts import App
+from rich.console import Console
+
+from node.cli.chinese.help_page import ChineseHelp
+from node.cli.chinese.sentences import load_table
+from node.cli.coop import app
+
+
+def list_pages(group: App, *path: str) -> Iterator[tuple[str, ...]]:
+    yield path
+    for name in group:
+        if not name.startswith("-"):
+            yield from list_pages(group[name], *path, name)
+
+
+def test_every_paragraph_has_its_chinese_and_none_is_left_over(monkeypatch: pytest.MonkeyPatch) -> None:
+    chinese, table = ChineseHelp(), load_table("help")
+    for one in (app, app.meta):
+        monkeypatch.setattr(one, "help_formatter", chinese)
+    console = Console()
+    monkeypatch.setattr(console, "print", lambda *_, **__: None)  # Drawing takes most of the time.
+    for page in list(list_pages(app)):
+        app.meta.help_print(page, console=console)
+    lines = [f'add:    {json.dumps(text)} = ""' for text in sorted(chinese.used - table.keys())]
+    lines += [f"remove: {json.dumps(text)}" for text in sorted(table.keys() - chinese.used)]
+    assert not lines, "\n".join(["in node/cli/chinese/help.toml", *lines])
+    assert [text for text in table.values() if text.isascii()] == []

@@ -75,7 +75,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
         Saying("Paying early never costs more interest.", "提前还款不会多付利息。"),
         Saying("Interest and penalties together stay within their cap.", "利息和罚息合计不超过上限。"),
         Saying(
-            "An instalment that is paid in full and on time gets no penalty.",
+            "An instalment that is paid in full and on time gets no late fee.",
             "按时足额还的一期，不收逾期费。",
         ),
         Saying("Equal instalments are equal, and rounded as agreed.", "等额还款每期相同，并按约定取整。"),

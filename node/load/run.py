@@ -85,8 +85,9 @@ class LoadReport(msgspec.Struct, rename="camel"):
         for slug, count in sorted(self.refusals.items()):
             lines.append(f"refused: {slug}  {count:,}  {by_slug(slug).en.what}")
         if "tx.no_quota" in self.refusals:
+            # The new quota counts some blocks later; a day's gas lets the members make them.
             lines.append(
-                f"for a longer load: coopd params set {QUOTA.name} {QUOTA.high}, or more --load-members"
+                f"for a longer load: coopd params set {QUOTA.name} {QUOTA.high} && coopd localnet advance 1d"
             )
         return "\n".join(lines)
 

@@ -10,7 +10,7 @@ Rules:
        time, `FORGIVEN_A_SECOND`. What is right counts nothing, however dear: its sender rests (`turns.py`).
     3. Who has `POINTS_MAX` or more is to be cut off, and is not heard for `BAN_SECONDS`: short, because every
        validator counts. Each further ban lasts twice as long, until he has behaved for `BAN_SECONDS_MAX`.
-    4. Nobody waits for the proposal of a suspect: who has `SUSPECT_POINTS`, or was banned `BAN_SECONDS` ago.
+    4. Nobody waits for the proposal of a suspect, who has `SUSPECT_POINTS`. A ban leaves `PARDONED_POINTS`.
 
 *Source*: reliability.md 3, rows "peer: frames" and "peer: eclipse, slow, amplification".
 """
@@ -26,9 +26,11 @@ from node.net.transport import PeerId
 OVER_RATE_POINTS: Final = 1
 WRONG_POINTS: Final = 100
 POINTS_A_CPU_SECOND: Final = 4_000
-BYTES_A_POINT: Final = 32 * 1024
+WRONG_BYTES_A_POINT: Final = 4 * 1024
+LATE_BYTES_A_POINT: Final = 32 * 1024
 """An answer that nobody waits for may only be late, and counts its size alone."""
 SUSPECT_POINTS: Final = 200
+PARDONED_POINTS: Final = 800
 POINTS_MAX: Final = 1_000
 FORGIVEN_A_SECOND: Final = 20
 BAN_SECONDS: Final = 10.0
@@ -102,16 +104,15 @@ class Offences:
         self._points[peer] = score, now
         if score < POINTS_MAX:
             return False
-        del self._points[peer]
         ended, seconds = self._bans.get(peer, (-math.inf, 0.0))
         seconds = min(2 * seconds, BAN_SECONDS_MAX) if now < ended + BAN_SECONDS_MAX else BAN_SECONDS
         self._bans[peer] = now + seconds, seconds
+        self._points[peer] = PARDONED_POINTS, now + seconds
         return True
 
     def list_suspects(self, now: float) -> set[PeerId]:
         """List the suspects of rule 4."""
-        pardoned = {peer for peer, (until, _) in self._bans.items() if now < until + BAN_SECONDS}
-        return pardoned | {peer for peer in self._points if self._compute_score(peer, now) >= SUSPECT_POINTS}
+        return {peer for peer in self._points if self._compute_score(peer, now) >= SUSPECT_POINTS}
 
     def _compute_score(self, peer: PeerId, now: float) -> float:
         points, at = self._points.get(peer, (0.0, now))

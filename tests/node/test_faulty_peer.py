@@ -48,6 +48,7 @@ async def test_junk_of_any_kind_is_banned_though_it_comes_slowly(daemon, mock_cl
 
 
 def test_one_wrong_frame_is_enough_when_it_is_dear():
+    assert _weigh(Rejected(Code.MALFORMED, ""), len(next(make_arrays())), 0.0) >= POINTS_MAX
     assert _weigh(Rejected(Code.MALFORMED, ""), 1, 0.25) >= POINTS_MAX
     assert _weigh(Rejected(Code.TOO_LARGE, "", retry=True), 1, 0.25) == 1
     assert _weigh(Rejected(Code.ROLE, ""), 1 << 22, 0.25) == 0

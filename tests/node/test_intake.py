@@ -257,9 +257,9 @@ async def test_what_a_block_has_brought_is_not_worked_on_again(stage, nursery):
 async def test_a_peer_answers_for_what_no_node_can_have_admitted(stage: Stage) -> None:
     good = stage.pay()
     for wrong in (b"junk", stage.forge().raw):
-        assert await stage.intake.accept([wrong, good.raw]) is not None
+        assert len(await stage.intake.accept([wrong, good.raw, wrong])) == 2
         assert stage.pool.ids() == [good.id], "junk before it keeps nobody's payment out"
-    assert await stage.intake.accept([good.raw]) is None
+    assert await stage.intake.accept([good.raw]) == []
 
 
 async def test_who_makes_work_for_nothing_rests(

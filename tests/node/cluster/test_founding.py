@@ -1,6 +1,8 @@
 """The demo co-operative: the same public keys everywhere, a genesis that founds, balances that add up."""
 
+from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -30,6 +32,7 @@ from protocol.contracts.registry.records import COUNCIL
 from protocol.transition import answer_query, apply_genesis
 from protocol.types import Seconds
 from protocol.vm.view import MemoryState
+from tests.cluster.real_cluster import own_port
 
 TIME_MS = 1_767_225_600_000
 
@@ -128,3 +131,12 @@ def test_how_many_members_there_are_for_a_load(tmp_path: Path, monkeypatch: pyte
         with pytest.raises(OperationError) as refused:
             LocalNet.create(tmp_path / "more", 1, 31_000, number)
         assert refused.value.slug == "localnet.load_members" and not (tmp_path / "more").exists()
+
+
+def test_a_cluster_that_lives_is_given_minutes_for_its_first_block(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    net, seconds = LocalNet.create(tmp_path / "ln", 1, own_port()), count()
+    monkeypatch.setattr(local, "time", SimpleNamespace(monotonic=lambda: next(seconds), sleep=lambda _: None))
+    monkeypatch.setattr(local, "is_alive", lambda _: True)
+    assert not net.wait(lambda _: False) and next(seconds) > 300

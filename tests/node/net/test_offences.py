@@ -86,6 +86,6 @@ def test_a_liar_is_suspect_before_his_ban_and_after_it() -> None:
     offences.note(LIAR, SUSPECT_POINTS, 0.0)
     assert offences.list_suspects(0.0) == {LIAR}
     offences.note(LIAR, POINTS_MAX, 0.0)
-    assert offences.list_suspects(2 * BAN_SECONDS - 1) == {LIAR} and not offences.list_suspects(
-        2 * BAN_SECONDS
-    )
+    assert offences.list_suspects(0.0) == offences.list_suspects(BAN_SECONDS + 30) == {LIAR}
+    assert not offences.list_suspects(BAN_SECONDS + 31)
+    assert offences.note(LIAR, 2 * WRONG_POINTS, BAN_SECONDS), "the next ban comes sooner"

@@ -44,7 +44,10 @@ class Transfers:
         self.calls: list[bytes] = []
         for at in range(count):
             who = at % members
-            payer, payee = addresses[who], addresses[(who + 1 + at // members) % members or (who == 0)]
+            payer, payee = (
+                addresses[who],
+                addresses[(who + 1 + at // members % max(members - 1, 1)) % members],
+            )
             body = codec.encode(
                 (
                     TX_VERSION,

@@ -1,5 +1,6 @@
 """What a load test refuses before it sends anything, and how it says why nodes refused."""
 
+import json
 import math
 from pathlib import Path
 
@@ -7,8 +8,11 @@ import pytest
 
 from node.cli.operator.load import run
 from node.cli.terminal import Failure
+from node.cluster.founding import make_genesis, make_operators
 from node.errors import OperationError
 from node.load.run import LoadReport
+from node.load.transfers import Transfers
+from protocol.chain.transaction import decode_signed
 
 
 @pytest.mark.parametrize(
@@ -38,3 +42,10 @@ def test_a_refusal_is_said_with_its_reason() -> None:
     shown = LoadReport("raft", 9, 2, 7, 0, 1.0, 2.0, 1.0, 1.0, 1, 2.0, 1.0, [], {"tx.no_quota": 7}).to_text()
     assert "refused: tx.no_quota  7  Your free quota is used up" in shown
     assert "coopd params set quota_gas_per_day 20000000" in shown
+
+
+def test_no_load_member_pays_himself() -> None:
+    for call in Transfers(make_genesis(make_operators(1), 0), 0, 3, 18, b"", lambda _: None).calls:
+        signed = decode_signed(bytes.fromhex(json.loads(call)["params"][0][2:]), bytes(32))
+        payer, payee, *_ = signed.tx.program[1][0][3]
+        assert payer != payee

@@ -33,6 +33,7 @@ from protocol.consensus.messages import (
     list_signature_checks,
 )
 from protocol.errors import Code, Rejected
+from protocol.params import BLOCK_BYTES_MAX
 from protocol.types import Hash32, Height
 
 GATHER_SECONDS: Final = 0.05
@@ -177,6 +178,9 @@ class Hearing:
         """Hand on proposals that are complete, and ask for what others lack."""
         record = self._machine.record
         for peer, proposal, size_bytes in complete:
+            # An outline can name more than a block holds; who handed that on whole would be banned for it.
+            if 2 * size_bytes > BLOCK_BYTES_MAX and len(proposal.block.encode()) > BLOCK_BYTES_MAX:
+                continue
             self.bodies.keep(proposal.block)
             place = self._place_of(peer)
             is_current = place is not None and proposal.epoch == record.number

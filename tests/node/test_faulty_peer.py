@@ -1,5 +1,6 @@
 """One faulty peer is banned after so many frames, and no correct one, however busy this node is."""
 
+from dataclasses import replace
 from itertools import count, islice
 
 import pytest
@@ -16,8 +17,11 @@ from node.wallet.keyring import Keyring
 from node.wire import FrameKind, encode_batch, frame
 from protocol.chain.validators import EngineKind
 from protocol.errors import Code, Rejected
+from protocol.params import BLOCK_BYTES_MAX
 from tests.node.junk import make_arrays, make_forgeries, make_repeats
 from tests.node.test_daemon import ADA, ASSET, ASSETS, CASHIER, address_of, call, cluster, lone_node
+from tests.node.test_driver import make_stage
+from tests.protocol.consensus.play import Play
 
 
 @pytest.fixture
@@ -103,3 +107,15 @@ async def test_three_of_four_ban_the_fourth_alone_and_go_on(tmp_path, logged, by
             await net.nodes[0].intake.submit([cash.raw])
             await net.committed(cash.id)
         assert set(list_banned()) == {liar.links.me.hex()} and len(net.roots()) == 1
+
+
+@pytest.mark.parametrize("above", [0, 1])
+async def test_an_outline_makes_no_larger_block_than_could_be_handed_on(tmp_path, above):
+    def fill(size_bytes):
+        return replace(empty, transactions=(replace(signed, raw=bytes(size_bytes)),))
+
+    stage = make_stage(tmp_path, 3)
+    empty, signed = Play().make_block(), stage.chain.pay("ada", "bo", 1)
+    size = 2 * BLOCK_BYTES_MAX - len(fill(BLOCK_BYTES_MAX).encode()) + above
+    stage.driver.hearing._gather([(stage.peer(1), stage.propose(1, 1, fill(size)), size)], [])
+    assert len(stage.waiting()) == 1 - above

@@ -14,7 +14,7 @@ from node.rpc.places import Places
 from node.rpc.turns import Share, Turns
 from protocol.types import TxId
 
-HELD_BYTES_MAX: Final = 32 * 1024 * 1024
+HELD_BYTES_MAX: Final = 24 * 1024 * 1024
 """Bodies and answers of all visits together."""
 WORK_BYTES: Final = 8 * 1024
 """Memory is counted in such steps, rounded up: the first is for the task and its frames."""

@@ -25,11 +25,13 @@ from node.rpc.sign_in import check_now
 from node.rpc.values import from_hex, read_address
 from protocol.addresses import parse_tx_id
 from protocol.chain.transaction import decode_signed, decode_transaction
+from protocol.contracts import REGISTRY
 from protocol.contracts.auth import is_open
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.members.records import ACTIVE, find_by_account, get_member
+from protocol.contracts.multisig import PENDING, PENDINGS, is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS
 from protocol.contracts.sched import JOBS
@@ -106,6 +108,23 @@ def _is_named_in(table: Table[Any], parties: int) -> _Owns:
     return owns
 
 
+def _signs_for(call: Call, own: Address, value: Any) -> bool:
+    if not isinstance(value, str):
+        return False
+    account = read_address(value, call.facts.hrp)
+    with call.view() as view:
+        return account == own or is_signer_of(REGISTRY, view, account, own)
+
+
+def _waits_for(call: Call, own: Address, value: Any) -> bool:
+    with call.view() as view:
+        row = PENDINGS.get(view, PENDINGS.key(value)) if PENDING.holds(value) else None
+        if row is None:
+            return False
+        _, account, *_ = row
+        return account == own or is_signer_of(REGISTRY, view, account, own, value)
+
+
 def _is_transaction(call: Call, own: Address, value: str) -> bool:
     tx_id = parse_tx_id(value) if value.startswith("tx1") else from_hex(value, "id")
     found = call.store.receipt(tx_id)
@@ -147,12 +166,9 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
-    **_all_of(
-        "account",
-        _is_address,
-        """members_byAccount multisig_open multisig_rules multisig_settings recovery_guardian
-        recovery_recovery""",
-    ),
+    **_all_of("account", _is_address, "members_byAccount recovery_guardian recovery_recovery"),
+    **_all_of("account", _signs_for, "multisig_open multisig_rules multisig_settings"),
+    **_all_of("pending", _waits_for, "multisig_pending multisig_program"),
     **_all_of(
         "member",
         _is_member,

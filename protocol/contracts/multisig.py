@@ -245,7 +245,16 @@ def _match_rule(view: View, account: Address, template: Template) -> tuple[Under
     return None
 
 
-def _is_signer(ctx: Context, policy: Policy, address: Address) -> bool:
+def is_signer_of(
+    registry: Registry, view: View, account: Address, address: Address, pending: int = 0
+) -> bool:
+    """Tell whether the policy of an account names somebody, or the rule under which a program of it waits."""
+    rule = _find_rule(view, pending, account)
+    trees = (auth.find_policy(view, account), None if rule is None else policies.read_policy(rule[3]))
+    return any(tree is not None and _is_signer(registry, view, tree, address) for tree in trees)
+
+
+def _is_signer(registry: Registry, view: View, policy: Policy, address: Address) -> bool:
     for leaf in policy.leaves:
         match leaf:
             case KeyLeaf():
@@ -253,9 +262,9 @@ def _is_signer(ctx: Context, policy: Policy, address: Address) -> bool:
             case AccountLeaf():
                 found = leaf.address == address
             case RoleLeaf():
-                found = ctx.registry.has_role(ctx.view, address, leaf.name, 0)
+                found = registry.has_role(view, address, leaf.name, 0)
             case Policy():
-                found = _is_signer(ctx, leaf, address)
+                found = _is_signer(registry, view, leaf, address)
         if found:
             return True
     return False
@@ -274,7 +283,7 @@ def _is_met(registry: Registry, view: View, policy: Policy, approvals: tuple[Add
 def _check_signer(ctx: Context, policy: Policy, signer: Address) -> None:
     if ctx.grant:
         fail(NOT_SIGNER, "multisig.signs_itself", None, signer)
-    if not _is_signer(ctx, policy, signer):
+    if not _is_signer(ctx.registry, ctx.view, policy, signer):
         fail(NOT_SIGNER, "multisig.signer", None, signer)
 
 

@@ -19,17 +19,17 @@ from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MA
 from node.rpc.subscriptions import follow
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts import REGISTRY, grants
+from protocol.contracts import REGISTRY, auth, grants, multisig
 from protocol.contracts.parameters import BOOKS_PUBLIC
 from protocol.errors import Rejected
-from protocol.vm.program import TAG_LIST
+from protocol.vm.program import TAG_LIST, literal
 
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
     assets_cashier assets_custodians assets_escrow assets_freeze chain_getBlock credit_dispute
     docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
-    members_members multisig_pending multisig_program net_getPeers sched_due sched_history
+    members_members net_getPeers sched_due sched_history
     shares_position treasury_payment treasury_stream voting_leaving
     voting_objections
 """
@@ -113,6 +113,24 @@ def test_a_grant_is_read_by_its_two_parties(gateway: Any) -> None:
         assert ask(gateway, "grants_grant", proof_of(gateway, name), grant=1)["value"]["grantee"] == BO
     for name, grant in (("cy", 1), ("ada", 2), ("ada", -1), ("ada", [1])):
         assert ask(gateway, "grants_grant", proof_of(gateway, name), grant=grant) == "rpc.not_yours"
+
+
+def test_signers_read_what_waits_for_them(gateway: Any) -> None:
+    ada, bo, cy = map(demo_address, ("ada", "bo", "cy"))
+    ids = {method.name: method.id for method in (*auth.CONTRACT.methods, *multisig.CONTRACT.methods)}
+    share = (auth.ID, ids["set_policy"], 0, (cy, literal((2, ((1, ada, 1), (1, bo, 1))))))
+    gateway.daemon.commit(gateway.chain.act("cy", share))
+    expires = gateway.chain.pay("ada", "bo", 1).tx.valid_until
+    program = codec.encode((((auth.ID, 1),), (share,)))
+    gateway.daemon.commit(
+        gateway.chain.act("ada", (multisig.ID, ids["propose"], 0, (ada, cy, program, expires)))
+    )
+    signer, other = proof_of(gateway, "bo"), proof_of(gateway, "dan")
+    assert ask(gateway, "multisig_open", signer, account=CY)["value"] == [1]
+    assert ask(gateway, "multisig_program", signer, pending=1)["value"] == "0x" + program.hex()
+    assert ask(gateway, "multisig_open", other, account=CY) == "rpc.not_yours"
+    for proof, pending in ((other, 1), (signer, 2), (signer, -1), (signer, [1])):
+        assert ask(gateway, "multisig_pending", proof, pending=pending) == "rpc.not_yours"
 
 
 def test_a_member_follows_his_own_account_alone(gateway: Any) -> None:

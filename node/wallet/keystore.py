@@ -187,9 +187,11 @@ def _forms_of(passphrase: str) -> Iterator[bytes]:
     """Yield what a passphrase is hashed as, each form once: ours first, then those of other wallets.
 
     Keyboards write the same characters in several Unicode forms. We hash NFC, ethers NFKC, and geth the text
-    as typed. What a terminal could not decode is kept apart, and raises nothing.
+    as typed. What a terminal could not decode is kept apart, and raises nothing. Release 0.1.0 took the
+    byte-order mark of a file for part of the passphrase.
     """
-    forms = (unicodedata.normalize("NFC", passphrase), unicodedata.normalize("NFKC", passphrase), passphrase)
+    composed = unicodedata.normalize("NFC", passphrase)
+    forms = (composed, unicodedata.normalize("NFKC", passphrase), passphrase, "\ufeff" + composed)
     yield from dict.fromkeys(form.encode(errors="surrogatepass") for form in forms)
 
 

@@ -152,7 +152,7 @@ def test_parameters_at_their_limits_are_tried(monkeypatch: pytest.MonkeyPatch) -
     document["crypto"]["kdfparams"].update({**limits, "salt": limits_salt})
     monkeypatch.setattr(keystore, "_run_scrypt", note)
     assert refuse(document).slug == "key.wrong_passphrase"
-    assert tried == [(limits["n"], 8, limits["p"])]
+    assert tried == [(limits["n"], 8, limits["p"])] * 2  # without and with a byte-order mark
 
 
 @pytest.mark.parametrize(
@@ -208,3 +208,8 @@ def test_a_sealed_zero_is_no_key() -> None:
 @given(st.binary(max_size=300))
 def test_no_bytes_raise_anything_but_the_error(data: bytes) -> None:
     assert refuse(data).slug == "key.malformed"
+
+
+def test_a_key_that_was_sealed_with_the_mark_of_its_passphrase_file_opens() -> None:
+    document = json.dumps(encrypt(SECRET, "\ufeffsecret", demo=True)).encode()
+    assert decrypt(document, "secret").reveal() == SECRET.reveal()

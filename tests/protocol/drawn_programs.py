@@ -15,7 +15,7 @@ from typing import Any, Final
 
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.codec import Value, encode
-from protocol.contracts import REGISTRY, auth
+from protocol.contracts import NEWEST, REGISTRY, auth
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.crypto import sha256
 from protocol.types import Address, Gas, Seconds, Signature
@@ -31,6 +31,7 @@ from tests.protocol.contracts.test_voting import PEOPLE, SECRET, stored
 from tests.protocol.ledger_world import ASSETS, COOP, NONE, STRANGER, TILL, TILL2, Person
 from tests.protocol.town import NEWCOMERS, Town
 
+ALL_METHODS = REGISTRY.at(NEWEST)
 TREASURERS: Final = (T1, T2, T3)
 TOWNSPEOPLE: Final = (
     *(*PEOPLE, FAY, GIL, HAL, IDA, JIM, BOARD1, BOARD2, REGISTRAR, *TREASURERS),
@@ -85,9 +86,9 @@ class Drawer:
         self._known: dict[str, list[int]] = {name: [1, 2, 3, 4, 5, 6] for name in COUNTED}
         self._cases: list[Case] = []
         self._drawn = 0
-        drawn = random.sample([int(c.id) for c in REGISTRY.contracts], random.choice((1, 2, 4, 12)))
+        drawn = random.sample([int(c.id) for c in ALL_METHODS.contracts], random.choice((1, 2, 4, 12)))
         self._focus = focus or frozenset(drawn)
-        self._methods = [(c, m) for c in REGISTRY.contracts for m in c.methods]
+        self._methods = [(c, m) for c in ALL_METHODS.contracts for m in c.methods]
         self._methods += [(c, m) for c, m in self._methods if c.id in self._focus] * 3
 
     def learn(self, kind: Kind, value: Value) -> None:
@@ -145,7 +146,7 @@ class Drawer:
             if type(call) is not tuple or call[0] == 0:
                 continue
             contract, number, actor, arguments = call
-            method: Method = REGISTRY.methods[contract, number][1]  # type: ignore[index]
+            method: Method = ALL_METHODS.methods[contract, number][1]  # type: ignore[index]
             assert type(arguments) is tuple
             args = [
                 self._argument(contract, method, f.name, f.kind, calls)
@@ -331,7 +332,7 @@ def _find_results(kind: Kind, calls: list[Drawn]) -> list[Value]:
     """List the references to earlier results that an argument of a kind can take."""
     found: list[Value] = []
     for at, (contract, number, _, _) in enumerate(calls):
-        result = REGISTRY.methods[contract, number][1].result
+        result = ALL_METHODS.methods[contract, number][1].result
         if kind.accepts(result):
             found.append((1, at))
         if isinstance(result, Fields):

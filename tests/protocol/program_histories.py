@@ -2,6 +2,7 @@
 
 A history draws programs, puts those that are admissible into blocks and those of the board between them, lets
 time pass, and at its end takes everything once more from genesis. The same seed makes the same history.
+A third of the towns keep the first versions of the contracts, a third begin with the newest, a third change.
 """
 
 from collections import Counter
@@ -13,7 +14,7 @@ from protocol import crypto
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.codec import decode
-from protocol.contracts import REGISTRY, sched
+from protocol.contracts import LATER_VERSIONS, REGISTRY, sched
 from protocol.contracts.ledger import accounts as ledger
 from protocol.errors import Rejected
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX, STATE_VALUE_BYTES_MAX
@@ -23,7 +24,7 @@ from protocol.vm.program import parse_template
 from protocol.vm.view import View
 from tests.bench.gas_cases import REGISTER
 from tests.protocol.contracts.coop_world import DAY, TREASURY
-from tests.protocol.drawn_programs import Draft, Drawer, list_instructions, sign
+from tests.protocol.drawn_programs import ALL_METHODS, Draft, Drawer, list_instructions, sign
 from tests.protocol.ledger_world import NONE
 from tests.protocol.town import GovStep, Town, found_town
 from tests.protocol.town_books import Books, check_no_trace
@@ -108,6 +109,7 @@ class History:
             AssertionError: a rule does not hold.
         """
         report = self.report
+        self._upgrade_at = self.random.choice((0, self.random.randrange(programs), None))
         for draft, seconds in self._drawer.opening()[:programs]:
             self._run([draft], seconds)
         while report.programs < programs:
@@ -122,6 +124,8 @@ class History:
 
     def _run(self, drafts: list[Draft], seconds: int) -> None:
         town, report = self.town, self.report
+        if self._upgrade_at in range(report.programs, report.programs + len(drafts)):
+            town.take(*LATER_VERSIONS)
         report.programs += len(drafts)
         for draft in drafts:
             for contract, number, _, _ in draft.calls:
@@ -272,7 +276,7 @@ class History:
             if not contract:
                 continue  # an assertion
             self.report.done[contract, number] += 1
-            self._drawer.learn(REGISTRY.methods[contract, number][1].result, result)  # type: ignore[arg-type]
+            self._drawer.learn(ALL_METHODS.methods[contract, number][1].result, result)  # type: ignore[arg-type]
 
     def _count(self, code: int) -> None:
         self.report.codes[code] += 1

@@ -18,6 +18,7 @@ from protocol.contracts.ledger.accounts import CUSTODY
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.policies import list_keys, read_policy
 from protocol.contracts.registry.records import COUNCIL
+from protocol.contracts.registry.upgrades import get_versions
 from protocol.crypto import sha256
 from protocol.merkle.tree import StateTree
 from protocol.money import compute_day
@@ -169,7 +170,8 @@ def run_gov(state: MemoryState, environment: Environment, calls: tuple[Value, ..
         Rejected: it is not well-typed.
     """
     view = View(state)
-    outcome = run_program(view, REGISTRY, environment, parse_program(((), calls), REGISTRY, 0))
+    running = REGISTRY.at(get_versions(view))
+    outcome = run_program(view, running, environment, parse_program(((), calls), running, 0))
     if outcome.code:
         assert not view.collect_writes() and not view.journal and not view.events, "an abort left a trace"
     return outcome, view

@@ -4,7 +4,6 @@ The chain has commitments, tags and how long papers must be kept; the papers the
 machine (`node/wallet/vault.py`). A desk gets a sealed copy of the register's entries (`register.py`).
 """
 
-import json
 import os
 import sys
 from contextlib import suppress
@@ -22,6 +21,7 @@ from node.cli.terminal import Failure
 from node.errors import OperationError, disk_errors
 from node.files import write_new, write_over
 from node.rpc.values import from_hex
+from node.typed_input import read_json_file
 from node.wallet.memo import derive_view_key
 from node.wallet.register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
 from node.wallet.vault import Papers, Vault, shape_name
@@ -303,9 +303,9 @@ def _find_document(client: RpcClient, commitment: Hash32) -> dict[str, Any] | No
 def _read_salt(text: str) -> bytes:
     try:
         if text.startswith("@"):
-            return bytes.fromhex(json.loads(Path(text[1:]).read_text(encoding="utf-8"))["salt"])
+            return bytes.fromhex(read_json_file(Path(text[1:]), dict[str, str])["salt"])
         return from_hex(text)
-    except (OSError, ValueError, KeyError, TypeError, Rejected):
+    except (ValueError, KeyError, Rejected):
         raise Failure(
             "The salt cannot be read.",
             f"{text[:60]!r} is neither 0x-hex nor a file of `coop apply`.",

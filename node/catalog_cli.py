@@ -58,6 +58,7 @@ COMMAND_SENTENCES: Final = (
     ("Parameter {} specified multiple times", "参数 {} 出现了多次"),
     ("Unused Tokens: {}", "多出的参数：{}"),
     ("Invalid value for {}: unable to convert {} into {}", "{} 的值无效：{} 不是 {}"),
+    ("Invalid value for {}: unable to convert {} into int", "{} 的值无效：{} 不是整数"),
     ("Invalid value {} for {}. Choose from: {}", "{} 不是 {} 的有效值。可选：{}"),
     ("Nothing was decided: this is for members to decide", "未作决定：这件事由社员决定"),
     (

@@ -53,6 +53,17 @@ DETAIL_SENTENCES: Final = (
     ("the signatures do not satisfy {} actors", "还有 {} 个账户的签名不够"),
     ("no detail", "没有更多说明"),
     ("no rule named", "没有指明规则"),
+    # Why an address or an id cannot be read
+    ("the human part must be {}", "开头须是 {}"),
+    ("longer than {} characters", "超过 {} 个字符"),
+    ("a character outside printable ASCII", "其中有不是字母或数字的字符"),
+    ("upper and lower case are mixed", "大写和小写混在一起"),
+    ("no human part before the separator 1", "缺少开头的部分"),
+    ("fewer than {} characters after the separator", "太短，开头之后不到 {} 个字符"),
+    ("a character that is not in the alphabet of bech32", "其中有账号不用的字符"),
+    ("the checksum is wrong: probably a typing error", "校验不通过，可能输错了"),
+    ("the data must be {} bytes", "长度不对，应有 {} 字节"),
+    ("the padding bits are not zero", "末尾的填充位不是零"),
     # Why a request is not answered
     ("a call is an object", "调用须是一个对象"),
     ("an id is a text, a whole number or null", "id 须是文字、整数或 null"),

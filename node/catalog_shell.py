@@ -460,6 +460,6 @@ def _say_value(found: re.Match[str], place: int) -> str:
     value, before = found[place], found.string[: found.start(place)]
     if before.endswith(_BEFORE_LISTS) and value != "none":
         return re.sub(r"、\.{3}$", "……", value.replace(", ", "、"))
-    if before.endswith(_BEFORE_NAMES) or re.fullmatch(_QUOTED, value):
+    if before.endswith(_BEFORE_NAMES) or re.fullmatch(f"{_QUOTED}|coop (?!.* coopd? ).*", value):
         return value
     return say_in_chinese(value) if " " in value or before.endswith(": ") else value

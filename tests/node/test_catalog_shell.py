@@ -77,14 +77,18 @@ def test_every_sentence_that_is_raised_has_its_chinese() -> None:
 
 def quoted() -> Iterator[str]:
     """Find every question, every detail that is given to a refusal, and why a transaction is not admitted."""
-    admission = [NODE.parent / "protocol" / name for name in ("admission.py", "contracts/auth.py")]
+    admission = [
+        NODE.parent / "protocol" / name for name in ("addresses.py", "admission.py", "contracts/auth.py")
+    ]
     for path in [*NODE.rglob("*.py"), *admission]:
         is_for_members = path in admission or "member" in path.parts or path.stem in ("intake", "mempool")
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
             if isinstance(node, ast.Call):
                 name = getattr(node.func, "id", getattr(node.func, "attr", ""))
                 values = [keyword.value for keyword in node.keywords if keyword.arg == "detail"]
-                values += node.args if name in ASKERS or (name == "Rejected" and is_for_members) else []
+                values += (
+                    node.args if name in ASKERS or (name in ("Rejected", "_bad") and is_for_members) else []
+                )
                 yield from (
                     text.rstrip(": ") for text in map(text_of, values) if text and re.search("[a-z]", text)
                 )
@@ -116,6 +120,7 @@ def test_both_languages_hold_the_same_values_and_no_sentence_is_twice() -> None:
         ("There is nobody called bob here.", "这里没有叫 bob 的人。"),
         ("There is nobody called nobody here.", "这里没有叫 nobody 的人。"),
         ("the closest: bo, bos.", "相近的有：bo、bos。"),
+        ("see: coop pay all or nothing", "请看：coop pay all or nothing"),
         ("the closest: nobody.", "相近的有：nobody。"),
         ("There is nobody called all or nothing here.", "这里没有叫 all or nothing 的人。"),
         ("'this or that' is not a host name.", "'this or that' 不是主机名。"),

@@ -221,6 +221,12 @@ def say_code(code: int) -> str:
     return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
 
 
+def say_method(contract: str, method: str, doc: str) -> str:
+    """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
+    sentence = _find_sentence("calls", contract, method)
+    return doc if sentence is None else fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)})
+
+
 def _find_sentence(part: str, contract: str, name: str) -> str | None:
     return load_table("contracts")[part].get(contract, {}).get(name) if is_chinese() else None
 
@@ -253,7 +259,7 @@ class _Record:
         kind, key = bare(field.kind), camel(field.name)
         match kind, value := self.values[key]:
             case _, _Piped(reference):
-                return say("{reference}", "前一步的结果", reference=reference)
+                return say("{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference)
             case Many(kind=inner), list():
                 items = [replace(self, values={**self.values, key: item}) for item in value]
                 shown = [item._show(Field(field.name, inner)) for item in items]

@@ -5,6 +5,7 @@ from typing import Annotated, Any
 from cyclopts import Parameter
 
 from node.cli.member.acting import act, open_actor, open_words, show_receipt
+from node.cli.member.call_words import say_method
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.typed import Words, explain_kind, find_contract, find_method
 from node.cli.member.value_words import show_field, show_value
@@ -153,7 +154,7 @@ def _list_methods(contract: str) -> None:
     rows = [
         {
             "method": method.name,
-            "doc": method.doc,
+            "doc": say_method(found.name, method.name, method.doc),
             "arguments": [
                 {"name": field.name, "typed": explain_kind(field.kind), "doc": field.doc}
                 for at, field in enumerate(method.arguments)

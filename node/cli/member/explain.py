@@ -3,6 +3,7 @@
 The words come from the node and are believed as far as the node is; `coop verify receipt` proves the result.
 """
 
+import json
 import re
 from collections.abc import Iterator
 from contextlib import suppress
@@ -35,6 +36,9 @@ def explain_transaction(tx_id: str, /) -> None:
     """
     client = session.client()
     told = client.call("audit_explain", id=straighten(tx_id).lower())
+    if not session.home.is_connected():  # With --rpc alone there are no names and no calendar.
+        session.terminal.show(told, json.dumps(told, indent=2))
+        return
     session.terminal.show(
         told, lambda: "\n".join(describe(told, open_words(client, session.home.chain().genesis)))
     )

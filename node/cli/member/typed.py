@@ -19,7 +19,7 @@ import msgspec
 
 from node.cli.member.lookups import find_currency
 from node.cli.member.member_home import MemberHome
-from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.member_session import is_chinese, known_contracts, say, session
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
@@ -155,12 +155,12 @@ class Words:
         try:
             value = self._read(Field(field.name, kind, field.doc), text, known)
         except (BadInput, NoMember) as bad:
-            why = f"{field.name}: {session.terminal.translate(bad.why)}"
+            why = say("{name}: ", "", name=field.name) + session.terminal.translate(bad.why)
             raise Failure(bad.what, why, bad.do, "cli.usage", Exit.USAGE) from None
         except (ValueError, OSError, Rejected, msgspec.MsgspecError) as bad:
-            raise _refused(f"{field.name}: {text[:60]!r} is no {kind.name} ({bad})", field.doc) from None
+            raise _misfit(field, kind, text, f" ({bad})") from None
         if not kind.holds(value):
-            raise _refused(f"{field.name}: {text[:60]!r} is no {kind.name}", field.doc)
+            raise _misfit(field, kind, text)
         return value
 
     def _read(self, field: Field, text: str, known: dict[str, Value]) -> Value:
@@ -424,21 +424,25 @@ def explain_kind(kind: Kind) -> str:
     """Say how a value of a kind is typed."""
     match kind:
         case Maybe(kind=inner):
-            return f"{explain_kind(inner)}, or -"
+            return explain_kind(inner) + say(", or -", "，没有则写 -")
         case Data(name="address"):
-            return "a contact or an address"
+            return say("a contact or an address", "联系人或账号")
         case Data(name="hash"):
-            return "0x-hex, or @FILE for the digest of a file"
+            return say("0x-hex, or @FILE for the digest of a file", "0x 开头的校验码，或 @文件")
         case Data(name=name) if name.startswith("program"):
-            return "calls as in 'treasury.approve 3; assets.set_status CNY 1'"
+            return say("calls as in ", "要办的事，例如 ") + "'treasury.approve 3; assets.set_status CNY 1'"
         case Integer(name=name) if name in AMOUNT_NAMES:
-            return "an amount such as 25.50"
+            return say("an amount such as 25.50", "金额，例如 25.50")
         case Integer(name="seconds"):
-            return "3d, +3d from now, or a date"
+            return say("3d, +3d from now, or a date", "3d、+3d（从现在起）或日期")
         case Integer(name="member" | "asset" as name):
-            return f"{name}: number or name"
+            return say("{name}: number or name", "编号或名称", name=name)
         case Many() | Fields() | Anything():
             return f"JSON of {kind.name[:60]}"
+        case Integer():
+            return say("{kind.name}", "{kind.low:,} 到 {kind.high:,} 的整数", kind=kind)
+        case Flag():
+            return say(kind.name, "是或否")
         case _:
             return kind.name
 
@@ -450,6 +454,14 @@ def read_plain(value: Any) -> Value:
     if isinstance(value, list):
         return tuple([read_plain(item) for item in value])
     return from_hex(value) if isinstance(value, str) and value.startswith("0x") else value
+
+
+def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:
+    """Refuse a text that is no value of its field; the causes and texts of the schemas are English."""
+    if not is_chinese():
+        return _refused(f"{field.name}: {text[:60]!r} is no {kind.name}{cause}", field.doc)
+    why, do = f"参数 {field.name} 不能是 {text[:60]!r}。", f"请填写：{explain_kind(kind)}"
+    return Failure("This cannot be sent.", why, do, "cli.usage", Exit.USAGE)
 
 
 def _refused(why: str, how: str) -> Failure:

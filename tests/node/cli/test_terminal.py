@@ -49,7 +49,7 @@ def test_several_reasons_stand_below_each_other_each_in_its_language() -> None:
     failure = Failure("Nothing was paid.", "loan 1 is paid.\nno amount was given.", "try again", "cli.usage")
     english, chinese = (render_failure(failure, language).splitlines()[1:3] for language in ("en", "zh"))
     assert english == ["  Why: loan 1 is paid.", "       no amount was given."]
-    assert chinese == ["  原因：贷款 1 已还清。", "       没有给出金额。"]
+    assert chinese == ["  原因：1 号贷款已还清。", "       没有给出金额。"]
 
 
 def test_an_operators_message_has_a_number_and_no_word_about_money() -> None:

@@ -134,3 +134,8 @@ def test_a_memo_cannot_steer_the_terminal(words: Words) -> None:
     assert describe_call(
         make_call("assets.transfer", bytes(20), bytes(20), 1, 1, b"a\x1b[2J\nb"), words
     ).isprintable()
+
+
+def test_a_folder_without_a_chain_still_gets_an_explanation(typed_at_node: Village) -> None:
+    paid = typed_at_node.json("--as ada -y pay bo 4")["id"]
+    assert paid in typed_at_node.ok(f"--home empty --rpc http://localhost:1 explain {paid}")

@@ -15,7 +15,8 @@ verify chain; savings products; savings open 1 5000; savings show; savings order
 shares redeem 1; shares list; loan products; loan quote 1 1000 3; loan apply 1 1000 3 60000 种子
 loan accept 1; loan show; loan schedule 1; loan repay 1 10; loan payments 1; credit me; credit explain
 propose budget 办公费 'treasury.transfer 1 2 5'; vote list; vote show 1; vote 1 yes; treasury report
-treasury request 1 bo 5; treasury show 1; cash out bo 5 7; recover show; device ls; key show"""
+treasury request 1 bo 5; treasury show 1; cash out bo 5 7; recover show; device ls; key show
+pay tcoop1qqqq 5; savings deposit 1 x; vote 1 吗"""
 NAMES = (
     r"coopd? [ -~]*|“[^”]*”|[!-~]*[/\d_][!-~]*|\w+\.\w+|\b(ada|dan|eve|nobody|board)\b"
     "|savings book|thirty days|one year|every month|by the quarter|member share"

@@ -205,7 +205,7 @@ def test_bft_goes_on_without_the_newcomer_and_stands_still_without_two(spare_net
     faults.kill(net.node("n3"))
     stood = heights_of(net, "n1", "n2")
     refused = coop(
-        "pay", "bo", "2", "--as", "ada", "--yes", "--rpc", net.node("n1").url,
+        "pay", "bo", "1", "--as", "ada", "--yes", "--rpc", net.node("n1").url,
         home=net.member_home, check=False,
     )  # fmt: skip
     assert refused.returncode == 4, refused.stderr

@@ -96,7 +96,6 @@ def launch(
     yes: Annotated[bool, Parameter(name=["--yes", "-y"])] = False,
     acts_as: Annotated[str | None, Parameter(name="--as")] = None,
     account: str | None = None,
-    again: bool = False,
     sponsor: str | None = None,
 ) -> Any:
     """Your account in a financial co-operative.
@@ -110,14 +109,13 @@ def launch(
         yes: Sign without asking.
         acts_as: Name of the key to act with.
         account: Act for this account, for once: contact or address. See also coop key use.
-        again: Sign although an equal transaction has no answer yet.
         sponsor: Who pays for the gas: contact or address of somebody who has granted it to you.
     """
     session.terminal = Terminal(json=json, quiet=quiet, yes=yes, language=lang or default_language())
     session.home = MemberHome(home)
     session.rpc, session.acts_as, session.sponsor = rpc, acts_as, sponsor
     tokens = _respell(tokens)
-    session.account, session.again, session.command = account, again, _compute_digest(tokens)
+    session.account, session.command = account, _compute_digest(tokens)
     if plugins := os.environ.get(PLUGINS):
         session.load_plugins(tuple(plugins.split(",")))
     try:

@@ -101,8 +101,12 @@ class Terminal:
     def note(self, text: str) -> None:
         """Print progress or a warning, for people only."""
         if not self.quiet and not self.json:
-            sys.stderr.write(text + "\n")
-            sys.stderr.flush()
+            self.warn(text)
+
+    def warn(self, text: str) -> None:
+        """Print what the log of a script must have, too."""
+        sys.stderr.write(text + "\n")
+        sys.stderr.flush()
 
     def say(self, text: str, *values: str) -> str:
         """Return words of tables of products, votes and offices in the language of the terminal."""

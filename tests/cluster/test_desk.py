@@ -37,7 +37,7 @@ def check_register(village, folder):
     assert refusal(office, "--as", "ren", "papers", "share", "till", copy) == "papers.no_view_key"
     village.coop("till", "memo", "publish")
     assert village.coop("ren", "papers", "share", "till", copy)["entries"] == 1
-    assert refusal(office, "--as", "ada", "papers", "take", copy) == "papers.copy"
+    assert refusal(office, "--as", "ada", "papers", "take", copy) == "E0226 papers.copy"
     village.coop("till", "papers", "take", copy)
     assert "name: Nia <b>   papers: ID card 2345678" in shown()
     assert not [file for file in office.rglob("*") if file.is_file() and b"ID card" in file.read_bytes()]

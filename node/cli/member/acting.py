@@ -40,9 +40,6 @@ BOOKS: Final = "ledger"
 LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 """Rows of one list that are fetched: a node that never ends it fills no memory."""
 
-EQUAL_SECONDS: Final = 12 * 3_600
-"""So long a transaction without an answer holds up an equal one; what a script pays each day goes on."""
-
 
 @dataclass(frozen=True, slots=True)
 class Actor:
@@ -104,7 +101,7 @@ def act(
     """
     terms = find_gas_terms(actor, will_sign=not dry_run)
     if not dry_run:
-        check_not_twice(actor, (actor.address,), calls)
+        warn_of_equal(actor, (actor.address,), calls)
     trial = try_out(actor, calls, terms)
     if said := said or _say_program(actor, calls, trial):
         session.terminal.note(said)
@@ -151,12 +148,8 @@ def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 
     return trial
 
 
-def check_not_twice(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
-    """Warn before a program that equals one without an answer; who is not asked must say `--again`.
-
-    Raises:
-        Failure: cli.twice.
-    """
+def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
+    """Warn before a program that equals one without an answer."""
     outbox, terminal = Outbox(session.home), session.terminal
     for one in outbox.load(actor.address):
         if one.record.is_told or not one.is_like(actors, calls, session.command):
@@ -168,24 +161,12 @@ def check_not_twice(actor: Actor, actors: tuple[Address, ...], calls: tuple[Valu
         is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
         why = say("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
         why += say("is still open.", "还没有结果。") if is_open else say("was done.", "已经入账。")
-        is_recent = time.time() - one.record.signed_at <= EQUAL_SECONDS
-        is_unheard = terminal.yes or terminal.quiet or terminal.json
-        if is_unheard and is_recent and not session.again and outbox.is_abandoned(one.signed.id):
-            raise Failure(
-                say("Nothing new was signed: it could be done twice.", "没有再次签名，以免重复办理。"),
-                why,
-                say("add --again if you mean both; else: ", "确实要再办一笔，请加 --again；否则输入：")
-                + cure,
-                "cli.twice",
-                Exit.UNKNOWN if is_open else Exit.REFUSED,
-                is_applied_unknown=is_open,
-            )
         warning = say(
             "Warning: {why} This is a second one. For the first: ",
             "注意：{why}现在签的是第二笔。查看第一笔：",
             why=why,
         )
-        terminal.note(warning + cure)
+        terminal.warn(warning + cure)
 
 
 def sign(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
@@ -211,17 +192,17 @@ def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], 
         "0x" + signed.raw.hex(), actor.name, actor.account, session.command, actor.words.height(), time.time()
     )
     outbox, one = Outbox(session.home), Unanswered(signed, record)
-    with outbox.awaiting(one):
-        session.has_sent = True
-        session.terminal.note(session.terminal.translate(f"sent      {one.ref}  waiting"))
-        try:
-            receipt = send(actor.client, signed)
-        except Failure as failure:
-            if failure.is_applied_unknown:
-                raise leave_open(failure, one) from None
-            outbox.remove(signed.id)
-            raise
-        return receipt, *settle(actor.words, one, receipt)
+    outbox.save(one)
+    session.has_sent = True
+    session.terminal.note(session.terminal.translate(f"sent      {one.ref}  waiting"))
+    try:
+        receipt = send(actor.client, signed)
+    except Failure as failure:
+        if failure.is_applied_unknown:
+            raise leave_open(failure, one) from None
+        outbox.remove(signed.id)
+        raise
+    return receipt, *settle(actor.words, one, receipt)
 
 
 def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Proven, Path]:

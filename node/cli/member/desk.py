@@ -12,10 +12,10 @@ from node.cli.member.acting import (
     Actor,
     act,
     act_and_show,
-    check_not_twice,
     deliver,
     open_actor,
     show_receipt,
+    warn_of_equal,
 )
 from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
@@ -249,7 +249,7 @@ def _serve(calls: list[list[str]], member: int | None) -> None:
 
 
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
-    check_not_twice(actor, half.tx.actors, calls_of(half.tx))
+    warn_of_equal(actor, half.tx.actors, calls_of(half.tx))
     session.terminal.confirm("Sign and send?")
     secret = session.home.keyring.load(actor.name, session.passphrase(actor.name))
     signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))

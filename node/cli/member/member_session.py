@@ -27,7 +27,6 @@ class Session:
     """What the flags of this run say.
 
     Attributes:
-        again: sign even what equals a transaction without an answer.
         command: digest of the words that were typed.
         has_sent: a transaction has left this machine.
     """
@@ -38,7 +37,6 @@ class Session:
         self.rpc: str | None = None
         self.acts_as: str | None = None
         self.account: str | None = None
-        self.again = False
         self.command = ""
         self.has_sent = False
         self.sponsor: str | None = None
@@ -103,7 +101,7 @@ class Session:
     def aside(self, key: str, account: str) -> Iterator[None]:
         """Do what a member has ordered earlier, silently and whatever the flags of this run say."""
         before = dict(vars(self))
-        self.acts_as, self.account, self.sponsor, self.command, self.again = key, account, None, "", True
+        self.acts_as, self.account, self.sponsor, self.command = key, account, None, ""
         self._proofs, self._readers, self._gateways = {}, [], {}
         self.terminal = Terminal(quiet=True, yes=True, language=self.terminal.language)
         try:

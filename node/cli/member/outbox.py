@@ -1,20 +1,15 @@
 """What was signed here and has no answer yet: on disk before it is sent, so that nobody signs it anew.
 
-Rules:
-    1. A transaction leaves the folder when its receipt is saved, when it was refused or has failed, or when a
-       block is later than its expiry. No silence of a node ends it.
-    2. While a command waits for its answer it holds a lock, which ends with its process.
+A transaction leaves the folder when its receipt is saved, when it was refused or has failed, or when a block
+is later than its expiry. No silence of a node ends it.
 
 It says nothing to people; sending is in `acting.py`.
 """
 
-import fcntl
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
-from typing import IO, Final
+from typing import Final
 
 import msgspec
 
@@ -133,6 +128,10 @@ class Outbox:
             OperationError: member.disk.
         """
         with disk_errors("member.disk", "save what was signed"):
+            for folder in (self._folder.parent, self._folder):
+                if not folder.is_dir():
+                    folder.mkdir(mode=0o700, exist_ok=True)
+                    sync(folder.parent)
             write_whole(self._file(one.signed.id), msgspec.json.encode(one.record) + b"\n")
 
     def mark_told(self, one: Unanswered) -> None:
@@ -142,27 +141,6 @@ class Outbox:
     def remove(self, tx_id: TxId) -> None:
         """Forget a transaction that has its answer."""
         self._file(tx_id).unlink(missing_ok=True)
-
-    @contextmanager
-    def awaiting(self, one: Unanswered) -> Iterator[None]:
-        """Save a transaction, and show to other processes that this one waits for its answer."""
-        with self._open_lock() as lock:
-            _try_lock(lock, one.signed.id, fcntl.LOCK_EX)
-            self.save(one)
-            yield
-
-    def is_abandoned(self, tx_id: TxId) -> bool:
-        """Tell whether the command that sent a transaction has ended without its answer."""
-        with self._open_lock() as lock:
-            return _try_lock(lock, tx_id, fcntl.LOCK_SH) and self._file(tx_id).exists()
-
-    def _open_lock(self) -> IO[bytes]:
-        with disk_errors("member.disk", "save what was signed"):
-            for folder in (self._folder.parent, self._folder):
-                if not folder.is_dir():
-                    folder.mkdir(mode=0o700, exist_ok=True)
-                    sync(folder.parent)
-            return (self._folder / "lock").open("a+b")
 
     def _file(self, tx_id: TxId) -> Path:
         return self._folder / f"{tx_id.hex()}.json"
@@ -207,12 +185,3 @@ def _ask_final_status(client: RpcClient, ref: str) -> Standing | None:
             raise
         return None
     return Standing(status) if status in (Standing.COMMITTED, Standing.FAILED) else None
-
-
-def _try_lock(lock: IO[bytes], tx_id: TxId, mode: int) -> bool:
-    """Lock the one byte that stands for a transaction; false when another process has it."""
-    try:
-        fcntl.lockf(lock, mode | fcntl.LOCK_NB, 1, int.from_bytes(tx_id[:7]))
-    except (BlockingIOError, PermissionError):
-        return False
-    return True

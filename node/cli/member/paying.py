@@ -6,12 +6,12 @@ from urllib.parse import quote, urlencode
 from node.books.memo_text import show_line
 from node.cli.member.acting import (
     Actor,
-    check_not_twice,
     find_gas_terms,
     open_actor,
     send_once,
     sign,
     try_out,
+    warn_of_equal,
 )
 from node.cli.member.member_session import say, session
 from node.cli.member.memos import seal_for
@@ -72,7 +72,7 @@ def pay(
             **trial,
         )
         return terminal.show({"ok": True, "gas": trial["gas"], "height": trial["height"]}, said)
-    check_not_twice(actor, (actor.address,), calls)
+    warn_of_equal(actor, (actor.address,), calls)
     signed = sign(actor, calls, terms, GAS_LIMIT)
     began = time.monotonic()
     receipt, proven, file = send_once(actor, signed)

@@ -1,12 +1,9 @@
-"""No payment twice: what is signed is on disk first, is sent again as it is, and holds up an equal one."""
+"""No payment twice: what is signed is on disk first, is sent again as it is, and an equal one warns."""
 
-import subprocess
-import sys
 from dataclasses import replace
 
 import pytest
 
-from node.cli.member.acting import EQUAL_SECONDS
 from node.cli.member.outbox import Outbox
 from node.cli.payments import EXPIRY_SECONDS
 from node.ipc.messages import Verdict
@@ -49,14 +46,12 @@ def test_the_payment_without_an_answer_is_the_one_that_is_sent_again(typed: Vill
         ("order create cy 5 +3d", "order create cy 5 +3d"),
     ],
 )
-def test_a_script_signs_no_equal_one_unless_it_says_so(typed: Village, first: str, second: str) -> None:
-    time_out(typed, f"--as ada -y {first}")
-    code, text = typed(f"--as ada -y {second}")
-    assert code == 4 and "is still open" in text
+def test_a_script_is_warned_of_an_equal_one(typed: Village, first: str, second: str) -> None:
+    ref = time_out(typed, f"--as ada -y {first}")
+    assert "is still open" in typed(f"--as ada {second}").text
     typed.commit_what_waits()
-    code, text = typed(f"--as ada -y {second}")
-    assert code == 1 and "was done" in text and len(typed.daemon.submitted) == 1
-    assert "Warning" in typed.ok(f"--as ada -y --again {second}")
+    warning = f"was done. This is a second one. For the first: coop tx resend {ref}"
+    assert warning in typed.ok(f"--as ada -y --quiet {second}")
 
 
 def test_a_person_is_warned_and_asked_and_other_payments_go_on(typed: Village) -> None:
@@ -65,30 +60,6 @@ def test_a_person_is_warned_and_asked_and_other_payments_go_on(typed: Village) -
     assert code == 1 and text.index("Warning") < text.index("Sign and send?")
     for other in ("--as ada -y pay cy 5", "--as ada -y pay bo 4", "--as bo -y pay cy 4"):
         assert "Warning" not in typed.ok(other)
-
-
-def test_an_equal_one_is_held_up_for_twelve_hours(typed: Village) -> None:
-    time_out(typed)
-    typed.commit_what_waits()
-    typed.advance(EQUAL_SECONDS - 1)
-    assert "cli.twice" in typed(PAY).text
-    typed.advance(1)
-    assert "Warning" in typed.ok(PAY)
-
-
-def test_two_programs_that_pay_the_same_at_once_do_not_stop_each_other(typed: Village) -> None:
-    time_out(typed)
-    code = (
-        "from node.cli.member.outbox import *\nbox = Outbox(MemberHome(None))\n"
-        "with box.awaiting(box.load()[0]): input('waits\\n')"
-    )
-    with subprocess.Popen(
-        [sys.executable, "-c", code], stdin=subprocess.PIPE, stdout=subprocess.PIPE
-    ) as other:
-        assert other.stdout is not None and other.stdout.readline() == b"waits\n"
-        assert "Warning" in typed.ok(PAY)
-        other.kill()
-    assert "cli.twice" in typed(PAY).text
 
 
 @pytest.mark.parametrize("lost", ["tx_submitAndWait", "tx_getReceipt"])

@@ -94,7 +94,7 @@ DETAIL_SENTENCES: Final = (
     ("the receipt is of another chain than the one you are connected to", "这张回执属于另一本账"),
     ("the receipt is of another transaction", "这张回执属于另一笔业务"),
     ("a signature of the transaction does not hold", "这笔业务有一个签名无效"),
-    ("not a receipt file of this program", "这不是本程序的回执文件"),
+    ("not a receipt file of this program: {}", "这不是本程序的回执文件：{}"),
     ("the figures are not those of the record", "数字与账本的记录不符"),
     ("{} epochs, limit {}", "共 {} 届，上限为 {}"),
     ("seals from epoch {} on do not go on from {}", "第 {} 届起的交接记录接不上第 {} 届"),

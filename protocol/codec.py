@@ -121,7 +121,8 @@ def open_message(
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
     if len(data) < 3 or not 0x92 <= data[0] <= 0x9F or data[1] != version or data[2] not in bounds:
-        raise Rejected(Code.MALFORMED, f"{name}: of no kind that version {version} has")
+        code = Code.TOO_LARGE if len(data) > max([size for size, _ in bounds.values()]) else Code.MALFORMED
+        raise Rejected(code, f"{name}: of no kind that version {version} has")
     fields = Reader(decode(data, *bounds[data[2]]), name)
     fields.any()
     return fields.uint(7), fields

@@ -93,14 +93,10 @@ def load_bundle(path: Path) -> Bundle:
 
     Raises:
         OSError: it cannot be read.
-        BadInput: it is no JSON; with the line.
         Rejected: as `decode_bundle`.
     """
     with path.open("rb") as file:
-        data = file.read(BUNDLE_BYTES_MAX + 1)
-    if len(data) <= BUNDLE_BYTES_MAX:
-        decode_json(decode_text(data, str(path)), object, str(path))
-    return decode_bundle(data)
+        return decode_bundle(file.read(BUNDLE_BYTES_MAX + 1))
 
 
 def decode_bundle(data: bytes) -> Bundle:
@@ -112,9 +108,9 @@ def decode_bundle(data: bytes) -> Bundle:
     if len(data) > BUNDLE_BYTES_MAX:
         raise Rejected(Code.TOO_LARGE, f"{len(data)} bytes, limit {BUNDLE_BYTES_MAX}")
     try:
-        bundle = msgspec.json.decode(decode_text(data, "receipt"), type=Bundle)
-    except (msgspec.MsgspecError, BadInput):
-        raise Rejected(Code.MALFORMED, "not a receipt file of this program") from None
+        bundle = decode_json(decode_text(data, "receipt"), Bundle, "receipt")
+    except BadInput as fault:
+        raise Rejected(Code.MALFORMED, f"not a receipt file of this program: {fault}") from None
     if bundle.format != FORMAT:
         raise Rejected(Code.MALFORMED, f"format {bundle.format[:32]!r}, this program reads {FORMAT}")
     return bundle

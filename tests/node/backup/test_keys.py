@@ -33,13 +33,15 @@ def test_a_backup_without_keys_gives_none(tmp_path: Path) -> None:
     assert caught.value.slug == "backup.keys"
 
 
-@pytest.mark.parametrize("data", [b"secret", b"secret\n", b"secret\r\n", b"\xef\xbb\xbfsecret\r\n"])
+@pytest.mark.parametrize(
+    "data", [b"secret", b"secret\n", b"secret\r\n", b"\xef\xbb\xbfsecret\r\n", "secret".encode("utf-16")]
+)
 def test_a_passphrase_is_read_as_people_save_it(tmp_path: Path, data: bytes) -> None:
     (tmp_path / "file").write_bytes(data)
     assert read_passphrase_file(tmp_path / "file") == "secret"
 
 
-@pytest.mark.parametrize("data", [None, b"", b"\n", "secret".encode("utf-16")])
+@pytest.mark.parametrize("data", [None, b"", b"\n", "密码".encode("gbk")])
 def test_a_passphrase_that_cannot_be_read_is_refused(tmp_path: Path, data: bytes | None) -> None:
     if data is not None:
         (tmp_path / "file").write_bytes(data)

@@ -186,13 +186,15 @@ def reverse(ctx: Context, number: int, event: int) -> Value:
     before = get_state(view, number)
     row = _get_payment(view, number, event, before)
     EVENTS.put(view, EVENTS.key(number, event), (*row[:5], True))
-    book = _do_over(ctx, number, loan, before, -row[3])
+    book = _do_over(ctx, number, loan, before)
     target = account_key(Address(row[4]), MEMBER_FREE, book.product.asset)
     open_account(view, target)
     if isinstance(book, Book2):
+        _check_paid(number, before, book.state, -row[3])
         save_state(ctx, number, book, before, target, -row[3])
     else:
         put_state(view, number, loan.product, book.state)
+        _check_paid(number, before, book.state, -row[3])  # after the gas that version 1 has always taken
         post_change(ctx, loan.product, book.product, before, book.state, target, -row[3], number)
         tell(ctx, number, book, before)
     ctx.emit(REVERSED, number, loan.member, event, row[3])
@@ -220,7 +222,8 @@ def backdate(ctx: Context, number: int, event: int, day: int) -> Value:
     if day > row[2]:
         fail(VALUE_DAY, "lending.days_later", 0, day - row[2])
     EVENTS.put(view, EVENTS.key(number, event), (*row[:2], day, *row[3:]))
-    book = _do_over(ctx, number, loan, before, 0)
+    book = _do_over(ctx, number, loan, before)
+    _check_paid(number, before, book.state, 0)
     save_state(ctx, number, book, before, b"", 0)
     ctx.emit(BACKDATED, number, loan.member, event, row[2] - day)
     return book.count_payoff()
@@ -237,8 +240,8 @@ def _get_payment(view: View, number: int, event: int, state: State) -> EventRow:
     return row
 
 
-def _do_over(ctx: Context, number: int, loan: Loan, before: State, more: int) -> Book:
-    """Write the rows of a loan as its events are now, which pay so much more; open it again if it owes."""
+def _do_over(ctx: Context, number: int, loan: Loan, before: State) -> Book:
+    """Write the rows of a loan as its events are now; open it again if it owes."""
     view = ctx.view
     product = get_terms(view, loan)
     book = _replay(ctx, number, product, loan, before)
@@ -251,10 +254,13 @@ def _do_over(ctx: Context, number: int, loan: Loan, before: State, more: int) ->
         count_loan(ctx, loan.product, 1)
         security.register(ctx, number, loan.member, product.asset, product.guarantors_max, product.collateral)
         security.bind(ctx, number)
-    # A call seals payments and leaves the origin, so that they are missing here.
-    if _count_paid(book.state) != _count_paid(before) + more:
-        fail(NOT_REVERSIBLE, "lending.called_in", None, number)
     return book
+
+
+def _check_paid(number: int, before: State, after: State, more: int) -> None:
+    """Refuse a history that lacks payments: calling a loan in seals them and leaves the origin."""
+    if _count_paid(after) != _count_paid(before) + more:
+        fail(NOT_REVERSIBLE, "lending.called_in", None, number)
 
 
 def _count_paid(state: State) -> int:

@@ -138,7 +138,8 @@ def launch(
 
 def _run(tokens: tuple[str, ...]) -> Any:
     """Run a command, and open the sealed ballots whose time has come."""
-    is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & set(tokens)
+    options = {token.partition("=")[0].replace("_", "-") for token in tokens}
+    is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & options
     if is_excused or not any((session.home.path / REMINDERS).glob("*.json")):
         return app(tokens, **QUIET)
     from node.cli.member.sealed import open_due_ballots

@@ -44,7 +44,8 @@ def test_any_command_of_that_day_opens_what_is_left_once(voting: Village) -> Non
         voting.ok(f"--as {who} -y vote seal 1 {choice}")
     assert "Opened" not in voting.ok("--as ada me")
     voting.advance(7 * DAY)
-    voting.ok("--as ada pay bo 1 --dry-run")
+    for flag in ("--dry-run", "--dry-run=true", "--dry_run"):
+        voting.ok(f"--as ada pay bo 1 {flag}")
     assert count_yes(voting) == 0
     assert voting.json("--as cy me")["name"] == "cy"
     assert "yes 1, no 1, not opened or blank 0 of 50" in voting.ok("vote show 1")

@@ -49,6 +49,7 @@ def check_register(village, folder):
 
 def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_path):
     office, own, file = village.net.member_home, tmp_path / "own", tmp_path / "letter.html"
+    assert village.coop("ren", "desk", "letter", "Nia", file, "--dry-run")["ok"] and not file.exists()
     letter = village.coop("ren", "desk", "letter", "Nia <b>", file, "--papers", "ID card 2345678")
     assert letter["code"] in file.read_text() and "Nia &lt;b&gt;" in file.read_text()
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
@@ -56,7 +57,11 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     assert refusal(office, "--as", "till", "desk", "letter", "Nia", tmp_path / "other") == "desk.draws_code"
 
     village.coop("till", "cash", "in", letter["address"], 1_000, "R-1")
-    for words in (("call", "members.pay_fee", "shares.buy 1 5"), ("pay", "mei", "25")):
+    for words in (
+        ("call", "members.pay_fee", "shares.buy 1 5"),
+        ("pay", "mei", "9", "--dry-run"),
+        ("pay", "mei", "25"),
+    ):
         coop("--as", "till", "--yes", "desk", *words, home=office, typed=letter["code"])
     assert refusal(office, "--as", "ada", "desk", "pay", "mei", 1, typed=letter["code"]) == "desk.office"
     served = {"member": 51, "address": letter["address"], "officer": at("till"), "times": 2}
@@ -85,6 +90,7 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     assert refusal(office, "--as", "till", "desk", "claim", check) == "desk.no_claim"
     assert refusal(office, "--as", "till", "desk", "claim", check, "--file", file) == "claim.file"
     sent.write_text(textwrap.fill(sent.read_text()), encoding="utf-16", newline="\r\n")
+    assert not village.coop("till", "desk", "claim", check, "--file", sent, "--dry-run")["proven"]
     village.coop("till", "desk", "claim", check, "--file", sent)
     coop("--yes", "pay", at("mei"), "5", home=own)
     assert "450.00 CNY" in coop("me", home=own).stdout
@@ -110,6 +116,7 @@ def test_a_group_joins_with_the_cards_of_its_key_holders_and_two_of_three_sign(v
     ]
     for wrong in (holders[:1], [*holders, holders[0]]):
         assert refusal(office, "--as", "ren", "desk", "group", "Weavers", *wrong) == "desk.holders"
+    assert village.coop("ren", "desk", "group", "Weavers", *holders, "--dry-run")["ok"]
     group = village.coop("ren", "desk", "group", "Weavers", *holders)["address"]
     village.coop("till", "cash", "in", group, 100, "R-2")
     before = village.balance("cy")

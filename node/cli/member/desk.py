@@ -1,6 +1,5 @@
 """`coop desk`: what officers do for members at the counter: letters, claims, and members without a phone."""
 
-import unicodedata
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
@@ -13,13 +12,14 @@ from node.cli.member.acting import (
     act,
     act_and_show,
     deliver,
+    describe_calls,
     open_actor,
     show_receipt,
     warn_of_equal,
 )
 from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.outbox import calls_of
 from node.cli.member.papers import find_entries, open_vault
 from node.cli.member.printed_letter import PrintedLetter
@@ -29,6 +29,7 @@ from node.cli.terminal import Exit, Failure
 from node.files import write_whole
 from node.rpc.amounts import format_amount
 from node.rpc.values import from_hex, to_hex
+from node.typed_input import straighten
 from node.wallet.letters import (
     compute_check_number,
     derive_letter_key,
@@ -39,7 +40,7 @@ from node.wallet.letters import (
 )
 from node.wallet.register import Entry
 from protocol.addresses import format_address
-from protocol.chain.transaction import SignedTransaction, assemble, decode_signed
+from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed
 from protocol.codec import Value
 from protocol.contracts.members.records import GROUP, PERSON
 from protocol.contracts.policies import address_of_key, compute_address, read_policy
@@ -52,7 +53,7 @@ desk_app = App(name="desk", help="At the counter: letters, new phones, members w
 
 
 @desk_app.command
-def letter(name: str, file: Path, /, *, papers: str = "", page: str = "") -> None:
+def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_run: bool = False) -> None:
     """Take somebody's application as a registrar, and write the letter whose code opens the account.
 
     Args:
@@ -60,18 +61,23 @@ def letter(name: str, file: Path, /, *, papers: str = "", page: str = "") -> Non
         file: HTML to print, and then to delete.
         papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
         page: Address of the members' page; that of your gateway without it.
+        dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
     printed, key = _draw(actor, name, file, page)
     account = compute_address(letter_policy(key))
-    receipt = _apply(actor, PERSON, account, Entry(name, papers), keep=lambda: _write(file, printed))
+    receipt = _apply(
+        actor, PERSON, account, Entry(name, papers), dry_run=dry_run, keep=lambda: _write(file, printed)
+    )
+    if dry_run:
+        return show_receipt(receipt, actor.words)
     printed = printed._replace(member=receipt["results"][0])
     _write(file, printed)
     _hand_out(file, printed, account)
 
 
 @desk_app.command
-def group(name: str, /, *holders: str, needed: int = 2, papers: str = "") -> None:
+def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_run: bool = False) -> None:
     """Take the application of a group as a registrar: two of its three key holders sign for it.
 
     Args:
@@ -79,6 +85,7 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "") -> Non
         holders: Each by member number, or by the file of: coop found card --for officer
         needed: So many of them sign together.
         papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
+        dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
     accounts = [_find_holder(actor, holder) for holder in holders]
@@ -98,7 +105,10 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "") -> Non
         make_call("multisig.reveal", account, policy),
         *[make_call("auth.open", one) for one in accounts],
     ]
-    member = _apply(actor, GROUP, account, Entry(name, papers), *calls)["results"][0]
+    receipt = _apply(actor, GROUP, account, Entry(name, papers), *calls, dry_run=dry_run)
+    if dry_run:
+        return show_receipt(receipt, actor.words)
+    member = receipt["results"][0]
     shown = {"member": member, "address": _name(account), "needed": needed, "holders": len(accounts)}
     session.terminal.show(
         shown,
@@ -144,7 +154,9 @@ def confirm(member: int, /, *, dry_run: bool = False) -> None:
 
 
 @desk_app.command
-def claim(check: str = "", /, *, file: Path | None = None, name: str = "", papers: str = "") -> None:
+def claim(
+    check: str = "", /, *, file: Path | None = None, name: str = "", papers: str = "", dry_run: bool = False
+) -> None:
     """List the claims that wait; with the check number that a member shows you, let that device in.
 
     Args:
@@ -152,6 +164,7 @@ def claim(check: str = "", /, *, file: Path | None = None, name: str = "", paper
         file: A claim that came from afar, as `coop claim --out` writes it.
         name: Of somebody who joins now, for your sealed register.
         papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
+        dry_run: Sign and send nothing; show what would happen.
     """
     if file is not None:
         offer_file(file)
@@ -159,7 +172,7 @@ def claim(check: str = "", /, *, file: Path | None = None, name: str = "", paper
     items = _list_claims(actor)
     if not check:
         return terminal.show(items, "\n".join(map(_describe, items)) or terminal.translate("No claim waits."))
-    check = "".join(unicodedata.normalize("NFKC", check).split())
+    check = straighten(check).replace(" ", "")
     matching = [one for one in items if one["check"] == check]
     if len(matching) != 1:
         raise _other_device(check)
@@ -167,7 +180,7 @@ def claim(check: str = "", /, *, file: Path | None = None, name: str = "", paper
     terminal.note(_describe(item))
     account = session.home.find_address(item["address"])
     if not item["isOpen"]:
-        receipt = _apply(actor, PERSON, account, Entry(name, papers))
+        receipt = _apply(actor, PERSON, account, Entry(name, papers), dry_run=dry_run)
     if item["tx"] is not None:
         signed = decode_signed(from_hex(item["tx"]), actor.genesis.compute_hash())
         found, officer = read_claim(signed) or (None, None)
@@ -180,13 +193,22 @@ def claim(check: str = "", /, *, file: Path | None = None, name: str = "", paper
         _note(
             "Compare the papers with the register: this device will sign for the account, and no earlier one."
         )
+        if dry_run:
+            return _show_untried(actor, signed.tx)
         receipt = _countersign(actor, signed)
     show_receipt(receipt, actor.words)
 
 
 @desk_app.command
 def pay(
-    who: str, amount: str, /, *, memo: str = NOTHING, currency: str = "", member: int | None = None
+    who: str,
+    amount: str,
+    /,
+    *,
+    memo: str = NOTHING,
+    currency: str = "",
+    member: int | None = None,
+    dry_run: bool = False,
 ) -> None:
     """Pay for a member without a phone, who types the code of the letter; prints the slip.
 
@@ -196,22 +218,24 @@ def pay(
         memo: For the payee; everybody can read it.
         currency: Its symbol; that of the co-op without it.
         member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
     """
     minor, asset = read_typed_amount(session.client(), amount, currency or None)
     _note(f"The member pays {format_amount(minor, asset.decimals, asset.symbol)} to {who}.")
-    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member)
+    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, dry_run)
 
 
 @desk_app.command(name="call")
-def call_for(first: str, /, *further: str, member: int | None = None) -> None:
+def call_for(first: str, /, *further: str, member: int | None = None, dry_run: bool = False) -> None:
     """Do anything else for a member without a phone, all or nothing: members.pay_fee 'shares.buy 1 5'.
 
     Args:
         first: Method and arguments, as in a proposal; the member's own account is left out.
         further: More of them.
         member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
     """
-    _serve([split_call(text) for text in (first, *further)], member)
+    _serve([split_call(text) for text in (first, *further)], member, dry_run)
 
 
 @desk_app.command
@@ -231,7 +255,7 @@ def audit() -> None:
     terminal.show(items, "\n".join(map(terminal.translate, lines or ["Nobody acts at one desk alone."])))
 
 
-def _serve(calls: list[list[str]], member: int | None) -> None:
+def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
     actor, card = open_actor(), open_letter("", member)
     if actor.address not in card.officers:
         raise Failure(
@@ -245,7 +269,20 @@ def _serve(calls: list[list[str]], member: int | None) -> None:
         return tuple([actor.words.read_call(name, texts, card.account, own) for name, *texts in calls])
 
     tx = card.build(actor.address, make_calls, COUNTER_GAS, read_clock(actor.client, actor.genesis))
+    if dry_run:
+        return _show_untried(actor, tx)
+    if is_chinese() or not session.terminal.yes:
+        session.terminal.note("\n".join(describe_calls(tx, actor.words)))
     show_receipt(_countersign(actor, card.sign(tx)), actor.words)
+
+
+def _show_untried(actor: Actor, tx: Transaction) -> None:
+    calls = describe_calls(tx, actor.words)
+    end = say(
+        "Nothing was signed. It was not tried either: an officer cannot read the member's balances.",
+        "没有签名，也没有试算：柜台人员看不到社员的余额。",
+    )
+    session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))
 
 
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
@@ -298,18 +335,20 @@ def _apply(
     account: Address,
     entry: Entry,
     *further: Value,
+    dry_run: bool,
     keep: Callable[[], None] = lambda: None,
 ) -> dict[str, Any]:
     """Take an application that commits to an entry of the register, sealed before anything is sent."""
-    vault, record = open_vault(), entry.make_record()
+    record = entry.make_record()
 
     def keep_both() -> None:
         keep()
-        vault.keep(record)
+        open_vault().keep(record)
 
     application = make_call("members.apply", kind, account, record.compute_commitment(), None)
-    receipt = act(actor, (application, *further), keep=keep_both)
-    vault.keep(replace(record, member=receipt["results"][0]))
+    receipt = act(actor, (application, *further), dry_run=dry_run, keep=keep_both)
+    if not dry_run:
+        open_vault().keep(replace(record, member=receipt["results"][0]))
     return receipt
 
 

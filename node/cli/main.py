@@ -32,6 +32,7 @@ from node.cli.operator.validator import validator_app
 from node.cli.session import session
 from node.cli.terminal import QUIET, Exit, Terminal, default_language, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render
+from node.vocabulary import choose_vocabulary
 
 app = App(name="coopd", help="A node of a financial co-operative's ledger.", version=VERSION)
 keys_app = App(name="keys", help="Keys of this node.")
@@ -214,7 +215,9 @@ def export_command(form: str, /, *, out: Path, from_day: str = "", to_day: str =
     """
     from node.cli.operator.export import export_books
 
-    export_books(load(session.home).store_path, form, out, from_day, to_day)
+    config = load(session.home)
+    choose_vocabulary(config.chinese_words)
+    export_books(config.store_path, form, out, from_day, to_day)
 
 
 @config_app.command(name="show")

@@ -60,6 +60,14 @@ def test_stored_books_open_whole_with_their_report(archive: Path, net: LocalNet)
     assert isinstance(found, tuple) and found[: len(REPORT_NAMES)] == read_report(archive)
 
 
+def test_an_export_has_the_chinese_words_of_its_co_op(
+    net: LocalNet, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("COOPD_CHINESE_WORDS", "mutual")
+    coopd("--lang", "zh", "export", "csv", "--out", str(tmp_path / "out"), home=Path(net.node("n1").home))
+    assert "利息" not in (text := (tmp_path / "out").read_text()) and "股" in text
+
+
 def test_the_history_runs_again_to_the_same_roots(archive: Path, net: LocalNet, tmp_path: Path) -> None:
     """Each block is executed from the founding on: a changed rule of a chain that runs shows itself here."""
     stored = Store.open(Path(net.state.nodes[0].home) / "store")

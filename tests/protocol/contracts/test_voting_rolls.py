@@ -88,6 +88,19 @@ def test_a_long_roll_is_counted_in_runs_while_members_vote(more: int, runs: int)
     assert hall.state_of(number) == v.PASSED
 
 
+def test_who_votes_and_is_suspended_before_the_roll_reaches_him_still_counts() -> None:
+    hall = Holders(cap_bp=500)
+    add_applicants(hall, 3 * RUN_MEMBERS)
+    number = open_matter(hall)
+    hall.vote(number, (ALICE, YES))
+    with hall.door() as ctx:
+        change(ctx, 1, hall.member(1), m.SUSPENDED)
+    assert hall.field(number, ELECTORATE) == 100
+    for seconds in (1, 1, 1_000):
+        hall.run(seconds=seconds)
+    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, v.PASSED)
+
+
 def test_each_reading_waits_for_its_roll() -> None:
     hall = Holders(cap_bp=500, two_readings=True)
     add_applicants(hall, 3 * RUN_MEMBERS)

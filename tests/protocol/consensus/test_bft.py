@@ -105,7 +105,9 @@ def test_block_is_checked_before_the_precommit() -> None:
     node = play.order[1]
     block = play.make_block()
     play.propose(node, 0, block)
-    play.fire(node, TimerKind.PROPOSE)
+    for _ in range(2):  # A proposal that is being executed is waited for once more.
+        play.fire(node, TimerKind.PROPOSE)
+    assert [vote.block_id for vote in said(play.nodes[node].trace, PREVOTE)] == [None]
     play.say(node, play.others(node), PREVOTE, 0, block.id)
     assert not said(play.nodes[node].trace, PRECOMMIT)
     play.release_checks(node)

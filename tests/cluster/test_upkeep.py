@@ -13,6 +13,7 @@ import pytest
 from node.cluster import faults
 from node.cluster.local import LocalNet, LocalNode
 from node.cluster.processes import spawn, stop_all
+from node.snapshot.joining import EMPTY_BLOCKS_MAX
 from node.store.environment import Environment
 from node.store.former import former_path
 from node.store.tables import SCHEMA
@@ -64,6 +65,10 @@ def test_a_node_is_looked_after_while_payments_go_on(net: LocalNet, tmp_path: Pa
     with Payers(net, threads=1) as payers:
         payers.wait_for_more(20)
         coopd("backup", "run", str(backup), home=home)
+        wait_until(
+            lambda: (status := node.status()) is not None and status.height > EMPTY_BLOCKS_MAX,
+            "more blocks than a node that counts as empty",
+        )
 
         stop(node)
         start_next_version(net, node)

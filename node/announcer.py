@@ -14,15 +14,13 @@ from node.executor import Executor
 from node.intake import Intake
 from node.log import get_logger
 from node.watch.rounds import LOOK_SECONDS
-from protocol import crypto
 from protocol.chain.transaction import (
-    SCHEME_ECDSA,
     UNORDERED,
     SignedTransaction,
     Transaction,
-    TxSignature,
     assemble,
     compute_tx_id,
+    make_signature,
 )
 from protocol.codec import Value
 from protocol.contracts import REGISTRY
@@ -30,7 +28,7 @@ from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.contract import CONTRACT
 from protocol.crypto import SecretKey
 from protocol.params import PLUGIN_ID_MIN
-from protocol.types import Gas, Hash32, Seconds
+from protocol.types import Gas, Seconds
 
 EXPIRY_SECONDS: Final = 120
 """Life of an announcement; one that no block took is made again after it."""
@@ -77,5 +75,5 @@ def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> Sign
         return None
     until, gas = Seconds(now + EXPIRY_SECONDS), Gas(CALL_GAS * len(calls))
     tx = Transaction(rules.chain_name, (address,), 0, UNORDERED, now, until, gas, 0, ((), tuple(calls)))
-    signature = crypto.sign(node_key, Hash32(compute_tx_id(tx.encode(), rules.genesis_hash)))
-    return assemble(tx, rules.genesis_hash, (TxSignature(0, public, SCHEME_ECDSA, signature),))
+    signature = make_signature(node_key, compute_tx_id(tx.encode(), rules.genesis_hash))
+    return assemble(tx, rules.genesis_hash, (signature,))

@@ -13,7 +13,7 @@ from typing import Any, Final, NoReturn
 import msgspec
 
 from node.catalog import fill
-from node.cli.payments import build_transaction, make_signature, read_clock, send, sign_transaction
+from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
@@ -29,6 +29,7 @@ from protocol.chain.transaction import (
     Transaction,
     assemble,
     compute_tx_id,
+    make_signature,
 )
 from protocol.codec import Value
 from protocol.contracts import REGISTRY

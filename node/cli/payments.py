@@ -12,22 +12,20 @@ from typing import Any, Final
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.typed_input import fits_currency, read_amount, straighten
-from protocol import crypto
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (
-    SCHEME_ECDSA,
     UNORDERED,
     SignedTransaction,
     Transaction,
-    TxSignature,
     assemble,
     compute_tx_id,
+    make_signature,
 )
 from protocol.codec import Value
 from protocol.contracts.assets import contract as assets
 from protocol.crypto import SecretKey
 from protocol.params import HEARTBEAT_BLOCK_SECONDS, SEQUENCE_BITS
-from protocol.types import Address, Gas, Hash32, Seconds
+from protocol.types import Address, Gas, Seconds
 
 EXPIRY_SECONDS: Final = 120
 GAS_LIMIT: Final = 20_000
@@ -137,11 +135,6 @@ def build_transaction(
         0,
         ((), instructions),
     )
-
-
-def make_signature(secret: SecretKey, tx_id: bytes, actor: int = 0) -> TxSignature:
-    """Sign a transaction's id for the actor at that place."""
-    return TxSignature(actor, secret.public_key, SCHEME_ECDSA, crypto.sign(secret, Hash32(tx_id)))
 
 
 def sign_transaction(genesis: Genesis, tx: Transaction, secret: SecretKey) -> SignedTransaction:

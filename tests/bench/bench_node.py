@@ -13,7 +13,7 @@ from pathlib import Path
 from statistics import median
 
 from node.cli.member.typed import make_call
-from node.cli.payments import build_transaction, make_signature
+from node.cli.payments import build_transaction
 from node.collector import calm_collector
 from node.executor import Executor
 from node.founding.making import choose_tree_bits
@@ -24,7 +24,7 @@ from protocol import crypto
 from protocol.chain.block import decode_block
 from protocol.chain.certificate import Vote, VoteKind, certify
 from protocol.chain.genesis import Genesis
-from protocol.chain.transaction import assemble, compute_tx_id, decode_signed
+from protocol.chain.transaction import assemble, compute_tx_id, decode_signed, make_signature
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.contracts import REGISTRY, auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account

@@ -266,7 +266,7 @@ def find_gas_terms(actor: Actor, *, will_sign: bool = False) -> GasTerms:
 
 
 def _find_free_gas(actor: Actor, address: Address) -> int:
-    known = actor.client.call("auth_account", address=format_address(address, session.home.chain().hrp))
+    known = actor.client.call("auth_account", address=session.home.write_address(address))
     return 0 if known["value"] is None else int(known["value"]["freeGas"])
 
 

@@ -22,7 +22,6 @@ from node.files import write_whole
 from node.rpc.amounts import format_amount
 from node.typed_input import find_name, read_json_file, read_name
 from protocol import crypto
-from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.contracts import REGISTRY
 from protocol.contracts.policies import compute_address, read_policy
@@ -156,7 +155,7 @@ def new_account(name: str, threshold: int, /, *keys: str) -> None:
         keys: Names of keys on this machine, or public keys in hex.
     """
     name, publics = read_name(name), [session.home.find_public_key(key).hex() for key in keys]
-    address = format_address(compute_address(_policy_of(threshold, publics)), session.home.chain().hrp)
+    address = session.home.write_address(compute_address(_policy_of(threshold, publics)))
     account = {"threshold": threshold, "keys": publics}
     name = add_contact(name, session.home.find_address(address))
     write_whole(_account_file(name), msgspec.json.encode(account))

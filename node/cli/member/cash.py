@@ -22,7 +22,6 @@ from node.cli.terminal import Exit, Failure, slug_of
 from node.rpc.values import from_hex
 from node.typed_input import fold_name
 from protocol import codec
-from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.money import SECONDS_PER_DAY
 from protocol.params import JOB_AHEAD_SECONDS_MAX
@@ -286,7 +285,7 @@ def read_unit(every: str) -> int:
 def list_orders() -> None:
     """List your standing orders."""
     actor = open_actor()
-    account = format_address(actor.address, session.home.chain().hrp)
+    account = actor.account
     rows = [
         ask(actor.client, "sched_job", job=job)
         for job in ask_all(actor.client, "sched_byOwner", owner=account)

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from node.cli.member.member_session import session
 from node.cli.member.papers import read_secret
-from node.cli.payments import build_transaction, make_signature, read_time
+from node.cli.payments import build_transaction, read_time
 from node.cli.terminal import Exit, Failure
 from node.files import write_new
 from node.rpc.values import to_hex
@@ -26,6 +26,7 @@ from protocol.chain.transaction import (
     Transaction,
     assemble,
     compute_tx_id,
+    make_signature,
 )
 from protocol.codec import Value
 from protocol.crypto import SecretKey

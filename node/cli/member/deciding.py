@@ -21,7 +21,6 @@ from node.terms.decision import Decision, decide
 from node.terms.form import CHANGES, LIKE, BadTerms, Form, Locate, Problem, locate_nothing
 from node.terms.forms import FORMS, SECTIONS
 from node.terms.toml_file import TomlFile, read_toml_file
-from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.types import Address
 from protocol.vm.contract import Role
@@ -216,7 +215,7 @@ def check_account(words: Words, account: Address, decisions: list[Decision]) -> 
     Raises:
         Failure: only members can, or holders of an office that the account does not have.
     """
-    address = format_address(account, session.home.chain().hrp)
+    address = session.home.write_address(account)
     held = set(words.client.call("auth_roles", address=address)["value"])
     for step in [step for found in decisions for step in found.steps]:
         offices = {known.name for known in step.method.capabilities if isinstance(known, Role)}

@@ -24,7 +24,7 @@ from node.cli.member.outbox import calls_of
 from node.cli.member.papers import find_entries, open_vault
 from node.cli.member.printed_letter import PrintedLetter
 from node.cli.member.typed import NOTHING, make_call, split_call
-from node.cli.payments import make_signature, read_clock, read_typed_amount
+from node.cli.payments import read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
 from node.rpc.amounts import format_amount
@@ -39,8 +39,7 @@ from node.wallet.letters import (
     read_claim,
 )
 from node.wallet.register import Entry
-from protocol.addresses import format_address
-from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed
+from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed, make_signature
 from protocol.codec import Value
 from protocol.contracts.members.records import GROUP, PERSON
 from protocol.contracts.policies import address_of_key, compute_address, read_policy
@@ -288,7 +287,7 @@ def _show_untried(actor: Actor, tx: Transaction) -> None:
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
     warn_of_equal(actor, half.tx.actors, calls_of(half.tx))
     session.terminal.confirm("Sign and send?")
-    secret = session.home.keyring.load(actor.name, session.passphrase(actor.name))
+    secret = session.load_key(actor.name)
     signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
     return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
 
@@ -399,7 +398,7 @@ def _describe(item: dict[str, Any]) -> str:
 
 
 def _name(address: Address) -> str:
-    return format_address(address, session.home.chain().hrp)
+    return session.home.write_address(address)
 
 
 def _contact(address: str) -> str:

@@ -14,7 +14,6 @@ from node.rpc.values import from_hex, to_hex
 from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number
 from protocol import p256
-from protocol.addresses import format_address
 
 KEY_LEAF: Final = 0
 _KINDS: Final = {
@@ -37,7 +36,7 @@ def find_page(named: str = "") -> str:
 @device_app.command
 def link() -> None:
     """Print the address at which a browser makes its key for your account."""
-    url = f"{find_page()}#link/{format_address(session.me()[1], session.home.chain().hrp)}"
+    url = f"{find_page()}#link/{session.home.write_address(session.me()[1])}"
     session.terminal.show({"link": url}, url)
 
 

@@ -149,5 +149,5 @@ def _find_address(name: str) -> Address:
 
 def _name_address(address: Address) -> str:
     """Return a contact's name, or the whole address, which can be read again."""
-    text = format_address(address, session.home.chain().hrp)
+    text = session.home.write_address(address)
     return next((name for name, known in session.home.contacts().items() if known == text), text)

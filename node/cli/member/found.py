@@ -46,7 +46,7 @@ def card(
             "found.card",
             Exit.USAGE,
         )
-    secret = session.home.keyring.load(key, session.passphrase(key))
+    secret = session.load_key(key)
     made = datetime.now(UTC).date().isoformat()
     written = Card(name or key, purpose, secret.public_key, made)
     file = out / written.file_name
@@ -107,4 +107,4 @@ def _own_keys() -> dict[str, PublicKey]:
 
 def _load_secret(public_key: PublicKey) -> SecretKey:
     name = next(name for name, key in _own_keys().items() if key == public_key)
-    return session.home.keyring.load(name, session.passphrase(name))
+    return session.load_key(name)

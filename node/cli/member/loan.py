@@ -30,7 +30,6 @@ from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, in_language
 from node.typed_input import read_amount, read_date, read_number
-from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.contracts.lending.records import ACTIVE, BACKDATE_METHOD, CHARGED_OFF, ID, LOAN, PRODUCT
 from protocol.money import compute_midnight
@@ -72,7 +71,7 @@ def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
     read_number(rows, kept["rowsMin"], kept["rowsMax"], "ROWS")
     asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
     if income:
-        asked["address"] = format_address(session.me()[1], session.home.chain().hrp)
+        asked["address"] = session.home.write_address(session.me()[1])
         asked["income"] = str(read_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
     found = client.call("loan_quote", **asked)
     lines = told.show_quote(kept["name"], principal, found, _money(words))
@@ -187,7 +186,7 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
     client, words = _open()
     numbers = [read_number(loan, 0, LOAN.high, "--loan")]
     if not loan:
-        who = member or format_address(session.me()[1], session.home.chain().hrp)
+        who = member or session.home.write_address(session.me()[1])
         try:
             rows = client.call("lending_loans", member=words.member(who))["value"]
         except NoMember:

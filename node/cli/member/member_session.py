@@ -44,7 +44,7 @@ class Session:
         self._contracts: Registry | None = None
         self._proofs: dict[str, str] = {}
         self._readers: list[str] = []
-        self._passphrases: dict[PublicKey, str] = {}
+        self._secrets: dict[PublicKey, SecretKey] = {}
         self._gateways: dict[Connection, Gateways] = {}
 
     def client(self) -> RpcClient:
@@ -139,19 +139,14 @@ class Session:
             for one in self.client().call("registry_versions")["value"]
         ]
 
-    def passphrase(self, name: str) -> str | None:
-        """Ask for the passphrase of a key that is sealed, once a run."""
-        entry = self.home.keyring.entry(name)
-        if not entry.encrypted:
-            return None
-        if entry.public_key not in self._passphrases:
-            asked = say("passphrase of {name}: ", "请输入密钥 {name} 的密码（不显示）: ", name=name)
-            self._passphrases[entry.public_key] = self.terminal.secret(asked)
-        return self._passphrases[entry.public_key]
-
     def load_key(self, name: str) -> SecretKey:
-        """Open a key of this folder."""
-        return self.home.keyring.load(name, self.passphrase(name))
+        """Open a key of this folder; its passphrase is asked for and stretched once a run."""
+        entry = self.home.keyring.entry(name)
+        if entry.public_key not in self._secrets:
+            asked = say("passphrase of {name}: ", "请输入密钥 {name} 的密码（不显示）: ", name=name)
+            passphrase = self.terminal.secret(asked) if entry.encrypted else None
+            self._secrets[entry.public_key] = self.home.keyring.load(name, passphrase)
+        return self._secrets[entry.public_key]
 
     def load_other_keys(self) -> Iterator[SecretKey]:
         """Open one by one the account's other keys of this folder: what an earlier one sealed, it opens."""

@@ -1,7 +1,5 @@
 """Private memos: publish the key with which others seal them for you, and read those that you may."""
 
-from collections.abc import Callable
-from functools import cache
 from itertools import chain
 
 from cyclopts import App
@@ -13,12 +11,10 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
-from protocol.addresses import format_address
 from protocol.chain.receipt import Event, decode_receipt
 from protocol.contracts import documents
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.assets.payments import TRANSFERRED
-from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 
 memo_app = App(name="memo", help="Private memos of payments.")
@@ -34,7 +30,7 @@ def publish(*, dry_run: bool = False) -> None:
         dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
-    key = crypto.public_key_of(derive_view_key(_load_secret(actor.name)))
+    key = crypto.public_key_of(derive_view_key(session.load_key(actor.name)))
     call = (documents.CONTRACT.id, SET_VIEW_KEY, 0, (actor.address, key))
     receipt = act(actor, (call,), dry_run=dry_run)
     session.terminal.show(receipt, lambda: "\n".join(describe_receipt(receipt, actor.words)))
@@ -49,9 +45,8 @@ def read(tx_id: str, /) -> None:
     """
     name, _ = session.me()
     answer = session.client().call("tx_getReceipt", id=tx_id)
-    view = cache(lambda: derive_view_key(_load_secret(name)))  # Only a private memo needs the passphrase.
     events = decode_receipt(bytes.fromhex(str(answer["receipt"]["raw"])[2:])).events
-    found = [text for event in events if (text := _open(event, view)) is not None]
+    found = [text for event in events if (text := _open(event, name)) is not None]
     if not found:
         raise Failure(
             "There is no private memo for you.",
@@ -62,7 +57,7 @@ def read(tx_id: str, /) -> None:
     session.terminal.show({"memos": found}, "\n".join(map(show_line, found)))
 
 
-def _open(event: Event, view: Callable[[], SecretKey]) -> str | None:
+def _open(event: Event, name: str) -> str | None:
     if (event.contract, event.event) != (assets.CONTRACT.id, TRANSFERRED.id):
         return None
     payer, payee, *_, memo = event.fields
@@ -71,7 +66,7 @@ def _open(event: Event, view: Callable[[], SecretKey]) -> str | None:
         return None
     if not is_private(memo):
         return show_memo(memo, "")
-    views = chain([view()], map(derive_view_key, session.load_other_keys()))
+    views = map(derive_view_key, chain([session.load_key(name)], session.load_other_keys()))
     texts = (open_memo(memo, one, Address(payer), Address(payee)) for one in views)
     return next((text for text in texts if text is not None), None)
 
@@ -82,14 +77,14 @@ def seal_for(client: RpcClient, name: str, text: str, payer: Address, payee: Add
     Raises:
         Failure: somebody has published no view key.
     """
-    readers = [crypto.public_key_of(derive_view_key(_load_secret(name))), _find_view_key(client, payee)]
+    readers = [crypto.public_key_of(derive_view_key(session.load_key(name))), _find_view_key(client, payee)]
     if auditor:
         readers.append(_find_view_key(client, session.home.find_address(auditor)))
     return seal(text, payer, payee, tuple(readers))
 
 
 def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
-    text = format_address(owner, session.home.chain().hrp)
+    text = session.home.write_address(owner)
     key = client.call("docs_viewKey", owner=text)["value"]
     if key is None:
         raise Failure(
@@ -99,7 +94,3 @@ def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
             "memo.no_view_key",
         )
     return PublicKey(bytes.fromhex(str(key)[2:]))
-
-
-def _load_secret(name: str) -> SecretKey:
-    return session.home.keyring.load(name, session.passphrase(name))

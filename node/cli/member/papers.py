@@ -25,7 +25,6 @@ from node.typed_input import read_json_file
 from node.wallet.memo import derive_view_key
 from node.wallet.register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
 from node.wallet.vault import Papers, Vault, shape_name
-from protocol.addresses import format_address
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 from protocol.types import Address, Hash32, PublicKey
@@ -48,10 +47,9 @@ def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
     """Find name and papers behind commitments, in the own vault and in the copies that registrars sent."""
     folder, found = _find_folder(), dict[bytes, Entry]()
     if commitments and folder.exists():
-        secret = _load_secret()
         for copy in folder.glob("*.copy"):
-            found |= _open_copy(copy.read_bytes(), secret)[1]
-        vault = Vault(folder, secret, session.load_other_keys)
+            found |= _open_copy(copy.read_bytes())[1]
+        vault = open_vault()
         for record in map(vault.open, filter(vault.has, commitments)):
             if record.name == ENTRY_FILE:
                 found[record.compute_commitment()] = read_entry(record.content)
@@ -193,9 +191,7 @@ def share(officer: str, file: Path, /) -> None:
         file: Where to write them; it must not exist.
     """
     home = session.home
-    key = session.client().call(
-        "docs_viewKey", owner=format_address(home.find_address(officer), home.chain().hrp)
-    )
+    key = session.client().call("docs_viewKey", owner=home.write_address(home.find_address(officer)))
     if key["value"] is None:
         raise Failure(
             "The papers were not written.",
@@ -224,7 +220,7 @@ def take(file: Path, /) -> None:
     """Take a registrar's copy of the register, in the place of the one before."""
     with disk_errors("papers.file", "read the papers"):
         copy = file.read_bytes()
-    registrar, entries = _open_copy(copy, _load_secret())
+    registrar, entries = _open_copy(copy)
     kept = _find_folder() / f"{registrar.hex()}.copy"
     with disk_errors("papers.disk", "keep the papers"):
         kept.parent.mkdir(mode=0o700, exist_ok=True)
@@ -273,7 +269,8 @@ def _find_folder() -> Path:
     return session.home.path / f"papers-{session.me()[1].hex()[:16]}"
 
 
-def _open_copy(copy: bytes, secret: SecretKey) -> tuple[Address, dict[bytes, Entry]]:
+def _open_copy(copy: bytes) -> tuple[Address, dict[bytes, Entry]]:
+    secret = _load_secret()
     try:
         return open_copy(copy, derive_view_key(secret))
     except OperationError:
@@ -285,7 +282,7 @@ def _open_copy(copy: bytes, secret: SecretKey) -> tuple[Address, dict[bytes, Ent
 
 def _load_secret() -> SecretKey:
     name, _ = session.me()
-    return session.home.keyring.load(name, session.passphrase(name))
+    return session.load_key(name)
 
 
 def _find_member(who: str) -> tuple[Words, dict[str, Any]]:

@@ -13,7 +13,7 @@ from node.cli.member.acting import (
     try_out,
     warn_of_equal,
 )
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.memos import seal_for
 from node.cli.member.typed import make_call, read_memo
 from node.cli.payments import GAS_LIMIT, Asset, read_typed_amount
@@ -148,7 +148,7 @@ def _describe_payment(actor: Actor, payee: Address, minor: int, asset: Asset, me
     )
     if memo:
         said += say(', memo "{memo}"', "附言：{memo}。", memo=show_line(memo))
-    if session.terminal.language == "zh":
+    if is_chinese():
         has = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
         if has and payee != actor.address and (left := int(has["available"]) - minor) >= 0:
             said += f"付款后可用余额 {actor.words.show_amount(left, asset.number)}。"

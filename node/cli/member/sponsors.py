@@ -9,7 +9,7 @@ from node.cli.member.member_session import say, session
 from node.cli.member.typed import make_call
 from node.cli.member.value_words import name_of
 from node.typed_input import read_number
-from protocol.addresses import format_address, parse_address
+from protocol.addresses import parse_address
 from protocol.contracts.periods import DAYS, MONTHS, ONCE, WEEKS
 from protocol.money import SECONDS_PER_DAY
 
@@ -62,7 +62,7 @@ def give(
 def list_sponsored() -> None:
     """List for whom you pay, and who pays for you."""
     actor = open_actor()
-    me = format_address(actor.address, session.home.chain().hrp)
+    me = actor.account
     numbers = [
         *ask_all(actor.client, "grants_byGrantor", address=me),
         *ask_all(actor.client, "grants_byGrantee", address=me),

@@ -278,7 +278,7 @@ class Words:
     def show_amount(self, minor: int, asset_number: Value = None) -> str:
         """Write an amount with its currency."""
         asset = self.asset(asset_number)
-        is_yuan = session.terminal.language == "zh" and asset.symbol == "CNY" and len(self._assets) == 1
+        is_yuan = is_chinese() and asset.symbol == "CNY" and len(self._assets) == 1
         return format_amount(minor, asset.decimals, "元" if is_yuan else asset.symbol)
 
     def find_asset(self, symbol: str) -> Asset:

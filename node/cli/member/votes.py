@@ -37,7 +37,6 @@ from node.cli.terminal import Exit, Failure, failure_of_rejection
 from node.files import write_whole
 from node.typed_input import digest_file, find_name, read_number
 from protocol import codec
-from protocol.addresses import format_address
 from protocol.codec import Value
 from protocol.contracts.voting.elections import APPROVAL, STV
 from protocol.contracts.voting.records import (
@@ -468,7 +467,7 @@ def may(proposal: int, who: str = NOTHING, /) -> None:
     """
     client = session.client()
     name, account = session.me() if who == NOTHING else (who, session.home.find_address(who))
-    address = format_address(account, session.home.chain().hrp)
+    address = session.home.write_address(account)
     right = client.call("gov_getEligibility", proposal=proposal, address=address)
     ballot = client.call("gov_getVote", proposal=proposal, address=address)
     session.terminal.show({"right": right, "ballot": ballot}, say_right(name, proposal, right, ballot))

@@ -6,6 +6,7 @@ Answers are believed in form only: what they say about money is proved elsewhere
 import http.client
 import itertools
 import re
+import select
 import socket
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
@@ -144,12 +145,13 @@ class RpcClient:
 
     def _connect(self) -> None:
         """Connect, which must be quick; the answer may take longer."""
+        self._connection.close()
         self._connection.connect()
         self._connection.sock.settimeout(self.timeout)
 
     def _request(self, method: str, path: str, body: bytes | None, *, sends: bool) -> tuple[int, bytes]:
         try:
-            if self._connection.sock is None:
+            if self._connection.sock is None or _has_ended(self._connection.sock):
                 self._connect()
             self._connection.request(method, path, body, self._headers)
             response = self._connection.getresponse()
@@ -187,6 +189,13 @@ class RpcClient:
             Exit.UNKNOWN if sends else Exit.UNREACHABLE,
             is_applied_unknown=sends,
         )
+
+
+def _has_ended(idle: socket.socket) -> bool:
+    """Tell whether the other side has closed a connection, as gateways do while a member thinks."""
+    poll = select.poll()
+    poll.register(idle, select.POLLIN)
+    return bool(poll.poll(0))
 
 
 def _slug_of(answer: Any) -> str | None:

@@ -1,7 +1,9 @@
 """The client of the command line: an answer at the limit is read, a longer one ends nothing but itself."""
 
+import select
 import threading
 from collections.abc import Iterator
+from contextlib import closing
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
@@ -68,3 +70,21 @@ def test_what_is_no_address_is_said(typed: str) -> None:
     with pytest.raises(Failure) as refused:
         RpcClient(typed)
     assert refused.value.label == "cli.bad_url" and "coop connect" in refused.value.do
+
+
+def test_a_connection_that_ended_while_it_was_idle_is_made_anew() -> None:
+    class Impatient(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.wfile.write(b'HTTP/1.1 200 OK\r\nContent-Length: 12\r\n\r\n{"result":7}')
+
+    with (
+        HTTPServer(("127.0.0.1", 0), Impatient) as server,
+        closing(RpcClient(f"http://127.0.0.1:{server.server_port}")) as client,
+    ):
+        for _ in range(2):
+            threading.Thread(target=server.handle_request, daemon=True).start()
+            assert client.call("tx_submit") == 7
+            ended = select.poll()
+            ended.register(client._connection.sock, select.POLLIN)
+            ended.poll()

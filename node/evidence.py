@@ -14,7 +14,7 @@ Rules:
 
 It does not know what convicts (`protocol/chain/conviction.py`) or what follows (`protocol/contracts`).
 
-*Source*: consensus.md 2.8.
+*Source*: docs/internals/consensus.md#evidence.
 """
 
 from collections.abc import Callable, Iterable

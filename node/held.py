@@ -4,7 +4,7 @@ Nobody can verify them yet: their signatures are by keys of a record that is not
 bounded by sender, height and size, and are read again after the crossing; what does not fit is lost, as a
 network may lose it. This file does not know what a frame means.
 
-*Source*: consensus.md 1.3 (M9).
+*Source*: docs/internals/consensus.md#m9.
 """
 
 from collections.abc import Callable

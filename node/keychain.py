@@ -11,7 +11,7 @@ is destroyed could come back.
 *Rules*: 1. the guard is there before its key is: a key without a guard may have signed anything, and signs no
 more. 2. a key loses its name before its content, so half of one is never read.
 
-It knows files, not what the chain says of a key. *Source*: consensus.md 1.3 (M10, M12), 2.4 (W7).
+It knows files, not what the chain says of a key. *Source*: docs/internals/consensus.md#m10, #m12, #w7.
 """
 
 import secrets

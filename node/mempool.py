@@ -18,8 +18,7 @@ Rules:
        full it is.
     6. Nothing here depends on the order of a set or on time but through `prune`.
 
-*Source*: contracts.md 3.8. *Departs*: least-served-first instead of deficit round robin; the same shares,
-without a quantum and without rounds that serve nobody.
+*Source*: docs/programs.md#fees.
 
 *Cost*: about 1.5 us to add, 1 us to take and 0.7 us to remove a transaction.
 """

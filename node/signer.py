@@ -9,9 +9,9 @@ say two things.
 File: two slots of constant size in blocks of their own, written in turn and synced (0.1 to 2 ms). A write
 that is torn by a power cut leaves the slot before it, and its signature was not given out yet.
 
-*Departs*: no places are reserved ahead to save the sync. After a crash nobody could tell which reserved
-places were used; trusting the database for that would give up the guard in the very case it exists for, and
-refusing them all would stop the chain when every validator restarts at once.
+No places are reserved ahead to save the sync. After a crash nobody could tell which reserved places were
+used; trusting the database for that would give up the guard in the very case it exists for, and refusing them
+all would stop the chain when every validator restarts at once.
 
 It does not know whether a message is right (`protocol/consensus/`). The safety record there comes first: a
 validator that keeps its word never meets this guard.

@@ -19,8 +19,9 @@ Rules:
 
 It does not know clocks, signatures, state or the wire: see `fairness.py`.
 
-*Source*: consensus.md 2.6. *Departs*: "not full" is rule 1, because a proposer that is held by its machine to
-fewer transactions than the limit would be accused wrongly.
+Rule 1 defines "not full" so that a fair proposer on a slow machine is not accused.
+
+*Source*: docs/internals/consensus.md#fairness.
 """
 
 from collections import Counter

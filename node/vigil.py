@@ -18,7 +18,7 @@ made by another holder of the key. That is looked for in every block, also later
 
 It does not know what a vote means: it says held or released, and the driver is told.
 
-*Source*: consensus.md 2.4 (W5 to W7), reliability.md 1.9. *Departs*: W6 would have every start listen.
+*Source*: docs/internals/consensus.md#w5, #w6, #w7.
 """
 
 import math

@@ -144,8 +144,10 @@ def decode_own(data: bytes) -> Value:
 def is_text(text: str, size_bytes_max: int) -> bool:
     """Tell whether text may enter a record: NFC, no control characters, at most so many UTF-8 bytes.
 
-    *Source*: contracts.md 3.3. *Departs*: normalisation by Unicode 3.2, the only table that all supported
-    Python versions share; later characters pass unchanged.
+    Normalisation follows Unicode 3.2, the only table that all supported Python versions share; later
+    characters pass unchanged.
+
+    *Source*: docs/programs.md#limits.
     """
     if text.isascii():
         return len(text) <= size_bytes_max and text.isprintable()

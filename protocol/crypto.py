@@ -40,7 +40,7 @@ _COMPRESSED: Final[int] = lib.SECP256K1_EC_COMPRESSED
 
 @unique
 class Domain(Enum):
-    """Name what a digest is of, so that bytes of one kind can never be read as another (consensus M5).
+    """Name what a digest is of, so that bytes of one kind can never be read as another (M5).
 
     To add a kind, add a line: a name, an ASCII text that no other line has, and the version of its layout.
     A text is never reused for another layout.

@@ -6,8 +6,8 @@ certificates and proofs may lie. Every refusal is `Rejected(BAD_PROOF)` and name
 
 It knows neither network nor files, and nothing about how blocks came to be certified.
 
-*Source*: consensus.md 2.7: one certificate per epoch change plus one for the newest header, no skipping
-rules.
+*Source*: docs/internals/consensus.md#sync: one certificate per epoch change plus one for the newest header,
+no skipping rules.
 """
 
 from dataclasses import dataclass

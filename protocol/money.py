@@ -3,8 +3,8 @@
 Amounts are integers of minor units, 0 .. 2^63-1; what lies between two amounts is an unbounded integer. There
 is no float and no decimal. This file does not know assets, accounts or interest products.
 
-*Source*: contracts.md 3.3, 3.4; the date algorithms are Howard Hinnant's `days_from_civil` and
-`civil_from_days` ("chrono-Compatible Low-Level Date Algorithms"), proleptic Gregorian.
+*Source*: docs/programs.md#limits; docs/internals/ledger.md#rounding; the date algorithms are Howard Hinnant's
+`days_from_civil` and `civil_from_days` ("chrono-Compatible Low-Level Date Algorithms"), proleptic Gregorian.
 """
 
 from enum import Enum

@@ -7,7 +7,7 @@ activated at a height; *genesis* values are fixed when a chain is founded (`chai
 
 from typing import Final
 
-# --- format: canonical bytes (contracts.md 3.3, reliability.md 1.6)
+# --- format: canonical bytes (docs/programs.md#limits)
 DECODE_DEPTH_MAX: Final = 16
 DECODE_LIST_ITEMS_MAX: Final = 65_536
 
@@ -16,7 +16,7 @@ UINT32_MAX: Final = (1 << 32) - 1
 AMOUNT_MAX: Final = INT64_MAX
 TEXT_BYTES_MAX: Final = 256
 
-# --- format: transactions (contracts.md 3.1 to 3.3)
+# --- format: transactions (docs/programs.md#transactions, #instructions, #limits)
 TX_VERSION: Final = 1
 TX_BYTES_MAX: Final = 32 * 1024
 TX_SIGNED_BYTES_MAX: Final = 48 * 1024
@@ -41,7 +41,7 @@ EXPIRY_UNORDERED_SECONDS_MAX: Final = 600
 
 CALL_DEPTH_MAX: Final = 6
 
-# --- format: blocks and consensus (consensus.md 2)
+# --- format: blocks and consensus (docs/internals/consensus.md#messages)
 BLOCK_VERSION: Final = 1
 BLOCK_TXS_MAX: Final = 5_000
 BLOCK_BYTES_MAX: Final = 4 * 1024 * 1024
@@ -55,27 +55,25 @@ CLOCK_AHEAD_MS_MAX: Final = 500
 CLOCK_AHEAD_PROPOSE_MS_MAX: Final = 5_000
 """What is unwelcome for its time is judged again when that has come, if it comes this soon."""
 
-# --- genesis: the authenticated state tree (performance.md 2)
+# --- genesis: the authenticated state tree (docs/internals/decisions.md#state-tree)
 STATE_TREE_BITS_DEFAULT: Final = 12
 STATE_KEY_BYTES_MAX: Final = 64
 
-# --- vote: gas (contracts.md 3.3, 3.5, 3.8)
+# --- vote: gas (docs/programs.md#limits, #gas, #fees)
 TX_GAS_MAX: Final = 2_000_000
 BLOCK_GAS_MAX: Final = 120_000_000
-"""Gas of one block. *Departs* from the 12 M of contracts.md: at the calibrated 7,000 gas of a transfer that
-would hold a block to some 1,700 transfers; the time cap of performance.md (250 ms of execution) is the bound
-that matters, and 5,000 transactions are the other."""
+"""Gas of one block. The tighter bounds are 250 ms of execution and 5,000 transactions."""
 QUOTA_GAS_PER_DAY: Final = 200_000
 QUOTA_DAYS: Final = 5
 GAS_PRICE_PARTS: Final = 1_000_000
 
-# --- vote: blocks in time (consensus.md 2.5)
+# --- vote: blocks in time (docs/internals/consensus.md#timers)
 BATCH_WINDOW_MS: Final = 50
 BLOCK_INTERVAL_MS_MIN: Final = 100
 HEARTBEAT_BLOCK_SECONDS: Final = 300
 LEADER_HANDOVER_BLOCKS: Final = 1_000
 
-# --- vote: epochs (consensus.md 1.3)
+# --- vote: epochs (docs/internals/consensus.md#epochs)
 EPOCH_DELAY_BLOCKS: Final = 3
 """Blocks from the one that decides a change to the seal; at least 2, so that all see it coming (M1)."""
 EPOCH_AHEAD_BLOCKS_MAX: Final = 1_000_000
@@ -109,7 +107,7 @@ ROLE_NAME_BYTES_MAX: Final = 32
 CASH_CONFIRM_SECONDS: Final = 24 * 3_600
 """A second cashier, or the cashier of a payout, has a day to confirm; then the hold goes back."""
 
-# --- format: grants, jobs and pending programs (contracts.md 3.6, 3.11, 5.5)
+# --- format: grants, jobs and pending programs (docs/programs.md#authority, #jobs)
 PERIOD_EVERY_MAX: Final = 366
 """Units of one period: at most 366 days, weeks or months."""
 GRANT_METHODS_MAX: Final = 16
@@ -137,7 +135,7 @@ PENDING_APPROVALS_MAX: Final = 64
 PROGRAM_NESTING_MAX: Final = 3
 """Programs inside programs: an account whose signer is an account whose signer is an account."""
 
-# --- format: parameters and upgrades (contracts.md 3.12)
+# --- format: parameters and upgrades (docs/internals/ledger.md#versions)
 PARAMETER_DELAY_BLOCKS: Final = 3
 """Blocks from the one that decides a new value to the first one that uses it."""
 PARAMETER_AHEAD_BLOCKS_MAX: Final = 1_000_000
@@ -149,7 +147,7 @@ UPGRADE_RETRIES_MAX: Final = 5
 UPGRADES_MAX: Final = 64
 """Contracts of which a chain runs another version than the one it began with."""
 
-# --- format: plugins (contracts.md 3.12)
+# --- format: plugins (docs/internals/ledger.md#versions)
 PLUGIN_ID_MIN: Final = 1_000
 """Numbers of contracts below are the program's own."""
 PLUGIN_LAYER_MIN: Final = 4
@@ -159,7 +157,7 @@ PLUGIN_SCAN_MAX: Final = 1_000
 RETIREMENT_ACCOUNTS_MAX: Final = 10_000
 """Ledger accounts of a contract that are looked at before it is taken out; one with more is never."""
 
-# --- format: pauses (contracts.md D10)
+# --- format: pauses (docs/internals/ledger.md#d10)
 PAUSE_SECONDS_MAX: Final = 7 * 86_400
 PAUSE_EXIT_SECONDS_MAX: Final = 72 * 3_600
 """Longest pause of what lets members take their own money out."""

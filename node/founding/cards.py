@@ -3,7 +3,7 @@
 An operator's card has the two keys of a node and its address, and is signed by both; a person's card has one
 key. What is signed is the canonical bytes of all other fields, so neither comments nor the order of lines
 count. A *slip* says that somebody has accepted a founding number; it is a record for people, and nothing in
-the chain asks for it (ADR 20). No secret key is in any of them.
+the chain asks for it (docs/internals/decisions.md#founding). No secret key is in any of them.
 """
 
 import re

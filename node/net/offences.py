@@ -12,7 +12,7 @@ Rules:
        validator counts. Each further ban lasts twice as long, until he has behaved for `BAN_SECONDS_MAX`.
     4. Nobody waits for the proposal of a suspect, who has `SUSPECT_POINTS`. A ban leaves `PARDONED_POINTS`.
 
-*Source*: reliability.md 3, rows "peer: frames" and "peer: eclipse, slow, amplification".
+*Source*: docs/internals/network-and-storage.md#peers.
 """
 
 import math

@@ -4,7 +4,7 @@ It is a net for mistakes, not a wall against malice: what a plugin may use is a 
 refused, so the usual ways out are shut; but a node runs the plugins of its co-operative with its own rights,
 and a vote binds their very source. Nothing is imported or run here.
 
-*Source*: contracts.md 3.12. Each rule stands with its cure in `CURES`.
+*Source*: docs/internals/ledger.md#versions. Each rule stands with its cure in `CURES`.
 """
 
 import ast

@@ -5,7 +5,7 @@ dependency of something. What is loaded is bound to its source: the modules of t
 point reaches by its imports, and no others, so that a later version beside it changes nothing. Whether a
 chain runs it is what the chain says (`protocol.contracts.registry`).
 
-*Source*: contracts.md 3.12.
+*Source*: docs/internals/ledger.md#versions.
 """
 
 import ast

@@ -11,7 +11,7 @@ Rules:
        elsewhere needs the token, unless the operator has opened the gateway.
     5. What changes anything is a POST of JSON; nothing has an effect by GET.
 
-*Source*: reliability.md 3.
+*Source*: docs/internals/network-and-storage.md#gateway.
 """
 
 import hmac

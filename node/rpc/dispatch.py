@@ -5,7 +5,7 @@ object, never an exception; an exception of a method itself is our bug and becom
 HTTP nor what a method does. All calls of one body get the same context, which is how a batch reads at one
 height. They begin in their order, in turns with other bodies; what they wait for, they wait for together.
 
-*Source*: JSON-RPC 2.0 specification; interfaces.md 5.
+*Source*: JSON-RPC 2.0 specification.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence

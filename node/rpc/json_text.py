@@ -3,7 +3,7 @@
 Refused beyond what RFC 8259 refuses: duplicate names, numbers that no 64-bit reader keeps, NaN and
 infinities, lone surrogates, other encodings than UTF-8, nesting deeper than the limit. Knows no JSON-RPC.
 
-*Source*: reliability.md 2.2.
+*Source*: docs/internals/network-and-storage.md#gateway.
 """
 
 import json

@@ -8,7 +8,7 @@ whoever may call reads everything. Who may call at all is in `access.py`; how a 
 Rows are a member's own when they are of his address, his membership, his loan or his savings account. A
 transaction is his when it touched his account, and is shown whole. Bodies of blocks are nobody's own.
 
-*Source*: contracts.md 5.22.
+*Source*: docs/internals/ledger.md#privacy.
 """
 
 import time

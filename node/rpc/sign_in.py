@@ -7,7 +7,7 @@ at another; no gateway keeps a session.
 Its digest has a domain of its own: it is never a transaction or a vote. It travels as
 `Authorization: Member <base64url>`. What a member may read with it is in `readers.py`.
 
-*Source*: interfaces.md 6, sign-in.
+*Source*: docs/internals/ledger.md#privacy.
 """
 
 import base64

@@ -1,9 +1,10 @@
 """One LMDB environment, opened the only way that survives power cuts; the only file that knows lmdb.
 
 Every transaction is synchronous (data and meta page), never through a writable map: the measured table of
-reliability.md 2.3 leaves no other mode. What lmdb may raise becomes one of two families: what an owner can
-cure while the node goes on reading (`OperationError`: disk low), and `StorageBroken`, after which the process
-must end, because an environment that met an I/O error can no longer be trusted; a restart opens it afresh.
+there is no other mode (docs/internals/network-and-storage.md#storage). What lmdb may raise becomes one of two
+families: what an owner can cure while the node goes on reading (`OperationError`: disk low), and
+`StorageBroken`, after which the process must end, because an environment that met an I/O error can no longer
+be trusted; a restart opens it afresh.
 
 Rules for threads:
     1. `write` may run in any thread; one runs at a time, a second waits. It takes milliseconds (fsync), so it

@@ -9,8 +9,7 @@ Threads: `commit_blocks` and `save_safety` wait for the disk, so the driver call
 at a time; everything else reads, takes microseconds and may run anywhere, also meanwhile. A view is used by
 one thread and is not held across an `await` in the loop: old views keep old pages alive.
 
-*Departs* from performance.md 0.8: one environment instead of two. The certified chain and the state that
-follows from it are never apart, and there is no unclean stop to repair.
+Chain and state share one environment, so they always agree and an unclean stop needs no repair.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -9,7 +9,7 @@ copied to another payment cannot be read there. The first byte is none of UTF-8,
 A view key is derived from the key that signs; it is published in the contract docs. Whoever gets it can read
 memos and cannot pay. There is no forward secrecy: a view key opens all memos of its account.
 
-*Source*: contracts.md 5.22; RFC 3394 (key wrap), SP 800-38D (GCM); SEC 1, 6.1 (ECDH).
+*Source*: docs/internals/ledger.md#privacy; RFC 3394 (key wrap), SP 800-38D (GCM); SEC 1, 6.1 (ECDH).
 """
 
 import secrets

@@ -11,7 +11,7 @@ together with the registrar's own key; so the folder belongs on no backup that c
 
 This file knows no node and no chain: whether a record may be erased yet is the contract docs' to say.
 
-*Source*: contracts.md D21, 5.3 (tags), 5.22 (a vault with a key for each record); SP 800-38D, RFC 2104.
+*Source*: docs/internals/ledger.md#members, #privacy, #d21; SP 800-38D, RFC 2104.
 """
 
 import hashlib

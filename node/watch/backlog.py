@@ -4,7 +4,7 @@ A job never stops a block, so nobody would notice one that always fails, or a bl
 suffices. Its owner finds it in the events of his account; the operators, and through them the auditors, are
 told here: by the log, `coopd status` and /metrics. It changes nothing, and does not know who asks.
 
-*Source*: contracts.md 3.11 (backlog metric, alarm; quarantine is told).
+*Source*: docs/programs.md#jobs.
 """
 
 from typing import Final

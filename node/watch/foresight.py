@@ -4,7 +4,7 @@ An upgrade whose code is missing stops a node when it begins (`executor.require_
 that names a key of ours which is not on this machine we are silent. Both are decided some blocks before, so
 the operator is told while there is time, and when a decided upgrade begins, lapses or is cancelled.
 
-It changes nothing, and does not know who asks. *Source*: consensus.md 1.3 (M2, M12).
+It changes nothing, and does not know who asks. *Source*: docs/internals/consensus.md#m2, #m12.
 """
 
 from collections.abc import Callable, Iterable

@@ -9,7 +9,7 @@ counts. 3. a node whose last key goes gets a fresh one first, so that it can be 
 
 It goes by what the chain says of a key, and does not know where keys lie (`node/keychain.py`) or who signs.
 
-*Source*: consensus.md 1.3 (M10, M12).
+*Source*: docs/internals/consensus.md#m10, #m12.
 """
 
 from node.errors import OperationError

@@ -4,7 +4,7 @@ A certificate is a quorum of votes over one block. Which engine and which quorum
 record, never from the certificate itself. Every signature covers chain, epoch, kind, height and view, so a
 Raft acknowledgement can never be read as a BFT precommit (M5).
 
-*Source*: consensus.md 0.5, 2.3.
+*Source*: docs/internals/consensus.md#messages.
 """
 
 from dataclasses import dataclass

@@ -6,13 +6,12 @@ follows is the contract `registry`.
 
 Never accuse on statements of two different signers: two leaders of one term are no equivocation by either.
 
-*Departs* from consensus.md 2.8, where amnesia is shown by two certificates: a correct validator never
-prevotes against its own precommit without a polka as new (`consensus/bft.py`), so its two votes say all. Two
-certificates of one height and round are two votes of each who signed both; of different rounds they prove a
-fork, but may name somebody who did no wrong, so they convict nobody.
+Two votes prove amnesia: a correct validator never prevotes against its own precommit without a polka at least
+as new (`consensus/bft.py`). Two certificates of one height and round convict each validator who signed both.
+Those of different rounds prove a fork but convict no one, since a correct validator may have signed both.
 
-*Source*: consensus.md 2.8. While fewer than two thirds of the validators lie, every fork shows one of these
-pairs (section 3.5 there); more can feign the polka that excuses a second vote.
+*Source*: docs/internals/consensus.md#evidence. While fewer than two thirds of the validators lie, every fork
+shows one of these pairs; more can feign the polka that excuses a second vote.
 """
 
 from dataclasses import dataclass

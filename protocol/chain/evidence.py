@@ -6,7 +6,7 @@ them.
 
 *Rule*: never accuse on statements of two different signers.
 
-*Source*: consensus.md 2.8.
+*Source*: docs/internals/consensus.md#evidence.
 """
 
 from dataclasses import dataclass

@@ -4,10 +4,10 @@ Senders stand in the order of hash(parent id, sender); inside a sender's group n
 unknown when a transaction is signed, so no place can be bought, or ground cheaply. Who is in a block is the
 mempool's business, what a transaction does that of `transition.py`.
 
-*Departs* from consensus.md 2.6 in naming what it leaves open: a sender is whoever's nonce a transaction uses,
-and a nonce is (lane, sequence), so the order of a block is strict and no two blocks differ by order alone.
+The sender is the account whose nonce a transaction uses, and a nonce is (lane, sequence), so the order is
+strict and no two blocks differ by order alone.
 
-*Source*: consensus.md 2.6.
+*Source*: docs/internals/consensus.md#fairness.
 """
 
 from collections.abc import Iterable

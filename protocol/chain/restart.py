@@ -8,7 +8,7 @@ It proves nothing to a stranger: those who are gone may have certified one more 
 its operator, each client by its owner (`light.py`). Whether the council signed is judged by the shell, which
 has the state.
 
-*Source*: consensus.md 1.3 (M14).
+*Source*: docs/internals/consensus.md#m14.
 """
 
 from dataclasses import dataclass

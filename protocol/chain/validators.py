@@ -4,7 +4,7 @@ An epoch is a stretch of heights with one engine, one validator set and one set 
 any of them (a validator more, a new key, Raft to BFT) is the same operation: the old epoch commits its last
 block and the next record takes over. Quorums come from the record, never from a certificate.
 
-*Source*: consensus.md 0.1, 1.2, 2.3.
+*Source*: docs/internals/consensus.md#epochs, #messages.
 """
 
 from collections.abc import Callable

@@ -3,11 +3,10 @@
 Who is slow today is not dead: the wait follows what was seen, and never falls below what the profile says.
 The times are measured outside and come as inputs; nothing here knows a clock.
 
-*Departs* from consensus.md 2.5, which takes the 99th percentile of all proposals: a liar who proposes as late
-as it may would stretch everybody's wait fourfold, again and again. Here each proposer has its own slowest but
-one, and the f largest of these do not count.
+Each proposer's second slowest arrival counts, and the f largest of these are left out. With a percentile of
+all proposals, one faulty proposer could stretch every wait fourfold, again and again.
 
-*Source*: consensus.md 2.5.
+*Source*: docs/internals/consensus.md#timers.
 """
 
 from collections import deque

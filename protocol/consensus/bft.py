@@ -36,7 +36,8 @@ Departures from the paper:
 
 It does not know other epochs, buffers for later heights or block sync (`engine.py`), nor clocks and disks.
 
-*Source*: consensus.md 2.3 to 2.5; Buchman, Kwon, Milosevic, The latest gossip on BFT consensus, 2018.
+*Source*: docs/internals/consensus.md#bft, #durable-state, #timers; Buchman, Kwon, Milosevic, The latest
+gossip on BFT consensus, 2018.
 """
 
 from typing import Final, assert_never

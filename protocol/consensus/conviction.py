@@ -3,7 +3,7 @@
 Which pairs convict is `chain/conviction.py`, where every validator checks evidence again. Evidence that is
 found leaves as an effect; it gets into a block by the driver.
 
-*Source*: consensus.md 2.8.
+*Source*: docs/internals/consensus.md#evidence.
 """
 
 from typing import Final

@@ -2,7 +2,7 @@
 
 Both engines stand on it. It knows nothing of votes, and nothing that changes.
 
-*Source*: consensus.md 2.3.
+*Source*: docs/internals/consensus.md#bft.
 """
 
 from protocol import crypto
@@ -15,8 +15,8 @@ from protocol.types import BlockId, Hash32, Height, View
 def order_proposers(record: EpochRecord) -> tuple[int, ...]:
     """Return the validators in the order in which they propose, another one in every epoch.
 
-    *Departs* from consensus.md 2.3, where the seal's id is the anchor: the record's own hash is known after a
-    restart too, and the proposer of the seal cannot search for one that suits it.
+    The anchor is the hash of the epoch record: it is known after a restart, and the proposer of the seal
+    cannot search for one that suits it.
     """
     anchor = record.compute_hash()
     places = [crypto.digest(Domain.PROPOSERS, anchor, v.consensus_key) for v in record.validators]

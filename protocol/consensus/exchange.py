@@ -4,7 +4,7 @@ Everybody says regularly where it is and what it has; others send what it lacks.
 them, proposals and blocks only to who asks us by name, once between two statuses of ours. What is lacking is
 told by `heard.py`.
 
-*Source*: consensus.md 2.3, 2.5.
+*Source*: docs/internals/consensus.md#bft, #timers.
 """
 
 from protocol.consensus.heard import Heard

@@ -4,7 +4,7 @@ It judges what can be judged without a step of its own: whether a block follows 
 a re-proposal stands on the polka it claims (B1). Of each round it keeps two blocks (B4), of rounds near ours
 only (B5), so its memory is bounded by rounds and not by what liars send. What to make of it all is `bft.py`.
 
-*Source*: consensus.md 2.3.
+*Source*: docs/internals/consensus.md#bft.
 """
 
 from protocol.chain.block import Block

@@ -11,9 +11,9 @@ waste time; they are believed because the link is authenticated. `Decided` carri
 BFT has kinds of its own from 16 on. None of them is signed: `PolkaShown` and `VoteBundle` hold what others
 signed, so what was lost can come from anybody; `BftStatus` asks for it.
 
-*Departs* from consensus.md 2.3: a grant repeats the candidate's claim (height, accepted term and block). All
-grants of an election then sign one content, the election certificate shows what the leader must propose
-again, and a grant alone with an acknowledgement convicts a stale grant.
+A grant repeats the candidate's claim (height, accepted term and block). All grants of an election then sign
+one content, the election certificate shows what the leader must propose again, and a grant alone with an
+acknowledgement convicts a stale grant.
 """
 
 from collections.abc import Callable

@@ -3,7 +3,7 @@
 Followers are helped by their answers to beats. Only an answer to a beat that left after the last help shows
 that the help did not arrive, so nothing large is sent twice without need. What to do about it is `raft.py`.
 
-*Source*: consensus.md 2.2 (CheckQuorum); Ongaro's thesis 6.2.
+*Source*: docs/internals/consensus.md#raft; Ongaro's thesis 6.2.
 """
 
 from typing import Final

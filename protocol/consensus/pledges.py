@@ -4,7 +4,7 @@ Term and vote hold for the whole epoch, the accepted block at its height only. C
 the safety record are made here, so nothing is signed that was not noted first. When to say what is `raft.py`;
 the order of disk and network is there too.
 
-*Source*: consensus.md 2.2, 2.4.
+*Source*: docs/internals/consensus.md#raft, #durable-state.
 """
 
 from typing import Final
@@ -39,8 +39,8 @@ class Pledges:
     def restore(self, record: RaftSafety) -> None:
         """Take the promises of an earlier process.
 
-        *Departs* from W5, which drops term and vote with the height: a second grant in one term elects two
-        leaders, and then an accepted term no longer says which block a majority may have accepted.
+        Term and vote outlive the height (W5): a second grant in one term could elect two leaders, and then an
+        accepted term would no longer say which block a majority may have accepted.
         """
         self.term, self.voted_for = record.term, record.voted_for
         if record.height == self.height:

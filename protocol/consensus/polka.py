@@ -7,7 +7,7 @@ convicted by two statements (`conviction.py`).
 Proofs only: who may do what with one is `bft.py`. Signatures are verified before, as
 `messages.list_signature_checks` says.
 
-*Source*: consensus.md 2.3, 2.8.
+*Source*: docs/internals/consensus.md#bft, #evidence.
 """
 
 from dataclasses import dataclass

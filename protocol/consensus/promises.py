@@ -3,7 +3,8 @@
 The lock rule stands here, and what we say is made here together with the safety record that comes first, so
 nothing is signed that was not noted. When to say what is `bft.py`.
 
-*Source*: consensus.md 2.4; The latest gossip on BFT consensus, lines 22, 28, 36 to 43.
+*Source*: docs/internals/consensus.md#durable-state; The latest gossip on BFT consensus, lines 22, 28, 36 to
+43.
 """
 
 from typing import Final

@@ -7,12 +7,13 @@ signed it may have said something else to us before.
 *Rules*: 1. only rounds near ours are kept (B5). 2. prevotes for one block that stood on different polkas do
 not add up. 3. f + 1 validators in later rounds show that a correct one is in the least of these or beyond.
 
-*Departs* from lines 34, 47 and 55 of the paper, which count the votes of one round: here it also counts who
-went on to a later round, since it says nothing more in this one. In the paper nobody forgets a vote; here a
-crash takes from us what others said, and with one validator gone for good those who are left would wait for
-each other in two rounds for ever. No lock, vote or decision stands on this: only waits begin and end by it.
+Lines 34, 47 and 55 of the paper count the votes of one round. Here a validator that went on to a later round
+counts too. A crash loses the votes of others, and with one validator gone for good the rest would otherwise
+wait for each other in two rounds for ever. This only begins and ends waits; no lock, vote or decision rests
+on it.
 
-*Source*: consensus.md 2.3 (B3, B5, B8); Buchman, Kwon, Milosevic, The latest gossip on BFT consensus, 2018.
+*Source*: docs/internals/consensus.md#b3, #b5, #b8; Buchman, Kwon, Milosevic, The latest gossip on BFT
+consensus, 2018.
 """
 
 from typing import Final

@@ -4,7 +4,7 @@ One record, overwritten as a whole before any signature that relies on it leaves
 engine's. It carries the block that a promise is about, so the body is durable before the vote on it (W3), and
 its content is what was signed, so a crash between persisting and sending signs the same bytes again.
 
-It does not know where it is kept. *Source*: consensus.md 2.4.
+It does not know where it is kept. *Source*: docs/internals/consensus.md#durable-state.
 """
 
 from collections.abc import Callable
@@ -91,9 +91,9 @@ class BftSafety:
     *Rules*: 1. nothing in it goes back. 2. a lock is the view and block of a precommit. 3. `polka` is of
     `block`, and not older than the lock.
 
-    *Departs* from W2: the lock needs no body of its own. While at most f validators lie, a polka newer than
-    the lock means that no quorum precommitted the locked block, so nobody will ask us for it; until then it
-    is `block`. A proposal is remembered by its view only: after a crash we are silent in that view.
+    The lock needs no body of its own. While at most f validators lie, a polka newer than the lock means that
+    no quorum precommitted the locked block, so nobody will ask us for it; until then it is `block`. A
+    proposal is remembered by its view only: after a crash we are silent in that view.
 
     Args:
         proposed_view: newest view in which we signed a proposal (B6).

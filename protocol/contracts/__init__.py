@@ -1,6 +1,6 @@
 """The builtin contracts. To add one, write its module and add its line here.
 
-Numbers and layers are those of contracts.md 5; a contract calls lower layers only.
+A contract calls lower layers only (docs/internals/ledger.md#d17).
 """
 
 from typing import Final

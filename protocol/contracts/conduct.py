@@ -9,7 +9,7 @@ Nothing changes by itself: the epoch that runs goes on with all its validators, 
 already happens, unless the council cancels it. Fewer validators than an engine needs is the council's to
 prevent, not this file's to repair (M13).
 
-*Source*: consensus.md 1.3 (M13), 2.8.
+*Source*: docs/internals/consensus.md#m13, #evidence.
 """
 
 from typing import Final, TypeAlias
@@ -39,9 +39,7 @@ hash of the evidence, height at which it was lifted or 0)"""
 
 OPERATOR: Final = Text("operator", OPERATOR_BYTES_MAX)
 KIND: Final = Integer("kind", EvidenceKind.DUPLICATE_VOTE, EvidenceKind.DUPLICATE_CLAIM)
-_KIND_DOC: Final = (
-    "1 two votes, 2 two proposals, 3 stale grant, 4 false claim, 5 amnesia, 6 two claims (consensus.md 2.8)"
-)
+_KIND_DOC: Final = "1 two votes, 2 two proposals, 3 stale grant, 4 false claim, 5 amnesia, 6 two claims"
 _FIELDS: Final = (
     Field("operator", OPERATOR),
     Field("node_key", PUBLIC_KEY),

@@ -7,7 +7,7 @@ before that an erasure is refused, after it a tombstone says that it happened.
 A view key is a public key to which memos of payments are encrypted. What a memo says, and who can read it, is
 the wallets' affair; this file knows neither content nor memos.
 
-*Source*: contracts.md D21, 5.22.
+*Source*: docs/internals/ledger.md#privacy, #d21.
 """
 
 from typing import Final, TypeAlias

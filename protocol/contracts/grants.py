@@ -8,8 +8,10 @@ also pay for the gas of its grantee's transactions: a sponsor.
 A grant gives an owner's authority and nothing else: no role, no signature, and no method of the kernel (keys,
 grants, jobs), so what was granted cannot grow. This file does not know programs (`vm/execute.py`).
 
-*Source*: contracts.md 3.6. *Departs*: one sponsoring grant for a pair of accounts, because a transaction
-names its sponsor and not a grant; a second one is refused and never replaces the first.
+A pair of accounts has one sponsoring grant, because a transaction names its sponsor and not a grant. A second
+one is refused.
+
+*Source*: docs/programs.md#authority.
 """
 
 from typing import Final, TypeAlias

@@ -7,7 +7,8 @@ leaves the program open for another try until it expires. When the policy change
 
 An account may have rules for a method: up to so much, another policy and a delay of its own; the first tier
 that is large enough counts. So "2 of 5 up to 10,000, above 3 of 5 and a day" is an account whose own policy
-asks for all five, and two tiers; its own policy changes them, and is what one envelope needs (ADR 22).
+asks for all five, and two tiers; its own policy changes them, and is what one envelope needs
+(docs/internals/decisions.md#role-delays).
 
 A role that acts with a delay is used by a program that waits here: proposed by its holder, seen by everybody,
 and run when it has waited as long as the role asks for. Until then it fails and stays open, and the guardian
@@ -16,8 +17,7 @@ of the role can cancel it.
 A key of the policy is met by the account that this key alone controls, an account by itself, a role by any
 approver who holds it now. Spending limits are grants. This contract does not know what a program does.
 
-*Source*: contracts.md 3.7, 5.5. *Departs*: veto, delay and "not the author alone" are settings of the
-account, because a policy is only a tree.
+*Source*: docs/programs.md#key-policies; docs/internals/ledger.md#multisig.
 """
 
 from typing import Final, TypeAlias

@@ -4,7 +4,7 @@ All of them stand here, because contracts and the transition itself read them; w
 the contract `registry`. A new value is decided in one block and used from a later one on, so that a block
 knows from the state before it under which values it runs.
 
-*Source*: contracts.md 3.12; consensus.md 1.2.
+*Source*: docs/internals/ledger.md#versions; docs/internals/consensus.md#epochs.
 """
 
 from typing import Final, TypeAlias

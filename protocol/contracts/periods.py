@@ -3,7 +3,7 @@
 A month's day is clamped to the month's end, always from the anchor: 31 Jan, 29 Feb, 31 Mar. This file knows
 no clock; a day is a number of the co-op's calendar.
 
-*Source*: contracts.md 3.3, 3.6, 3.11.
+*Source*: docs/programs.md#limits, #authority, #jobs.
 """
 
 from dataclasses import dataclass

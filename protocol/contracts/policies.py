@@ -10,7 +10,7 @@ An account's address is the first 20 bytes of the digest of its first policy, an
 policy of a single key is `[1, [[0, key, 1]]]`; it is never revealed, since the signature's key gives it. This
 file knows trees only; where policies are kept is `contracts/auth.py`.
 
-*Source*: contracts.md 3.1, 3.7.
+*Source*: docs/programs.md#transactions, #key-policies.
 """
 
 from collections.abc import Callable, Set

@@ -7,8 +7,9 @@ the chain puts it in force. A key policy that changes meanwhile ends the recover
 
 This file does not know who signs for an account (`auth.py`), nor what a document says.
 
-*Source*: contracts.md 3.7. *Departs*: k of n guardians are one account with that policy, so their approvals
-are collected like any others (`multisig.py`).
+Several guardians form one account with a k-of-n policy, so `multisig` collects their approvals.
+
+*Source*: docs/programs.md#key-policies.
 """
 
 from typing import Final, TypeAlias

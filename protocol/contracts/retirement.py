@@ -4,7 +4,7 @@ Money comes first: it is paid out or moved by the contract's own methods, which 
 that waits would fail; one in quarantine has. What records the contract keeps does not matter: they stay, and
 can be read. Who decides a retirement, and when it happens, is the registry's.
 
-*Source*: contracts.md 3.12.
+*Source*: docs/internals/ledger.md#versions.
 """
 
 from protocol.contracts.ledger.accounts import ACCOUNT

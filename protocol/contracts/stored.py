@@ -4,7 +4,7 @@ A program comes as canonical bytes, is typed when it is stored and again when it
 because a record is small. This file does not know when a program runs nor with whose authority: jobs and
 pending programs do.
 
-*Source*: contracts.md 3.2, 3.3.
+*Source*: docs/programs.md#instructions, #limits.
 """
 
 from typing import TypeAlias

@@ -1,6 +1,6 @@
 """Approval voting: each paper names as many candidates as it likes; who is named most often is elected.
 
-*Source*: contracts.md 5.6 (most approvals, tie by lot).
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from collections.abc import Sequence

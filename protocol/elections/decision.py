@@ -3,7 +3,7 @@
 Votes come as weights; a weight is one for a member, or as many as the proposal's rules gave. This file does
 not know who votes, when a vote ends, or what a proposal does (`contracts/voting`).
 
-*Source*: contracts.md 5.6.
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from dataclasses import dataclass
@@ -29,7 +29,7 @@ MORE_THAN: Final = {-(-n * WHOLE_BP // d): (n, d) for n, d in _FRACTIONS}
 
 
 def read_part(bp: int, *, is_exact: bool) -> Part:
-    """Return basis points as a part of a whole; exactly, the fraction that they stand for (ADR 30)."""
+    """Return basis points as a fraction, exact if asked (docs/internals/decisions.md#fractions)."""
     return PARTS[bp] if is_exact and bp in PARTS else (bp, WHOLE_BP)
 
 

@@ -1,6 +1,6 @@
 """Quadratic voting: everybody has the same credits, and n votes for one thing cost n * n of them.
 
-*Source*: contracts.md 5.6 (priorities); Posner and Weyl, "Voting Squared" (2014).
+*Source*: docs/internals/ledger.md#voting; Posner and Weyl, "Voting Squared" (2014).
 """
 
 from typing import Final

@@ -4,9 +4,10 @@ A vote is `UNIT` = 100,000 parts, so every figure is an integer. A surplus moves
 at the value `surplus * value / total`, rounded down; an exclusion moves them at the value they have. Ties go
 to whoever led at the most recent earlier stage with a difference, then to the lot.
 
+Unlike the Order, a lot drawn ahead of the count breaks a tie between surpluses or between candidates to be
+excluded, so that a count has one result.
+
 *Source*: The Scottish Local Government Elections Order 2007 (SSI 2007/42), rules 45 to 52.
-*Departs*: two surpluses that tie, or two candidates to be excluded, are decided by a lot that is drawn before
-the count, as a count must give one result.
 
 A count is a machine that moves some papers a step. Between two steps it is a `Progress` and its piles, so it
 may stop after any step and go on elsewhere; it does not know who keeps the piles, nor what a step costs.

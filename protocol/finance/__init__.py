@@ -4,5 +4,5 @@ It knows dates, amounts and rates, and nothing of members, accounts, products or
 `day_count.py` (how long is a period), `schedule.py` (what is due when), `allocation.py` (what a repayment
 pays), `provisioning.py` (how bad a loan is), `annual_rate.py` (what a loan costs a year, for disclosure).
 
-*Source*: contracts.md D3, D4, D19, 3.4, 5.10.
+*Source*: docs/internals/ledger.md#rounding, #lending, #d3, #d4, #d19.
 """

@@ -12,8 +12,8 @@ one payment of both does, and nothing is lost.
 It knows amounts and days; no loan, no ledger. Interest of the rows that follow a smaller principal is
 `schedule.restate_interest`; what of a future row can be paid early, its caller decides by what it hands over.
 
-*Source*: contracts.md D19, D20, 5.10; the twelve buckets and the three rules are those of Apache Fineract's
-"advanced payment allocation".
+*Source*: docs/internals/ledger.md#lending, #d19, #d20; the twelve buckets and the three rules are those of
+Apache Fineract's "advanced payment allocation".
 """
 
 from collections.abc import Sequence

@@ -7,7 +7,8 @@ that a chain can check a disclosed rate with two sums and without finding it.
 
 All in fixed point with 30 decimals: no floats, the same digits everywhere. It knows no product.
 
-*Source*: 12 CFR 1026 (Regulation Z) Appendix J; Directive 2008/48/EC Annex I; contracts.md 5.10.
+*Source*: 12 CFR 1026 (Regulation Z) Appendix J; Directive 2008/48/EC Annex I;
+docs/internals/ledger.md#lending.
 """
 
 from collections.abc import Callable, Sequence

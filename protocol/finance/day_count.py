@@ -9,8 +9,8 @@ Two functions, because two questions differ: `count_parts` is what a contract sa
 They agree for every convention but the two edges of 30/360 US that look at both ends at once (a period that
 ends on a 31st and did not begin on a 30th or 31st, and one that begins on the last day of February).
 
-*Source*: contracts.md D4, 5.10; ISDA 2006 Definitions 4.16 (b), (d) to (g); SIFMA Standard Securities
-Calculation Methods for the February rule of 30/360 US.
+*Source*: docs/internals/ledger.md#lending, #d4; ISDA 2006 Definitions 4.16 (b), (d) to (g); SIFMA Standard
+Securities Calculation Methods for the February rule of 30/360 US.
 """
 
 from enum import IntEnum

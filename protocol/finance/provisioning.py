@@ -6,8 +6,8 @@ a floor under the sum: all that is a year late, and 35 % of what is a month to a
 
 It knows amounts and days; no loan, no ledger.
 
-*Source*: contracts.md D11, 5.10; the floor is that of PEARLS P1 and P2 (World Council of Credit Unions,
-"PEARLS Monitoring System", Protection).
+*Source*: docs/internals/ledger.md#lending, #d11; the floor is that of PEARLS P1 and P2 (World Council of
+Credit Unions, "PEARLS Monitoring System", Protection).
 """
 
 from collections.abc import Sequence

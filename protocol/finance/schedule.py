@@ -14,9 +14,10 @@ are refused.
 
 It knows no product, no loan, no repayment. Rows are an answer, not a state.
 
-*Source*: contracts.md D3, D19, 3.4, 5.10.
-*Departs*: version 1, which chains still run, asks for all interest of a long period, rounds that of every
-row, and falls back from the instalment unit to one minor unit.
+Version 1, which chains still run, asks for all interest of a long period, rounds that of every row, and falls
+back from the instalment unit to one minor unit.
+
+*Source*: docs/internals/ledger.md#rounding, #lending, #d3, #d19.
 """
 
 from collections.abc import Sequence

@@ -10,7 +10,7 @@ Key, value, page and node are each hashed under their own domain (`crypto.Domain
 bytes of RFC 6962. One kind can never be read as another, hence a verifier needs neither the number of
 buckets nor the depth: the prover cannot choose them. The empty page is the digest of its domain alone.
 
-*Departs*: consistency proofs of RFC 6962 are left out, because no list here ever grows after it has a root.
+Consistency proofs of RFC 6962 are left out, because no list here ever grows after it has a root.
 
 This file does not know where pages are kept: see `tree.py`. It is what a light client needs.
 """

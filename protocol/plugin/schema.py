@@ -5,7 +5,7 @@ that a mistake of a plugin aborts one program and never a node: whatever its cod
 with the rule `plugin.bug`. Only a stack or a memory that is used up ends the node, because where that
 happens differs from machine to machine. This file does not know where a plugin comes from.
 
-*Source*: contracts.md 3.12.
+*Source*: docs/internals/ledger.md#versions.
 """
 
 from collections.abc import Callable

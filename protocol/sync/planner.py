@@ -15,10 +15,10 @@ without blame, who shows an epoch that no seal named: a restart, which only the 
 It has no clock (the shell says when a request is slow or failed), executes nothing (the shell does, and stops
 the node when a certified block gives other roots) and does not vote: consensus joins in at the tip by itself.
 
-*Source*: consensus.md 2.7.
+*Source*: docs/internals/consensus.md#sync.
 
-*Departs*: all signatures of all certificates are checked, not of one certificate a range, because all of them
-are stored and served to others; that is a tenth of the cost of a small block.
+All signatures of all certificates are checked, not of one certificate a range, because all of them are stored
+and served to others; that is a tenth of the cost of a small block.
 """
 
 from dataclasses import dataclass

@@ -15,8 +15,9 @@ no block, no history, no key and no promise of a validator.
 
 It knows no disk and no network. See `snapshot_planner.py` for how chunks are fetched.
 
-*Source*: consensus.md 2.7. *Departs*: performance.md has buckets as chunks; a chunk of one or of many
-buckets serves a small state in one request and a large one in even pieces.
+A chunk holds one or many buckets, so a small state takes one request and a large one comes in even pieces.
+
+*Source*: docs/internals/consensus.md#sync.
 """
 
 from bisect import bisect_left

@@ -10,7 +10,7 @@ that were fetched before, for this snapshot or for another, are not asked for ag
 
 It has no clock (the shell says when a request failed) and no disk (`KeepChunk` asks the shell to write).
 
-*Source*: consensus.md 2.7.
+*Source*: docs/internals/consensus.md#sync.
 """
 
 from collections.abc import Iterable

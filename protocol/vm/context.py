@@ -1,7 +1,7 @@
 """What a method is given: its view, its time, its authority, and the door to lower contracts.
 
-A method never sees keys or signatures, only the authority that they gave (contracts.md 3.6). This file does
-not know where the authority came from (`transition.py`) nor what a method does with it.
+A method never sees keys or signatures, only the authority that they gave (docs/programs.md#authority). This
+file does not know where the authority came from (`transition.py`) nor what a method does with it.
 """
 
 from collections.abc import Callable

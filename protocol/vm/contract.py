@@ -4,7 +4,7 @@ derive.
 JSON-RPC queries, command line and reference documentation come from these objects, so a contract is one
 module and one line in `contracts/__init__.py`. This file does not run anything (`vm/execute.py`).
 
-*Source*: contracts.md 3.6, 3.12.
+*Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
 """
 
 from collections.abc import Callable
@@ -197,9 +197,9 @@ class Contract:
     def compute_fingerprint(self) -> Hash32:
         """Compute the digest of number, name, version and all signatures: what an upgrade is decided for.
 
-        *Departs* from contracts.md 3.12, which always hashes the code too: two builds of one release differ
-        in bytes and not in meaning, and a build that differs in meaning shows at the first root. A plugin
-        comes from elsewhere, so its source counts.
+        The code of a builtin is not hashed: two builds of one release differ in bytes and not in meaning, and
+        a build that differs in meaning shows at the first root. A plugin comes from elsewhere, so its source
+        counts.
         """
         tables = tuple([(t.number, t.name, _signature(t.fields)) for t in self.tables])
         methods = tuple(

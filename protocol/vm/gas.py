@@ -3,9 +3,11 @@
 1 gas is 50 ns on the reference core. This file knows prices only; `vm/view.py` counts, `contracts/auth.py`
 says who pays.
 
-*Source*: contracts.md 3.5. *Departs*: a record is priced by the largest size its table allows, not by its
-size today, so a price is known before the record is read and no record has to be packed twice; the start of
-a walk has a price, since one that finds nothing is work, too.
+A record is priced by the largest size its table allows, not by its size today, so a price is known before the
+record is read and no record has to be packed twice; the start of a walk has a price, since one that finds
+nothing is work, too.
+
+*Source*: docs/programs.md#gas.
 """
 
 from typing import Final

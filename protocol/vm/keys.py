@@ -2,7 +2,7 @@
 
 Knows widths only. Which table has which key is in the table's schema (`vm/tables.py`).
 
-*Source*: contracts.md 4.
+*Source*: docs/internals/ledger.md#state.
 """
 
 from dataclasses import dataclass

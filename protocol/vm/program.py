@@ -18,8 +18,9 @@ Every reference is typed by the schema of the method that makes the value, so a 
 refused: running it cannot meet a value of the wrong kind. An assertion that fails ends the program with
 9,000 + code. This file does not run programs (`vm/execute.py`).
 
-*Source*: contracts.md 3.2, 3.3. *Departs*: references are tagged arrays, since canonical bytes have no
-extension types.
+References are tagged arrays, since canonical bytes have no extension types.
+
+*Source*: docs/programs.md#instructions, #limits.
 """
 
 from dataclasses import dataclass

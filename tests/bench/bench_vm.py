@@ -1,6 +1,6 @@
 """Measure the ledger tower: process CPU time of one-transfer transactions, without signatures, tree.
 
-Prints, decides nothing. Goals: performance.md, sections 3 and 6: decode + execute + receipt + pack about
+Prints, decides nothing. Goals: decode + execute + receipt + pack about
 10 us, 33 us at most; a failing program of four instructions below 60 us. Run it from the root of the project:
 `python tests/bench/bench_vm.py [accounts] [transactions]`.
 """

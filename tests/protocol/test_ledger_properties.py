@@ -1,7 +1,7 @@
 """Whatever programs run, valid or not: the books balance, no flag is broken, an abort leaves no trace.
 
 Random programs of every method, with random actors, amounts, references and assertions, in random blocks with
-random pauses between them (contracts.md 9).
+random pauses between them (docs/internals/ledger.md#properties).
 """
 
 from typing import Any

@@ -1,6 +1,6 @@
 """Two ways to the same end: a payment in two halves, all amounts a thousand times as large, another order.
 
-*Source*: contracts.md 9, metamorphic. Programs of one block in two orders: `program_histories.py`.
+*Source*: docs/internals/ledger.md#properties. Programs of one block in two orders: `program_histories.py`.
 """
 
 from itertools import pairwise, permutations

@@ -1,6 +1,7 @@
 """Whatever grants, jobs, pending programs and sponsors do in any order: the books balance, limits hold.
 
-The same as test_ledger_properties.py, for programs that run by another's authority (contracts.md 9).
+The same as test_ledger_properties.py, for programs that run by another's authority
+(docs/internals/ledger.md#properties).
 """
 
 from typing import Any

@@ -127,7 +127,7 @@ def test_the_chain_goes_on(archive: Path, net: LocalNet, monkeypatch: pytest.Mon
 
 
 def let_passkeys_sign(net: LocalNet, client: RpcClient) -> None:
-    """Take version 2 of auth by the commands of docs/signatures.md."""
+    """Take version 2 of auth by the commands of docs/operators.md."""
 
     def pay() -> bool:
         now = read_clock(client, net.genesis)

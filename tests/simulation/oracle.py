@@ -1,7 +1,7 @@
 """The outside oracle: sees everything that leaves a node or becomes final, and knows what must never happen.
 
 It trusts no machine: certificates are checked again, and what each validator signed is remembered over its
-crashes. What it demands is `Invariant`; what each of them means is docs/specification/consensus.md, 3.6.
+crashes. What it demands is `Invariant`; what each of them means is in docs/internals/consensus.md#invariants.
 """
 
 from collections import defaultdict
@@ -39,7 +39,7 @@ ROUNDS_CALM_MAX = 8
 
 
 class Invariant(StrEnum):
-    """What must hold in every world; the numbers are those of consensus.md, 3.6."""
+    """What must hold in every world; the numbers are those of docs/internals/consensus.md#invariants."""
 
     AGREEMENT = "I1 one block per height"
     CHAIN = "I2 every block on its parent"

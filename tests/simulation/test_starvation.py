@@ -1,4 +1,4 @@
-"""I16: nobody starves longer than the stated bound, whoever holds the office (consensus.md 3.6).
+"""I16: nobody starves longer than the stated bound, whoever holds the office.
 
 The world of the simulator with a ledger that has one transaction, validators that leave it out for ever, and
 the rule of `node/starvation.py` beside each machine. Words of attestation take their time and are lost.

@@ -2,7 +2,7 @@
 
 It does not know whether the test is good.
 
-*Source*: contracts.md 9: each limit tested at limit, limit+1.
+*Source*: docs/internals/ledger.md#properties: each limit tested at limit, limit+1.
 """
 
 import ast
@@ -62,7 +62,7 @@ def find_unnamed(trees: dict[Path, ast.Module]) -> list[str]:
 
 def test_each_limit_is_named_in_a_test(trees: dict[Path, ast.Module]) -> None:
     unnamed = find_unnamed(trees)
-    assert not unnamed, "\n".join(["contracts.md 9: each limit tested at limit, limit+1", *unnamed])
+    assert not unnamed, "\n".join(["test each limit at it and one above", *unnamed])
 
 
 def test_a_limit_that_no_test_names_is_found() -> None:

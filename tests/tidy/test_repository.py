@@ -56,7 +56,7 @@ def test_changelog_exists(texts: dict[Path, str]) -> None:
 
 
 def test_lock_is_hashed_and_bare(texts: dict[Path, str]) -> None:
-    """Every package of the lock carries a hash and no address (docs/adr, one lock file)."""
+    """Every package of the lock carries a hash and no address (docs/internals/decisions.md#lock-file)."""
     lock = texts[Path("requirements.lock")]
     assert "://" not in lock, "the lock holds an address; make it again as scripts/lock does"
     entries = re.split(r"\n(?=\S)", lock.strip())

@@ -5,7 +5,7 @@ was proved once is kept: a node that later shows another history has at least on
 and the names of those are said. A step from BFT back to Raft is refused until its owner accepts it, however
 well it is certified: Raft bears no liar. It knows neither network nor files.
 
-*Source*: consensus.md 1.3 (M4), 1.6, 2.7, 2.8.
+*Source*: docs/internals/consensus.md#m4, #return-to-raft, #sync, #evidence.
 """
 
 from collections.abc import Sequence

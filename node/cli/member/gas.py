@@ -4,7 +4,7 @@ Free gas is enough for hundreds of payments a day. What a program may use beyond
 force, if the co-op sells any. A sponsor lends free gas to those to whom he has granted it, and buys none for
 them. This file does not know what a program does, nor how the terms are asked for (`acting.py`).
 
-*Source*: contracts.md 3.8.
+*Source*: docs/programs.md#fees.
 """
 
 from dataclasses import dataclass, replace

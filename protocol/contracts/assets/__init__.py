@@ -9,9 +9,10 @@ has seen that it is enough.
 This contract knows no membership: who may receive is whoever has an account, and a cashier opens accounts for
 those who bring cash.
 
-*Source*: contracts.md 5.2. *Departs*: the asset has no issuer role, since issuing is cash in; escrow is a
-hold with an arbiter, so a deadline gives it back without a job; a frozen balance still receives, and its
-order cannot follow another without a pause.
+Money is issued by cashing in. An escrow is a hold with an arbiter, so its deadline releases it without a job.
+A frozen balance still receives.
+
+*Source*: docs/internals/ledger.md#assets.
 
 Read `records.py`, `issue.py`, `cash.py`, `custody.py`, `payments.py`, `escrow.py`, `orders.py` and
 `contract.py`.

@@ -12,8 +12,10 @@ Rules that make the score hard to play: what is due of a loan of less than 30 da
 loan, counts nothing; a guarantee within a ring counts half; what is overdue counts before it is paid, so
 waiting wins nothing. To pay earlier never lowers the score.
 
-*Source*: contracts.md 5.11. *Departs*: use is that of the loan of which the most is out, because the closing
-of one loan would else raise the use of the others, and lower the score of who pays.
+Utilisation is that of the loan of which the most is outstanding; otherwise closing one loan could lower the
+score.
+
+*Source*: docs/internals/ledger.md#credit.
 
 Read `records.py`, `parts.py`, `doors.py`, `methods.py`, `contract.py`.
 """

@@ -10,9 +10,10 @@ and proven by one key. `sub` tells several accounts of one owner, class and asse
 budget line). This contract does not know assets, members or keys; the contracts above decide who may move
 what.
 
-*Source*: contracts.md 5.1; TigerBeetle, docs/concepts/debit-credit.md and docs/coding/two-phase-transfers.md.
-*Departs*: no account numbers and no index by owner (see above); resolved holds keep their record, so that a
-second capture is told from one that never was.
+A resolved hold keeps its record, so a second capture gets another error than that of an unknown hold.
+
+*Source*: docs/internals/ledger.md#books; TigerBeetle, docs/concepts/debit-credit.md and
+docs/coding/two-phase-transfers.md.
 
 Read `accounts.py` (what is kept), `legs.py`, `holds.py`, then `contract.py` (what a program can call).
 """

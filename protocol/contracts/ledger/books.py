@@ -2,7 +2,7 @@
 
 Reads totals only, never accounts, so its cost does not grow with the number of members. Moves nothing.
 
-*Source*: contracts.md 5.1, 5.4.
+*Source*: docs/internals/ledger.md#books, #treasury.
 """
 
 from protocol.contracts.ledger.accounts import TOTAL, TURNS

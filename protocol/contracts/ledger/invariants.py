@@ -3,7 +3,7 @@
 The rules of `legs.py` and `holds.py` say the same in another way; here they are looked at from outside, after
 a program, so that a mistake in a contract above aborts the program that would use it.
 
-*Source*: contracts.md D7, 5.1.
+*Source*: docs/internals/ledger.md#books, #d7.
 """
 
 from typing import Any, Final

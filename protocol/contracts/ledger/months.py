@@ -5,8 +5,9 @@ no month needs a job. Months are written 202611; a month in which nothing moved 
 
 Knows totals, never accounts; what a class means is `books.py` and above.
 
-*Source*: contracts.md 4, `ledger.period`. *Departs*: kept as closings instead of sums, since a sum is the
-difference of two closings and a closing is no sum.
+Closing balances are stored, since the sum of a period is the difference of two of them.
+
+*Source*: docs/internals/ledger.md#books.
 """
 
 from typing import Any, Final, TypeAlias

@@ -5,9 +5,10 @@ loan over time, told of days and payments only; `posting.py` brings the differen
 ledger, so a payment, a row that falls due and a reversal are posted by one rule. What the loans of a
 product earn is one entry a day from the sum of their slopes, and agrees with every loan to the last part.
 
-*Source*: contracts.md D3 to D5, D11, D19, D20, 3.4, 5.10. *Departs*: a product is not versioned, it never
-changes; a new one takes its place. Interest that is not paid is carried into a new schedule, not made
-principal, so no reschedule makes income. A partial payment beyond what is due follows the early rule at once.
+A product never changes; a new one replaces it. A new schedule carries unpaid interest and does not capitalise
+it. A payment beyond what is due follows the early rule at once.
+
+*Source*: docs/internals/ledger.md#rounding, #lending, #d3, #d4, #d5, #d11, #d19, #d20.
 
 What was free once stays free: a reversal binds no guarantor and no collateral again, so a loan that was
 closed with any of them is not opened again. What comes in on a loss is the co-op's first, then the

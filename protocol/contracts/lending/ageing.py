@@ -3,7 +3,7 @@
 A loan says on which day somebody has to look at it next, so a day on which nothing falls due costs as much as
 there are products, however many loans there are.
 
-*Source*: contracts.md D11, 5.10.
+*Source*: docs/internals/ledger.md#lending, #d11.
 """
 
 from collections.abc import Callable

@@ -1,6 +1,6 @@
 """Applications, and the disbursement of what a borrower has accepted. What decides is `deciding.py`.
 
-*Source*: contracts.md 5.10.
+*Source*: docs/internals/ledger.md#lending.
 """
 
 from dataclasses import replace

@@ -9,7 +9,7 @@ Interest grows by a slope, an exact integer for each part of a year, from row to
 of the row when it falls due. A payment goes to what is due; the rest follows the early rule of the product.
 These are the rules of version 1; `book_2.py` has what version 2 does otherwise.
 
-*Source*: contracts.md D4, D5, D19, D20, 5.10.
+*Source*: docs/internals/ledger.md#lending, #d4, #d5, #d19, #d20.
 """
 
 from collections.abc import Callable

@@ -4,7 +4,7 @@ A decision is made from a few numbers that are kept with it (`Findings`), by two
 an application (`find_refusal`), and what needs people (`find_referral`). Anybody can do them again. People
 are a committee, or the members by a vote, as the product says; a vote reaches every application.
 
-*Source*: contracts.md 5.10.
+*Source*: docs/internals/ledger.md#lending.
 """
 
 from dataclasses import dataclass, replace

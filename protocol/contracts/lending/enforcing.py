@@ -5,7 +5,7 @@ then the guarantors in equal parts of what they hold. It is climbed for what is 
 that is owed, before a loan is charged off. What is charged off leaves the books against what was set aside
 for it, and stays owed beside them.
 
-*Source*: contracts.md D11, 5.10.
+*Source*: docs/internals/ledger.md#lending, #d11.
 """
 
 from dataclasses import replace

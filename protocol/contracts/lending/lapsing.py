@@ -3,7 +3,7 @@
 What stood for one is free as it ends. An approval waits `OFFER_DAYS` for its borrower; the daily job of the
 product then lets it lapse, so that nobody's savings stay locked for a loan that will not be.
 
-*Source*: contracts.md 5.10.
+*Source*: docs/internals/ledger.md#lending.
 """
 
 from dataclasses import replace

@@ -1,6 +1,6 @@
 """What the co-op offers: products are made once, never changed, and closed.
 
-*Source*: contracts.md 5.10.
+*Source*: docs/internals/ledger.md#lending.
 """
 
 from typing import Final

@@ -13,7 +13,7 @@ meanwhile.
     set aside              Dr 5030  Cr 1190        back   Dr 1190  Cr 5030
     fee that is spread     Dr 4020  Cr 2080        earned Dr 2080  Cr 4020
 
-*Source*: contracts.md D5, 5.10.
+*Source*: docs/internals/ledger.md#lending, #d5.
 """
 
 from collections.abc import Iterable, Sequence

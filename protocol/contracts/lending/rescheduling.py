@@ -3,7 +3,7 @@
 Interest that is not paid falls due with the first row of the new schedule; it is not made principal, so a
 reschedule makes no income. The class of the loan stays for a while what it was, and the old rows are kept.
 
-*Source*: contracts.md 5.10.
+*Source*: docs/internals/ledger.md#lending.
 """
 
 from dataclasses import replace

@@ -1,6 +1,6 @@
 """Repayments: taken from whoever pays, given back when too much, reversed, or counted from an earlier day.
 
-*Source*: contracts.md D10, D20, 5.10.
+*Source*: docs/internals/ledger.md#lending, #d10, #d20.
 """
 
 from collections.abc import Iterable

@@ -1,6 +1,6 @@
 """What others are told of a loan: security frees what is paid, credit keeps what it says of the borrower.
 
-*Source*: contracts.md 5.10 to 5.12.
+*Source*: docs/internals/ledger.md#lending, #credit, #security.
 """
 
 from protocol.contracts.credit import doors as credit

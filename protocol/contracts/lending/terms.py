@@ -2,7 +2,7 @@
 
 Pure: knows no member and no ledger.
 
-*Source*: contracts.md D19, 5.10.
+*Source*: docs/internals/ledger.md#lending, #d19.
 """
 
 from dataclasses import astuple, replace

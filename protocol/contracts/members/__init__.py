@@ -10,9 +10,10 @@ keeps somebody from leaving. Standing reaches the ledger, which lies lower still
 the free balance of the dead is frozen until the estate is opened. A transfer therefore asks nothing of
 members: who has an account can receive, and everybody may keep, withdraw and repay what is theirs.
 
-*Source*: contracts.md 5.3. *Departs*: no `pk_policy` at application, since an address is the digest of its
-first policy; keys rotate in auth; the estate's executor takes the place of the dead in the key policy after a
-delay, instead of a grant for each contract; DECLINED ends an application that did not become a membership.
+After a delay, the executor of an estate replaces the deceased in the key policy. DECLINED ends an application
+that did not become a membership.
+
+*Source*: docs/internals/ledger.md#members.
 
 Read `records.py` (what is kept), `standing.py`, `roles.py`, then `methods.py` and `contract.py`.
 """

@@ -15,7 +15,7 @@ cannot be prolonged, and must be followed by seven days without one. A pause mov
 What a block runs under (values, versions, pauses) is what the state before it says, so replay from genesis
 finds the same.
 
-*Source*: consensus.md 1.2, 1.3 (M1, M2, M11), 1.6; contracts.md D10, 3.12.
+*Source*: docs/internals/consensus.md#m1, #m2, #m11, #return-to-raft; docs/internals/ledger.md#versions, #d10.
 
 Read `records.py`, `doors.py`, `epochs.py`, `values.py`, `upgrades.py`, `pauses.py`, `contract.py`.
 """

@@ -5,7 +5,7 @@ what they decided no council cancels. They may also close a door to the council,
 good: nothing opens it again, no vote and no other council. The way back to Raft closes to the council by
 itself as soon as members may vote on it (`voting/policies.py`).
 
-*Source*: contracts.md 3.12; consensus.md 1.3 (M1: only a second, equally strong vote cancels).
+*Source*: docs/internals/ledger.md#versions; docs/internals/consensus.md#m1.
 """
 
 from collections.abc import Callable

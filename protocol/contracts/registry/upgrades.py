@@ -10,7 +10,7 @@ Nobody needs its software from then on. Its records stay, and a later version ma
 So a node that lacks a version knows it from the state after that block, before it would run it. A record
 that an older version wrote is read by the newer one, by the schema version that it carries.
 
-*Source*: contracts.md 3.12.
+*Source*: docs/internals/ledger.md#versions.
 """
 
 from protocol.chain.validators import EpochRecord

@@ -13,10 +13,10 @@ from the first day of a period on, whichever day has a block to do it.
 When too little is liquid, withdrawals wait in a queue that is paid by the day in equal parts of what was
 asked, not to whoever comes first.
 
-*Source*: contracts.md D4, D5, D12, D13, 3.4, 5.9. *Departs*: an average has one band (ADR 25);
-a group's parts are its own affair, its account is one; pools are not there yet. A product's bands stay, its
-rates change. A term deposit earns until it is ended, also after its last day; from version 2 on it keeps its
-rates up to that day.
+A product's bands are fixed; its rates can change. A term deposit earns until it is ended, also after its last
+day; from version 2 on it keeps its rates up to that day.
+
+*Source*: docs/internals/ledger.md#rounding, #savings, #d4, #d5, #d12.
 
 Read `records.py`, `rates.py`, `interest.py`, `methods.py`, `exits.py`, `contract.py`.
 """

@@ -5,7 +5,7 @@ of all savings. Below that, or while others wait, a member gets a small amount a
 asks waits. Whatever becomes liquid is paid by the day, in equal parts of what was asked: who comes first has
 no advantage, so nobody has to run.
 
-*Source*: contracts.md D12, 5.9.
+*Source*: docs/internals/ledger.md#savings, #d12.
 """
 
 from dataclasses import replace

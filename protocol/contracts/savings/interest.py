@@ -17,8 +17,8 @@ by the calendar alone, so the sum follows without a walk over accounts:
 - *regular*: nothing from the first of a month on, and the balance from the day on which the month's deposit
   is complete. A missed month earns nothing; the next one begins afresh.
 
-An *average* is the sum of balance and days, divided when it is credited; see ADR 25 for why its products
-have one band.
+An *average* is the sum of balance and days, divided when it is credited; see
+docs/internals/decisions.md#savings-balances for why its products have one band.
 """
 
 from collections.abc import Iterator

@@ -13,10 +13,11 @@ When a loan is not paid, the guarantors pay in equal parts of what they hold, by
 what is locked; collateral is sold by an auction whose price falls by the hour or the day, to the first who
 bids. What nobody wants at the floor goes back to the list of the loan, from which it can be offered again.
 
-*Source*: contracts.md 5.10 (table), 5.12. *Departs*: the part of the savings that a guarantee holds is what
-savings locks, not a hold of the ledger, because it goes on earning; collateral that is kept lies in class
-2040 with the number of its loan, because a hold cannot be given back in part. An auction that nobody wins
-ends by the clock, without a job.
+A guarantee locks savings instead of holding them in the ledger, so they go on earning. Kept collateral lies
+in class 2040 under the number of its loan, because a hold cannot be released in part. An auction without a
+buyer ends by the clock, without a job.
+
+*Source*: docs/internals/ledger.md#lending, #security.
 
 Read `records.py`, `guarantees.py`, `collateral.py`, `auctions.py`, `doors.py`, `contract.py`.
 """

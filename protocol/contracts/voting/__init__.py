@@ -10,9 +10,7 @@ Sealed ballots are votes that are opened later; delegates carry the votes of mem
 themselves. Elections are `elections.py`. What "may" means is kept in policies, and a policy changes by a vote
 of the type that may call `set_policy`, never in favour of the vote that changes it.
 
-*Source*: contracts.md D8, D9, 5.6. *Departs*: the resubmission rule looks at each call of a program and upon
-which things, not at amounts (`shapes.py`); a job runs at most 1 M gas, so a larger program is run by whoever
-calls `execute`; secret ballots are not there yet.
+*Source*: docs/internals/ledger.md#voting, #d8, #d9.
 
 Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `ballots.py`, `proposals.py`, `shapes.py`,
 `deadlines.py`, `vetoes.py`, `hearings.py`, `leaving.py`, `elections.py`, `counting.py`, `priorities.py`,

@@ -7,7 +7,7 @@ A count that one run finishes leaves no page behind.
 
 How papers move is `protocol/elections/stv.py`; who runs this when is `proposals.py`.
 
-*Source*: contracts.md D18, 3.3, 5.6 (a tally in chunks, by anybody or a job).
+*Source*: docs/internals/ledger.md#voting, #d18.
 """
 
 from itertools import islice

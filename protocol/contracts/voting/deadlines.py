@@ -4,7 +4,7 @@ No vote ends on a day on which the co-op rests, so nobody has to vote on a holid
 and holidays; an end that falls on one of them moves on by whole days. A chain whose members name none has no
 such days. Ends that are set already stay where they are.
 
-*Source*: contracts.md 5.6 (no voting deadline falls on a holiday or weekend of the co-op calendar).
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from typing import Final, TypeAlias

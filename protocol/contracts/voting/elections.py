@@ -8,7 +8,7 @@ like any other that has passed. A seat that falls vacant is filled by a countbac
 Nobody casts another's paper: delegates vote on proposals only. The lot for ties comes from the papers
 themselves, so no proposer of a block can grind it. How they are counted is `counting.py`.
 
-*Source*: contracts.md D18, 3.3, 5.6.
+*Source*: docs/internals/ledger.md#voting, #d18.
 """
 
 from typing import Final, TypeAlias

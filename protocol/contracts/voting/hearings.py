@@ -3,7 +3,7 @@
 A type of proposals may ask for that. Each of its proposals then names a document, which says what the matter
 is, and a time in its discussion at which the one concerned is heard, with so much notice as the type gives.
 
-*Source*: contracts.md 5.6 (recall, expulsion: a hearing document).
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from typing import Final, TypeAlias

@@ -7,8 +7,10 @@ leave than the terms allow, the proposal has failed. The terms are frozen when t
 
 Knows no price and no queue (`shares/queue.py`).
 
-*Source*: contracts.md 5.7 (ragequit). *Departs*: terms are a record of their own and not a part of the
-policy, since most types have none; who has left stays out when the proposal fails by it.
+The terms are a record of their own, since most types have none. A member who has left stays out even if the
+exits make the proposal fail.
+
+*Source*: docs/internals/ledger.md#shares.
 """
 
 from typing import Final, TypeAlias

@@ -3,7 +3,7 @@
 A participatory budget. n votes for one option cost n * n credits, so who cares much about one thing says so
 at a price. It ranks and moves no money: the budget that follows is a proposal of its own.
 
-*Source*: contracts.md 5.6.
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from typing import Final, TypeAlias

@@ -4,7 +4,9 @@ A thing is what an argument names: an account, a member, a fund, a parameter. Ho
 and with which paper is none, so one more yuan, another date or another document is not another proposal. Each
 call counts for itself, whatever else stands beside it and whatever type it is proposed as.
 
-*Source*: contracts.md 5.6 (same target or line). *Departs*: less of the same waits as well.
+A proposal for a smaller amount waits as well.
+
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from typing import Final, TypeAlias

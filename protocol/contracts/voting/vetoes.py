@@ -5,7 +5,7 @@ key policy of an account that holds it. Members stop a decision when enough of t
 snapshot object to it, each with one vote, whatever weight the proposal went by: so shareholders decide among
 themselves, and not against the co-op.
 
-*Source*: contracts.md 5.6 (veto: body and basis points; a share-class matter: no veto of members).
+*Source*: docs/internals/ledger.md#voting.
 """
 
 from typing import Final, TypeAlias

@@ -1,4 +1,4 @@
-"""From Raft 3 to BFT 4 and back at seals: the hard cases of consensus.md 1.5, as machines show them."""
+"""From Raft 3 to BFT 4 and back at seals: the hard cases (docs/internals/consensus.md#epochs)."""
 
 from dataclasses import replace
 

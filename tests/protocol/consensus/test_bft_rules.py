@@ -248,7 +248,7 @@ def test_b9_a_polka_takes_us_along() -> None:
     assert play.nodes[node].bft.locked == (50, block.id)
 
 
-# --- the hidden lock (consensus.md 3.4)
+# --- the hidden lock (docs/internals/consensus.md#b2)
 
 
 class HiddenLock(Play):

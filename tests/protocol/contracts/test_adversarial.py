@@ -1,4 +1,4 @@
-"""What somebody would try: each attack of the specification's list that the present contracts can meet.
+"""What somebody would try: each attack that the contracts can meet.
 
 | attack | where it is tried |
 |---|---|

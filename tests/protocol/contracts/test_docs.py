@@ -14,13 +14,13 @@ ROOT = Path(__file__).parents[3]
 
 
 def test_pages_are_current() -> None:
-    loader = SourceFileLoader("contract_docs", str(ROOT / "scripts" / "contract_docs"))
-    spec = importlib.util.spec_from_loader("contract_docs", loader)
+    loader = SourceFileLoader("reference", str(ROOT / "scripts" / "reference"))
+    spec = importlib.util.spec_from_loader("reference", loader)
     assert spec is not None
     script = importlib.util.module_from_spec(spec)
     loader.exec_module(script)
     for path, text in script.render_pages().items():
-        assert path.read_text() == text, f"{path.name} is out of date: run scripts/contract_docs"
+        assert path.read_text() == text, f"{path.name} is out of date: run scripts/reference"
 
 
 @pytest.mark.parametrize("contract", BUILTINS, ids=lambda c: str(c.name))

@@ -36,7 +36,7 @@ def draw(random: Random) -> tuple[Product, int, int, int]:
 def check_rows(
     product: Product, principal: int, start: int, rows: tuple[Instalment, ...], version: int
 ) -> None:
-    """What contracts.md 9 asks of every loan."""
+    """What docs/internals/ledger.md#properties asks of every loan."""
     assert sum(row.principal for row in rows) == principal
     assert min(min(row.principal, row.interest, row.deferred) for row in rows) >= 0
     days = [start, *(row.due_day for row in rows)]

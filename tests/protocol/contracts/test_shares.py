@@ -88,7 +88,7 @@ def lose(coop: Coop, amount: int) -> None:
     coop.gov((LEDGER, 2, NONE, (cost, free, amount, 0, 1, b"")))
 
 
-# --- joining, as section 6 of the specification tells it
+# --- joining
 
 
 def test_join() -> None:

@@ -243,7 +243,7 @@ def draw_terms(random: Random) -> Terms:
 
 
 def check_sanity(terms: Terms, rows: tuple[Row, ...]) -> None:
-    """What contracts.md 9 asks of every schedule."""
+    """What docs/internals/ledger.md#properties asks of every schedule."""
     assert sum(row.principal for row in rows) == terms.principal
     assert min(min(row.principal, row.interest) for row in rows) >= 0
     others, last = rows[terms.grace_principal : -1], rows[-1]

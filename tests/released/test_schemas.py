@@ -1,0 +1,25 @@
+"""No version of a contract changes its fingerprint, keys, fields, bounds, gas or error codes."""
+
+from pathlib import Path
+
+import pytest
+
+from protocol.contracts import BUILTINS, LATER_VERSIONS
+from tests.released.schemas import describe
+
+HERE = Path(__file__).parent
+RECORDED = [
+    section.splitlines()
+    for path in (HERE / "798e143" / "schemas.txt", HERE / "later_schemas.txt")
+    for section in path.read_text().strip().split("\n\n")
+]
+CONTRACTS = {f"contract {c.name} version {c.version}": c for c in (*BUILTINS, *LATER_VERSIONS)}
+
+
+def test_every_version_is_recorded() -> None:
+    assert sorted(lines[0] for lines in RECORDED) == sorted(CONTRACTS), "see tests/released/README.md"
+
+
+@pytest.mark.parametrize("recorded", RECORDED, ids=lambda lines: lines[0])
+def test_a_version_keeps_its_schema(recorded: list[str]) -> None:
+    assert describe(CONTRACTS[recorded[0]]).splitlines() == recorded

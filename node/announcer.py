@@ -14,6 +14,7 @@ from node.executor import Executor
 from node.intake import Intake
 from node.log import get_logger
 from node.watch.rounds import LOOK_SECONDS
+from protocol.builtins import REGISTRY
 from protocol.chain.transaction import (
     UNORDERED,
     SignedTransaction,
@@ -23,7 +24,6 @@ from protocol.chain.transaction import (
     make_signature,
 )
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.contract import CONTRACT
 from protocol.crypto import SecretKey

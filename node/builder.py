@@ -167,7 +167,7 @@ class Builder:
         return [signed for signed in found if signed.id not in ids][:txs_max]
 
     def _has_rested(self) -> bool:
-        """Tell whether the head is older than steady work would let it become."""
+        """Return whether the head is older than steady work would let it become."""
         age_ms = self._clock.wall_ms() - self._executor.head.time_ms
         return age_ms > self._pace.interval_ms_min + self._pace.window_ms
 

@@ -451,7 +451,7 @@ def say_in_chinese(text: str) -> str:
 
 
 def is_english(text: str) -> bool:
-    """Tell whether a text has three English words in a row, outside of commands and quotations."""
+    """Return whether a text has three English words in a row, outside of commands and quotations."""
     return re.search("[a-z]+ [a-z]+ [a-z]+", re.sub(f"coopd? [ -~]*|{_QUOTED}", "", text)) is not None
 
 

@@ -253,7 +253,7 @@ def render(config: Config, environ: Mapping[str, str] = MappingProxyType({})) ->
 
 
 def is_loopback(host: str) -> bool:
-    """Tell whether an address is reachable from this machine alone."""
+    """Return whether an address is reachable from this machine alone."""
     if host == "localhost":
         return True
     try:

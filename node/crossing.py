@@ -95,7 +95,7 @@ class Crossing:
         self._asked.pop(peer, None)
 
     def on_frame(self, peer: PeerId, payload: bytes) -> bool:
-        """Take what was asked for; tell whether it was that.
+        """Take what was asked for; return whether it was that.
 
         Raises:
             Rejected: it does not decode, or proves nothing; the peer is at fault.
@@ -137,7 +137,7 @@ def find_restart(store: Store) -> EpochRecord | None:
 
 
 def is_restarted(store: Store, record: EpochRecord) -> bool:
-    """Tell whether an epoch began by a restart."""
+    """Return whether an epoch began by a restart."""
     header = store.header(record.first_height - 1)
     return header is not None and is_restart(header, record)
 

@@ -175,7 +175,7 @@ class Executor:
         return block, dropped
 
     def may_build_on(self, parent: Prepared) -> bool:
-        """Tell whether to build on an undecided proposal: on the head, no seal, what follows runs here."""
+        """Return whether to build on an undecided proposal: on the head, no seal, what follows runs here."""
         header = parent.block.header
         if header.parent_id != self.head.block_id or header.is_seal:
             return False
@@ -232,12 +232,12 @@ class Executor:
         return prepared
 
     def can_run(self, signed: SignedTransaction) -> bool:
-        """Tell whether a transaction could stand in a block on the head."""
+        """Return whether a transaction could stand in a block on the head."""
         with self._store.view() as state:
             return self._is_admissible(state, self.head.time_ms, signed)
 
     def can_run_after(self, prepared: Prepared, signed: SignedTransaction) -> bool:
-        """Tell whether a transaction could stand at the end of a proposal of the next height as well."""
+        """Return whether a transaction could stand at the end of a proposal of the next height as well."""
         with self._store.view() as state:
             after = StateAhead(state, prepared.execution.writes)
             return self._is_admissible(after, prepared.block.header.time_ms, signed)
@@ -271,7 +271,7 @@ class Executor:
             return tuple([answer_query(state, now, "registry", query, (), None) for query in queries])
 
     def is_epoch_ending(self) -> bool:
-        """Tell whether the end of the epoch is decided."""
+        """Return whether the end of the epoch is decided."""
         with self._store.view() as state:
             return is_epoch_ending(state)
 

@@ -96,7 +96,7 @@ class Fairness:
         self._mempool.favour(self._attestations.list_attested())
 
     def is_welcome(self, prepared: Prepared) -> bool:
-        """Tell whether a valid block holds what is due."""
+        """Return whether a valid block holds what is due."""
         self._follow_epoch()
         block = prepared.block
         due = [self._mempool.get(tx_id) for tx_id in self._attestations.list_due(block.height)]

@@ -41,7 +41,7 @@ class Inbox:
         self._arrived.set()
 
     def has_room(self, peer: PeerId, size_bytes: int) -> bool:
-        """Tell whether one more message of a peer may wait."""
+        """Return whether one more message of a peer may wait."""
         messages, held_bytes = self._shares.get(peer, (0, 0))
         return messages < PEER_MESSAGES_MAX and held_bytes + size_bytes <= PEER_BYTES_MAX
 

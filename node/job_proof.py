@@ -41,7 +41,7 @@ class JobHistory:
     root: bytes
 
     def is_named_by(self, value: bytes | None) -> bool:
-        """Tell whether a value of the record, None when there is none, says the same."""
+        """Return whether a value of the record, None when there is none, says the same."""
         return self == (NO_RUNS if value is None else read_history(value))
 
 

@@ -45,12 +45,12 @@ class OwnKey:
 
     @property
     def is_fresh(self) -> bool:
-        """Tell whether it has a guard and has signed nothing."""
+        """Return whether it has a guard and has signed nothing."""
         return not has_signed(self.guard)
 
     @property
     def may_sign(self) -> bool:
-        """Tell whether it has a guard."""
+        """Return whether it has a guard."""
         return self.guard.exists()
 
 

@@ -145,7 +145,7 @@ class Mempool:
         return list(self._entries)
 
     def known(self, tx_id: TxId) -> bool:
-        """Tell whether an id waits or left a short while ago."""
+        """Return whether an id waits or left a short while ago."""
         return tx_id in self._entries or tx_id in self._seen
 
     def get(self, tx_id: TxId) -> SignedTransaction | None:

@@ -4,8 +4,8 @@ from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
 from node.vocabulary import reword
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.codec import Value
-from protocol.contracts import NEWEST, REGISTRY
 from protocol.contracts.registry import contract as registry
 from protocol.vm.contract import Contract
 from protocol.vm.program import NO_ACTOR

@@ -214,12 +214,12 @@ class Signer:
 
     @property
     def is_mute(self) -> bool:
-        """Tell whether there is no signing record."""
+        """Return whether there is no signing record."""
         return self._file < 0
 
     @property
     def is_at_home(self) -> bool:
-        """Tell whether this very record was written by this machine since it was started (see `settle`)."""
+        """Return whether this very record was written by this machine since it was started (see `settle`)."""
         try:
             return _lease_path(self._path).read_text() == _lease_of(self._path)
         except OSError:
@@ -318,7 +318,8 @@ class Signer:
 
 
 def has_signed(path: Path) -> bool:
-    """Tell whether a key has signed anything, by its signing record; so it is taken when nobody can know."""
+    """Return whether a key has signed anything, by its signing record; so it is taken when nobody can
+    know."""
     try:
         file = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
     except OSError:

@@ -168,7 +168,7 @@ class Room:
         self._gas = BLOCK_GAS_MAX - sum([t.tx.gas_limit for t in transactions])
 
     def fits(self, signed: SignedTransaction) -> bool:
-        """Tell whether one more transaction fits."""
+        """Return whether one more transaction fits."""
         return self._txs > 0 and len(signed.raw) <= self._size_bytes and signed.tx.gas_limit <= self._gas
 
 

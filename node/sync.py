@@ -162,17 +162,17 @@ class BlockSync:
 
     @property
     def is_stranded(self) -> bool:
-        """Tell whether peers are ahead and none of them has the block that this node needs next."""
+        """Return whether peers are ahead and none of them has the block that this node needs next."""
         return self._planner.is_stranded
 
     @property
     def is_unaware(self) -> bool:
-        """Tell whether no peer that is connected has said yet how far it is."""
+        """Return whether no peer that is connected has said yet how far it is."""
         return not self._lowest
 
     @property
     def is_behind(self) -> bool:
-        """Tell whether several blocks are missing."""
+        """Return whether several blocks are missing."""
         return self._planner.target > self._executor.head.height + 1
 
     def ask(self, peer: PeerId, height: Height) -> None:
@@ -275,7 +275,7 @@ class BlockSync:
         self._send(peer, GetBlocks(first, count))
 
     def _has_room(self, peer: PeerId) -> bool:
-        """Tell whether a peer owes us more answers than wait to be read."""
+        """Return whether a peer owes us more answers than wait to be read."""
         return sum(1 for name, _ in self._answers if name == peer) < len(self._asked.get(peer, ()))
 
     async def _read_answer(self, peer: PeerId, raws: tuple[_Raw, ...]) -> None:

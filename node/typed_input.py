@@ -202,7 +202,7 @@ def _match_amount(text: str, currency: str) -> re.Match[str] | None:
 
 
 def fits_currency(text: str, currency: str) -> bool:
-    """Tell whether a typed amount can be one of a currency: it names no other by code or sign."""
+    """Return whether a typed amount can be one of a currency: it names no other by code or sign."""
     found = _match_amount(text, currency)
     units = filter(None, found.group("before", "after")) if found else ()
     return all(currency.upper() in (unit, *_SIGNS.get(unit, ())) for unit in units)

@@ -142,7 +142,7 @@ def decode_own(data: bytes) -> Value:
 
 
 def is_text(text: str, size_bytes_max: int) -> bool:
-    """Tell whether text may enter a record: NFC, no control characters, at most so many UTF-8 bytes.
+    """Return whether text may enter a record: NFC, no control characters, at most so many UTF-8 bytes.
 
     Normalisation follows Unicode 3.2, the only table that all supported Python versions share; later
     characters pass unchanged.

@@ -103,7 +103,7 @@ def cross_epoch(
 
 
 def needs_acceptance(trust: Trust, header: Header, next_record: EpochRecord) -> bool:
-    """Tell whether a record restarts the chain, and the owner has not accepted that by hand."""
+    """Return whether a record restarts the chain, and the owner has not accepted that by hand."""
     return is_restart(header, next_record) and next_record.compute_hash() not in trust.accepted
 
 

@@ -78,7 +78,7 @@ def split_by_weight(total: int, weights: tuple[int, ...]) -> tuple[int, ...]:
 
 
 def is_within_ratio(part: int, whole: int, numerator: int, denominator: int) -> bool:
-    """Tell whether part / whole <= numerator / denominator, by cross-multiplication, never rounded."""
+    """Return whether part / whole <= numerator / denominator, by cross-multiplication, never rounded."""
     assert whole >= 0 and denominator > 0
     return part * denominator <= numerator * whole
 
@@ -116,7 +116,7 @@ def date_from_days(days: int) -> tuple[int, int, int]:
 
 
 def is_leap(year: int) -> bool:
-    """Tell whether a year has 366 days."""
+    """Return whether a year has 366 days."""
     return year % 4 == 0 and (year % 100 != 0 or year % 400 == 0)
 
 

@@ -112,7 +112,7 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
 def _cross(
     trust: Trust, header: Header | None, certificate: Certificate | None, stored: StoredBlock
 ) -> tuple[Trust, EpochRecord | None]:
-    """Go on to the epoch that begins with a block, if one does; tell whether people began it."""
+    """Go on to the epoch that begins with a block, if one does; return whether people began it."""
     if not stored.record or header is None or certificate is None:
         return trust, None
     record = read_epoch(codec.decode(stored.record, EPOCH_BYTES_MAX))

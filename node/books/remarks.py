@@ -14,7 +14,7 @@ from protocol.chain.receipt import Receipt
 from protocol.codec import Value
 from protocol.contracts.assets.payments import CODE_TRANSFER, TRANSFERRED
 from protocol.contracts.lending.posting import CODE_MOVED
-from protocol.contracts.lending.serving import REVERSED
+from protocol.contracts.lending.repayments import REVERSED
 
 
 def add_remarks(

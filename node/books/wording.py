@@ -134,7 +134,7 @@ def _choose_words(posting: Posting) -> tuple[str, str]:
 
 
 def is_personal(account: bytes) -> bool:
-    """Tell whether an account is known by its owner: a member's balance, a cashier's cash, a bank."""
+    """Return whether an account is known by its owner: a member's balance, a cashier's cash, a bank."""
     return class_of(account) in _OF_PERSONS
 
 

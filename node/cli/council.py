@@ -22,6 +22,7 @@ from node.typed_input import read_json_file
 from node.wallet.keyring import Keyring
 from protocol import codec
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import (
@@ -32,7 +33,6 @@ from protocol.chain.transaction import (
     make_signature,
 )
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.crypto import SecretKey
 from protocol.types import Address, Hash32

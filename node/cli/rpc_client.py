@@ -192,7 +192,7 @@ class RpcClient:
 
 
 def _has_ended(idle: socket.socket) -> bool:
-    """Tell whether the other side has closed a connection, as gateways do while a member thinks."""
+    """Return whether the other side has closed a connection, as gateways do while a member thinks."""
     poll = select.poll()
     poll.register(idle, select.POLLIN)
     return bool(poll.poll(0))

@@ -12,10 +12,11 @@ from typing import Final
 
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, phrase_of
+from protocol.builtins import NEWEST
 from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value
-from protocol.contracts import NEWEST, auth
+from protocol.contracts import auth
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.assets.records import FIAT_CLAIM
 from protocol.contracts.parameters import RAFT_RETURN

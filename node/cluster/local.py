@@ -274,7 +274,7 @@ class LocalNet:
         return min(status.height for node in self.state.nodes if (status := node.status()) is not None)
 
     def wait(self, condition: Callable[[list[Status | None]], bool], seconds: float = READY_SECONDS) -> bool:
-        """Ask all nodes again and again until a condition on their answers holds; tell whether it did."""
+        """Ask all nodes again and again until a condition on their answers holds; return whether it did."""
         deadline = time.monotonic() + seconds
         while True:
             if condition([node.status(0.5) for node in self.state.nodes]):
@@ -314,7 +314,7 @@ def find_ports(base_port: int, nodes: int) -> int:
 
 
 def is_free(port: int) -> bool:
-    """Tell whether a port of this machine can be bound."""
+    """Return whether a port of this machine can be bound."""
     with socket.socket() as probe:
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:

@@ -77,12 +77,12 @@ def spawn(arguments: Sequence[str], log: Path, program: str = "node") -> Started
 
 
 def is_alive(process: Started | None) -> bool:
-    """Tell whether a process still runs; a zombie does not."""
+    """Return whether a process still runs; a zombie does not."""
     return process is not None and _began(process.pid) == process.began
 
 
 def is_paused(process: Started | None) -> bool:
-    """Tell whether a process was stopped by a signal."""
+    """Return whether a process was stopped by a signal."""
     return process is not None and is_alive(process) and _state(process.pid) in ("T", "t")
 
 
@@ -113,7 +113,7 @@ def stop_all(processes: Sequence[Started], seconds: float = STOP_SECONDS) -> Non
 
 
 def wait_gone(processes: Sequence[Started], seconds: float) -> bool:
-    """Wait until processes are gone; tell whether they are."""
+    """Wait until processes are gone; return whether they are."""
     deadline = time.monotonic() + seconds
     while any(is_alive(process) for process in processes):
         reap()

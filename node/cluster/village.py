@@ -23,10 +23,10 @@ from node.terms.products import LOAN
 from node.terms.products import SAVINGS as SAVINGS_PRODUCT
 from node.terms.rules import LEAVING, OFFICE, TIERS, VOTE
 from node.terms.templates import list_usual
+from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.assets.records import FIAT_CLAIM
 from protocol.contracts.lending.records import LOAN_OFFICER
 from protocol.contracts.policies import compute_address

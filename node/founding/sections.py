@@ -12,8 +12,8 @@ from node.terms.form import Form, Key
 from node.terms.notation import Notation, Words, YesNo
 from node.terms.products import LOAN, SAVINGS, SHARES
 from node.terms.rules import ADMISSION, CASHIER, FUND, SECURITY, TIERS
+from protocol.builtins import REGISTRY
 from protocol.chain.validators import EngineKind
-from protocol.contracts import REGISTRY
 from protocol.contracts.parameters import BY_NAME
 from protocol.params import (
     ASSET_DECIMALS_MAX,

@@ -14,7 +14,7 @@ from node.terms.notation import Money
 from node.terms.products import LOAN, SAVINGS
 from node.terms.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
-from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day

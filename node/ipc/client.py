@@ -63,7 +63,7 @@ class DaemonClient:
 
     @property
     def is_connected(self) -> bool:
-        """Tell whether the daemon can be asked now."""
+        """Return whether the daemon can be asked now."""
         return self._writer is not None
 
     async def run(self) -> None:

@@ -306,7 +306,7 @@ class GossipNet:
             await trio.sleep(RESTART_S)
 
     def is_welcome(self, message: Message) -> bool:
-        """Tell whether a message may be taken and passed on; a check that fails refuses."""
+        """Return whether a message may be taken and passed on; a check that fails refuses."""
         try:
             (topic,) = message.topicIDs
             welcome = (

@@ -151,11 +151,11 @@ class Stream:
 
     @property
     def is_at_end(self) -> bool:
-        """Tell whether the peer has closed its side and everything was read."""
+        """Return whether the peer has closed its side and everything was read."""
         return self.fin_received and not self._inbound_bytes
 
     def has_room(self, size_bytes: int) -> bool:
-        """Tell whether a write of this size would be taken now."""
+        """Return whether a write of this size would be taken now."""
         limit_bytes = self._mux.limits.send_queue_bytes
         return not self._outbound_bytes or self._outbound_bytes + size_bytes <= limit_bytes
 
@@ -457,7 +457,7 @@ class Mux:
         return stream
 
     def _was_ever_open(self, stream_id: int) -> bool:
-        """Tell whether this may be a stream that is over; of the peer's we keep no list."""
+        """Return whether this may be a stream that is over; of the peer's we keep no list."""
         if stream_id == 0:
             return False
         ours = bool(stream_id & 1) == self._is_dialer

@@ -74,7 +74,7 @@ class Offences:
         self._bans: dict[PeerId, tuple[float, float]] = {}
 
     def is_banned(self, peer: PeerId, now: float) -> bool:
-        """Tell whether a peer is not heard now."""
+        """Return whether a peer is not heard now."""
         return peer in self._bans and now < self._bans[peer][0]
 
     def get_ban_seconds(self, peer: PeerId) -> float:

@@ -43,7 +43,7 @@ class Spread:
 
     @property
     def is_observed(self) -> bool:
-        """Tell whether gossip runs, or is about to."""
+        """Return whether gossip runs, or is about to."""
         return self._is_observed
 
     def observe(self, is_observed: bool) -> None:

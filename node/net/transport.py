@@ -109,7 +109,7 @@ class Transport(Protocol):
 
 
 def dials(me: PeerEntry, other: PeerEntry) -> bool:
-    """Tell whether `me` is the one of the two that opens the connection.
+    """Return whether `me` is the one of the two that opens the connection.
 
     Rules:
         1. Whoever cannot be reached dials; between two that can be reached the smaller PeerId dials.

@@ -21,7 +21,7 @@ from node.errors import OperationError
 from node.plugin.lint import lint
 from node.typed_input import read_text_file
 from protocol import codec, crypto
-from protocol.contracts import BUILTINS, REGISTRY
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.crypto import Domain
 from protocol.plugin.schema import with_code
 from protocol.vm.contract import Contract

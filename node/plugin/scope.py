@@ -57,7 +57,7 @@ ATTRIBUTES: Final = frozenset(
 
 
 def is_hidden(name: str) -> bool:
-    """Tell whether a name is one of the language's own."""
+    """Return whether a name is one of the language's own."""
     return name.startswith("__")
 
 
@@ -152,13 +152,13 @@ class Unit:
         return IMPORTABLE.get(module)
 
     def knows(self, name: str) -> bool:
-        """Tell whether a name means something here."""
+        """Return whether a name means something here."""
         if is_hidden(name):
             return False
         return name in BUILTINS or name in self.names or name in self.inner or name in self.functions
 
     def is_bounded(self, node: ast.expr) -> bool:
-        """Tell whether a number has a bound that can be seen, and is not too high."""
+        """Return whether a number has a bound that can be seen, and is not too high."""
         match node:
             case ast.Constant(value=int(value)):
                 return value <= RANGE_MAX
@@ -176,7 +176,7 @@ class Unit:
         return False
 
     def is_callable(self, name: str) -> bool:
-        """Tell whether a name is that of a function, which can be seen; not a value that may be one."""
+        """Return whether a name is that of a function, which can be seen; not a value that may be one."""
         if name in self.inner and name not in self.functions:
             return False
         if name in BUILTINS:

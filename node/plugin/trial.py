@@ -18,6 +18,7 @@ from typing import Any, Final
 
 from node.plugin.loading import Source, find_installed, find_project, load
 from protocol import codec, crypto
+from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (
     SCHEME_ECDSA,
@@ -29,7 +30,6 @@ from protocol.chain.transaction import (
 )
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_CREDIT, NONNEG_DEBIT, TOTAL
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.records import RUNNING, VERSIONS

@@ -35,7 +35,7 @@ from node.rpc.subscriptions import QUIET_SECONDS
 from node.settings import check_certificate
 from node.store.store import Store
 from node.vocabulary import choose_vocabulary
-from protocol.contracts import REGISTRY
+from protocol.builtins import REGISTRY
 
 STORE_WAIT_SECONDS: Final = 120
 SOCKET_BYTES_MAX: Final = TRUSTED_LIMITS.body_bytes_max

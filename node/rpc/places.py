@@ -18,7 +18,7 @@ class Holder(Protocol):
 
     @property
     def is_spared(self) -> bool:
-        """Tell whether others of its caller should go first."""
+        """Return whether others of its caller should go first."""
 
     def give_way(self) -> None:
         """End: what it held is counted as free already."""
@@ -55,7 +55,7 @@ class Places:
                 del self._held[caller], self._by_caller[caller]
 
     def is_owed_one(self, caller: str, limit: int) -> bool:
-        """Tell whether a place is free, or can be taken from a caller who then still has as many."""
+        """Return whether a place is free, or can be taken from a caller who then still has as many."""
         most = max(self._by_caller.values(), default=0)
         return self.used < limit or self._by_caller.get(caller, 0) + 1 < most
 

@@ -24,8 +24,8 @@ from node.rpc.service import Call
 from node.rpc.sign_in import check_now
 from node.rpc.values import from_hex, read_address
 from protocol.addresses import parse_tx_id
+from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
-from protocol.contracts import REGISTRY
 from protocol.contracts.auth import is_open
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
@@ -137,7 +137,7 @@ def _is_transaction(call: Call, own: Address, value: str) -> bool:
 
 
 def _is_body(call: Call, own: Address, value: str) -> bool:
-    """Tell whether a transaction that is only tried would act for this account alone."""
+    """Return whether a transaction that is only tried would act for this account alone."""
     raw = from_hex(value, "tx")
     try:
         tx = decode_signed(raw, call.facts.genesis_hash).tx

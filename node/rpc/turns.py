@@ -73,7 +73,7 @@ class Turns:
         return self._callers.setdefault(caller, Share(self._root))
 
     def is_turn_of(self, leaf: Share) -> bool:
-        """Tell whether a leaf may go on working."""
+        """Return whether a leaf may go on working."""
         return self._holder is leaf and time.perf_counter() < self._ends
 
     async def take(self, leaf: Share) -> None:

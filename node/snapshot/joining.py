@@ -191,7 +191,7 @@ class Joining:
 
     @property
     def is_fetching(self) -> bool:
-        """Tell whether a snapshot is being fetched."""
+        """Return whether a snapshot is being fetched."""
         return self._planner is not None and not self._is_over
 
     @property
@@ -200,7 +200,7 @@ class Joining:
         return (0, 0) if self._planner is None else self._planner.progress
 
     def holds_blocks(self, target: Height) -> bool:
-        """Tell whether blocks up to a height that a peer claims should not be fetched for the time being;
+        """Return whether blocks up to a height that a peer claims should not be fetched for the time being;
         the first time that it is so, begin to fetch a snapshot."""
         if self._is_over:
             return False

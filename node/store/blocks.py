@@ -259,7 +259,7 @@ def save_again(txn: Txn, height: int, block: bytes, certificate: bytes) -> None:
 
 
 def is_indexed(txn: Txn, height: int, block: bytes) -> bool:
-    """Tell whether a block that is sound is found by its id."""
+    """Return whether a block that is sound is found by its id."""
     return load_block_height(txn, compute_block_id(_read_header_bytes(block))) == height
 
 

@@ -149,7 +149,7 @@ class Txn:
         self._raw.drop(self._handles[table], delete=False)
 
     def delete(self, table: str, key: bytes) -> bool:
-        """Delete a row; tell whether there was one."""
+        """Delete a row; return whether there was one."""
         return self._raw.delete(key, db=self._handles[table])
 
 

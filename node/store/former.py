@@ -77,7 +77,7 @@ def finish_replacing(store_path: Path) -> None:
 
 
 def drop_passed(store_path: Path, height: int) -> bool:
-    """Remove the database before when the one in use has passed it; tell whether it was removed."""
+    """Remove the database before when the one in use has passed it; return whether it was removed."""
     former = load_former(store_path)
     if former is None or height <= former.height:
         return False

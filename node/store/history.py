@@ -103,7 +103,7 @@ def _digest_journal(key: bytes, rows: Sequence[bytes]) -> bytes:
 
 
 def is_journal_sound(key: bytes, packed: bytes) -> bool:
-    """Tell whether the journal rows of a height are what was written. Cost: 1 us a row."""
+    """Return whether the journal rows of a height are what was written. Cost: 1 us a row."""
     try:
         rows = unpack_list(packed)
     except StructError:

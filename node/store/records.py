@@ -91,7 +91,7 @@ class TxPlace:
 
     @property
     def is_job(self) -> bool:
-        """Tell whether a job ran here."""
+        """Return whether a job ran here."""
         return self.index >= JOB_INDEX_FIRST
 
 

@@ -67,7 +67,7 @@ def append_run(txn: Txn, table: str, entry_bytes: int, height: int, entries: lis
 
 
 def is_run_sound(key: bytes, run: bytes) -> bool:
-    """Tell whether a run and its key are what was written. Cost: 1 us a KiB."""
+    """Return whether a run and its key are what was written. Cost: 1 us a KiB."""
     return _name_run(key[:8], run) == key
 
 

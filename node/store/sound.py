@@ -70,7 +70,7 @@ class Found:
 
     @property
     def is_job(self) -> bool:
-        """Tell whether this is a job's run."""
+        """Return whether this is a job's run."""
         return self.index >= JOB_INDEX_FIRST
 
 
@@ -85,7 +85,7 @@ class KnownRows:
         """Keys of the runs of the index of transactions that were looked at."""
 
     def knows(self, digest: bytes) -> bool:
-        """Tell whether a row of this digest was sound."""
+        """Return whether a row of this digest was sound."""
         return digest in self._digests
 
     def add(self, digest: bytes) -> None:

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
 from node.terms.templates import number_votes
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.types import Address
 from protocol.vm.contract import Registry
 

@@ -21,7 +21,7 @@ from node.terms.notation import (
     Words,
     YesNo,
 )
-from protocol.contracts.lending.product import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE
+from protocol.contracts.lending.product_records import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE
 from protocol.contracts.savings import records as savings
 from protocol.finance.allocation import Bucket, FutureRule
 from protocol.finance.day_count import DayCount

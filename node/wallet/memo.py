@@ -49,7 +49,7 @@ def derive_view_key(secret: SecretKey) -> SecretKey:
 
 
 def is_private(memo: bytes) -> bool:
-    """Tell whether a memo is sealed."""
+    """Return whether a memo is sealed."""
     return memo.startswith(PREFIX)
 
 

@@ -178,7 +178,7 @@ class Vault:
         return papers
 
     def has(self, commitment: bytes) -> bool:
-        """Tell whether a record can still be opened."""
+        """Return whether a record can still be opened."""
         return self._path(commitment, "key").exists()
 
     def commitments(self) -> tuple[Hash32, ...]:

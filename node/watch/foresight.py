@@ -15,7 +15,7 @@ from node.errors import OperationError
 from node.executor import Executor
 from node.keychain import OwnKeys
 from node.log import get_logger
-from protocol.contracts import REGISTRY
+from protocol.builtins import REGISTRY
 from protocol.params import UPGRADE_RETRIES_MAX
 from protocol.types import PublicKey
 from protocol.vm.contract import RETIRED

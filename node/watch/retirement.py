@@ -74,7 +74,7 @@ class Retirement:
                 self._last_epochs[validator.consensus_key] = record.number
 
     def _is_wanted(self, public_key: PublicKey, seal: Height) -> bool:
-        """Tell whether a key may be of an epoch to come."""
+        """Return whether a key may be of an epoch to come."""
         pending, ready, values = self._executor.ask_registry("pending", "ready", "parameters")
         if pending is not None and any(one[1] == public_key for one in pending[4]):
             return True

@@ -58,7 +58,7 @@ class Receipt:
 
     @property
     def is_ok(self) -> bool:
-        """Tell whether the program ran to its end."""
+        """Return whether the program ran to its end."""
         return self.code == Code.OK
 
     def encode(self) -> bytes:

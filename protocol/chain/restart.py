@@ -84,7 +84,7 @@ def compute_mark(header: Header) -> Hash32:
 
 
 def is_restart(header: Header, record: EpochRecord) -> bool:
-    """Tell whether a record restarts the chain above a header."""
+    """Return whether a record restarts the chain above a header."""
     return record.decided_by == compute_mark(header)
 
 

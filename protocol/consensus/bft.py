@@ -349,7 +349,7 @@ class Bft:
     # --- the proposer
 
     def _is_my_turn(self) -> bool:
-        """Tell whether we may still sign a proposal in this round (B6)."""
+        """Return whether we may still sign a proposal in this round (B6)."""
         return self.leader == self._own and self._promises.may_propose(self._view) and not self._is_decided
 
     def _propose_or_build(self) -> None:

@@ -36,13 +36,13 @@ class Blocks:
         return self._verdicts.get(block_id)
 
     def is_first_question(self, block_id: BlockId) -> bool:
-        """Note that execution is asked about a block, and tell whether it was not asked before."""
+        """Note that execution is asked about a block, and return whether it was not asked before."""
         is_first = block_id not in self._asked
         self._asked.add(block_id)
         return is_first
 
     def judge(self, block_id: BlockId, verdict: Verdict) -> bool:
-        """Note a verdict and tell whether the block is still of interest."""
+        """Note a verdict and return whether the block is still of interest."""
         is_known = block_id in self._kept
         if is_known:
             self._verdicts[block_id] = verdict

@@ -39,7 +39,7 @@ class Course:
         return self._proposers[(height + view) % len(self._proposers)]
 
     def is_next(self, block: Block, height: Height, parent_id: BlockId) -> bool:
-        """Tell whether a block is of this chain and epoch and follows its parent."""
+        """Return whether a block is of this chain and epoch and follows its parent."""
         header = block.header
         return (
             header.genesis_hash == self._genesis_hash

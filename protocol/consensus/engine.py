@@ -137,7 +137,7 @@ class Consensus:
 
     @property
     def is_validating(self) -> bool:
-        """Tell whether we take part in this epoch, not only follow."""
+        """Return whether we take part in this epoch, not only follow."""
         return self._engine is not None
 
     @property

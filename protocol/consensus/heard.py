@@ -44,23 +44,23 @@ class Heard:
                 self.rounds.add(vote)
 
     def is_proposer(self, proposal: Proposal) -> bool:
-        """Tell whether a proposal is of its round's proposer and of a block that may stand here."""
+        """Return whether a proposal is of its round's proposer and of a block that may stand here."""
         proposer = self._course.proposer_of(self._height, proposal.view)
         return proposal.proposer == proposer and self.is_next(proposal.block)
 
     def is_orphan(self, proposal: Proposal) -> bool:
-        """Tell whether a proposal was made early, on a block that was not decided."""
+        """Return whether a proposal was made early, on a block that was not decided."""
         is_fresh = proposal.view == 0 and proposal.valid_view is None
         parent_id = proposal.block.header.parent_id
         is_next = self._course.is_next(proposal.block, self._height, parent_id)
         return is_fresh and is_next and proposal.proposer == self._course.proposer_of(self._height, View(0))
 
     def is_next(self, block: Block) -> bool:
-        """Tell whether a block follows ours."""
+        """Return whether a block follows ours."""
         return self._course.is_next(block, self._height, self._parent_id)
 
     def is_founded(self, proposal: Proposal) -> bool:
-        """Tell whether a proposal is fresh, or carries the polka that it claims (B1)."""
+        """Return whether a proposal is fresh, or carries the polka that it claims (B1)."""
         polka = proposal.polka
         if polka is None or proposal.valid_view is None:
             return polka is None and proposal.valid_view is None
@@ -72,7 +72,7 @@ class Heard:
         )
 
     def is_ours(self, polka: Polka) -> bool:
-        """Tell whether a polka is one of this height."""
+        """Return whether a polka is one of this height."""
         return polka.height == self._height and is_polka(polka, self._course.record)
 
     def add_proposal(self, proposal: Proposal, current: View) -> bool:
@@ -97,7 +97,7 @@ class Heard:
         )
 
     def is_new(self, polka: Polka) -> bool:
-        """Tell whether no polka is known in its round."""
+        """Return whether no polka is known in its round."""
         return self.rounds.get(polka.view).polka is None
 
     def note_newest(self, polka: Polka) -> None:

@@ -71,7 +71,7 @@ class Office:
         self._heard |= 1 << sender
 
     def is_tenable(self, *, has_block: bool) -> bool:
-        """End a period (CheckQuorum) and tell whether to stay: a quorum was heard, and it agrees in time.
+        """End a period (CheckQuorum) and return whether to stay: a quorum was heard, and it agrees in time.
 
         Args:
             has_block: one of ours waits for a quorum.
@@ -94,11 +94,11 @@ class Office:
         return election
 
     def needs_decision(self, sender: int, status: Status) -> bool:
-        """Tell whether a follower that lags is to be sent a block, and note that it is."""
+        """Return whether a follower that lags is to be sent a block, and note that it is."""
         return self._note(self._served_at, sender, status, since=0)
 
     def needs_proposal(self, sender: int, status: Status) -> bool:
-        """Tell whether a follower that is idle is to be sent the proposal again, and note that it is."""
+        """Return whether a follower that is idle is to be sent the proposal again, and note that it is."""
         return self._note(self._proposed_at, sender, status, since=self._announced_at)
 
     def _note(self, sent_at: dict[int, int], sender: int, status: Status, *, since: int) -> bool:

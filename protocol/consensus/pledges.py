@@ -61,11 +61,11 @@ class Pledges:
 
     @property
     def has_accepted(self) -> bool:
-        """Tell whether we stand behind a block of the current term."""
+        """Return whether we stand behind a block of the current term."""
         return self.accepted is not None and self.accepted_term == self.term
 
     def is_worthy(self, claim: Claim) -> bool:
-        """Tell whether a candidate has at least what we have."""
+        """Return whether a candidate has at least what we have."""
         return (claim.height, claim.accepted_term) >= (self.height, self.accepted_term)
 
     def make_claim(self, *, is_pre: bool) -> Claim:

@@ -58,7 +58,7 @@ def form_polka(votes: tuple[Vote, ...]) -> Polka:
 
 
 def is_polka(polka: Polka, record: EpochRecord) -> bool:
-    """Tell whether a polka has a quorum of the record, and claims no view that was not before it."""
+    """Return whether a polka has a quorum of the record, and claims no view that was not before it."""
     votes = polka.votes
     return (
         votes.epoch == record.number
@@ -69,7 +69,7 @@ def is_polka(polka: Polka, record: EpochRecord) -> bool:
 
 
 def has_quorum(certificate: Certificate, record: EpochRecord) -> bool:
-    """Tell whether enough validators of the record, and nobody else, are named as signers."""
+    """Return whether enough validators of the record, and nobody else, are named as signers."""
     signers, n = certificate.signers, len(record.validators)
     return signers.bit_count() >= record.quorum and signers.bit_length() <= n
 

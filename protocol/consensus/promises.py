@@ -68,7 +68,7 @@ class Promises:
             self.valid = (record.polka, record.block)
 
     def may_propose(self, view: View) -> bool:
-        """Tell whether no proposal of ours is in a round or above it (B6)."""
+        """Return whether no proposal of ours is in a round or above it (B6)."""
         return self.proposed_view is None or self.proposed_view < view
 
     @property
@@ -79,12 +79,12 @@ class Promises:
         return self.locked_view, self.locked_id
 
     def may_look_ahead(self, course: Course) -> bool:
-        """Tell whether to build on what we precommitted: we propose first above it, and it is no seal."""
+        """Return whether to build on what we precommitted: we propose first above it, and it is no seal."""
         valid = self.valid
         return valid is not None and not valid[1].header.is_seal and self._is_ours_above(course)
 
     def may_propose_early(self, course: Course, parent_id: BlockId) -> bool:
-        """Tell whether we may propose on a block at the height above: we have precommitted it."""
+        """Return whether we may propose on a block at the height above: we have precommitted it."""
         return parent_id == self.locked_id and self._is_ours_above(course)
 
     def _is_ours_above(self, course: Course) -> bool:
@@ -92,7 +92,7 @@ class Promises:
         return not self.has_early and course.proposer_of(above, FIRST_VIEW) == self._own
 
     def may_prevote(self, valid_view: View | None) -> bool:
-        """Tell whether our lock allows a block whose proposal stands on a polka of a view, or on none."""
+        """Return whether our lock allows a block whose proposal stands on a polka of a view, or on none."""
         return self.locked_view is None or (valid_view is not None and valid_view >= self.locked_view)
 
     # --- what we say: each promise before the message that makes it

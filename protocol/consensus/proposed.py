@@ -45,11 +45,11 @@ class Proposed:
         return None
 
     def is_checking(self, term: View) -> bool:
-        """Tell whether a proposal of a term is under execution."""
+        """Return whether a proposal of a term is under execution."""
         return self.checking is not None and self.checking.view == term
 
     def take_up(self, proposal: Proposal) -> bool:
-        """Have a proposal executed instead of one of an earlier term; tell whether that is to be asked for.
+        """Have a proposal executed instead of one of an earlier term; return whether that is to be asked for.
 
         The same block is executed once, whoever proposes it again.
         """

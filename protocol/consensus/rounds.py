@@ -31,7 +31,7 @@ VIEWS_BEHIND_MAX: Final = 8
 
 
 def is_well_formed(vote: Vote) -> bool:
-    """Tell whether a vote says something that BFT knows: only a prevote for a block stands on a polka."""
+    """Return whether a vote says something that BFT knows: only a prevote for a block stands on a polka."""
     if vote.kind is VoteKind.PRECOMMIT:
         return vote.valid_view is None
     is_founded = vote.valid_view is None or (vote.block_id is not None and vote.valid_view < vote.view)
@@ -127,7 +127,7 @@ class Rounds:
         found.polka = found.polka or polka
 
     def has_quorum(self, view: View, kind: VoteKind) -> bool:
-        """Tell whether a quorum voted in a round, for whatever, or went on to later ones."""
+        """Return whether a quorum voted in a round, for whatever, or went on to later ones."""
         found = self.get(view)
         voters = (found.prevotes if kind is VoteKind.PREVOTE else found.precommits).keys()
         if len(voters) >= self._quorum:
@@ -136,11 +136,11 @@ class Rounds:
         return len(voters | gone) >= self._quorum
 
     def is_void(self, view: View) -> bool:
-        """Tell whether a quorum precommitted nil, so that the round can decide nothing."""
+        """Return whether a quorum precommitted nil, so that the round can decide nothing."""
         return sum(vote.block_id is None for vote in self.get(view).precommits.values()) >= self._quorum
 
     def is_hopeless(self, view: View) -> bool:
-        """Tell whether the prevotes that are still to come can make no polka for any block (B8)."""
+        """Return whether the prevotes that are still to come can make no polka for any block (B8)."""
         prevotes = self.get(view).prevotes.values()
         counts: dict[tuple[BlockId, View | None], int] = {}
         for vote in prevotes:
@@ -156,7 +156,7 @@ class Rounds:
 
 
 def is_near(view: View, current: View) -> bool:
-    """Tell whether votes and proposals of a round are kept (B5)."""
+    """Return whether votes and proposals of a round are kept (B5)."""
     return current - VIEWS_BEHIND_MAX <= view <= current + VIEWS_AHEAD_MAX
 
 

@@ -25,7 +25,7 @@ class Timers:
         return SetTimer(key, delay_ms)
 
     def end(self, key: TimerKey) -> bool:
-        """Tell whether a timer that ran out is the newest of its kind; once."""
+        """Return whether a timer that ran out is the newest of its kind; once."""
         if self._newest.get(key.kind) != key:
             return False
         del self._newest[key.kind]

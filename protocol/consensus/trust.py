@@ -26,17 +26,17 @@ class Trust:
         self._proof = election
 
     def is_proven(self, term: View, leader: int) -> bool:
-        """Tell whether a validator was elected in a term."""
+        """Return whether a validator was elected in a term."""
         proof = self._proof
         return proof is not None and (proof.claim.term, proof.claim.candidate) == (term, leader)
 
     def is_backed(self, height: Height, block_id: BlockId) -> bool:
-        """Tell whether the leader was elected with this block: then a majority may stand behind it."""
+        """Return whether the leader was elected with this block: then a majority may stand behind it."""
         proof = self._proof
         return proof is not None and (proof.claim.height, proof.claim.accepted_id) == (height, block_id)
 
     def is_broken(self, height: Height, block_id: BlockId) -> bool:
-        """Tell whether the leader was elected with another block than this one."""
+        """Return whether the leader was elected with another block than this one."""
         proof = self._proof
         has_block = proof is not None and proof.claim.height == height and proof.claim.accepted_id is not None
         return has_block and not self.is_backed(height, block_id)
@@ -46,11 +46,11 @@ class Trust:
         self._refused_term = term
 
     def is_refused(self, term: View) -> bool:
-        """Tell whether the leader of a term was refused."""
+        """Return whether the leader of a term was refused."""
         return term == self._refused_term
 
     def doubt(self, term: View) -> bool:
-        """Have no patience with a leader at this height; tell whether that is new."""
+        """Have no patience with a leader at this height; return whether that is new."""
         is_new = self._doubted_term != term
         self._doubted_term = term
         return is_new
@@ -60,5 +60,5 @@ class Trust:
         self._doubted_term = NO_TERM
 
     def has_patience(self, term: View) -> bool:
-        """Tell whether the leader's signs of life keep us from an election."""
+        """Return whether the leader's signs of life keep us from an election."""
         return term not in (self._refused_term, self._doubted_term)

@@ -82,14 +82,14 @@ class GrantSet:
         self._grants: dict[int, Grant] = {}
 
     def add(self, grant: Grant) -> bool:
-        """Count a grant of exactly this claim and tell whether a quorum has granted."""
+        """Count a grant of exactly this claim and return whether a quorum has granted."""
         if grant.claim == self.claim:
             self._grants[grant.voter] = grant
         return self.is_won
 
     @property
     def is_won(self) -> bool:
-        """Tell whether a quorum has granted."""
+        """Return whether a quorum has granted."""
         return len(self._grants) >= self._quorum
 
     def elect(self) -> Election:
@@ -102,7 +102,7 @@ class GrantSet:
 
 
 def is_elected(election: Election, record: EpochRecord) -> bool:
-    """Tell whether an election has a quorum of the record; its signatures are verified elsewhere."""
+    """Return whether an election has a quorum of the record; its signatures are verified elsewhere."""
     claim = election.claim
     signers = election.signer_indexes()
     return (
@@ -115,7 +115,7 @@ def is_elected(election: Election, record: EpochRecord) -> bool:
 
 
 def is_decision(decided: Decided, record: EpochRecord) -> bool:
-    """Tell whether a certificate commits its block by the rule of the record.
+    """Return whether a certificate commits its block by the rule of the record.
 
     Its signatures are verified elsewhere: `messages.list_signature_checks` here, `check_certificate` for
     those who have nobody to do it for them.

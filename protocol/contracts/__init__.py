@@ -1,55 +1,13 @@
-"""The builtin contracts. To add one, write its module and add its line here.
+"""The builtin contracts, one module or package each. `protocol/builtins.py` lists them."""
 
-A contract calls lower layers only (docs/internals/ledger.md#d17).
-"""
+from typing import TYPE_CHECKING
 
-from typing import Final
+if not TYPE_CHECKING:  # or the type checker would accept any name of this package
 
-from protocol.contracts import auth, documents, grants, multisig, recovery, sched
-from protocol.contracts.assets import contract as assets
-from protocol.contracts.credit import contract as credit
-from protocol.contracts.ledger import contract as ledger
-from protocol.contracts.lending import contract as lending
-from protocol.contracts.members import contract as members
-from protocol.contracts.registry import contract as registry
-from protocol.contracts.registry.pauses import paused_until
-from protocol.contracts.retirement import find_holding
-from protocol.contracts.savings import contract as savings
-from protocol.contracts.security import contract as security
-from protocol.contracts.shares import contract as shares
-from protocol.contracts.treasury import contract as treasury
-from protocol.contracts.voting import contract as voting
-from protocol.vm.contract import Contract, Registry, Versions
+    def __getattr__(name: str) -> object:
+        """Return `BUILTINS` or `REGISTRY`, which released programs import from here; load them on use."""
+        if name not in ("BUILTINS", "REGISTRY"):
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        from protocol import builtins
 
-BUILTINS: Final[tuple[Contract, ...]] = (
-    ledger.CONTRACT,
-    auth.CONTRACT,
-    sched.CONTRACT,
-    registry.CONTRACT,
-    grants.CONTRACT,
-    assets.CONTRACT,
-    members.CONTRACT,
-    multisig.CONTRACT,
-    recovery.CONTRACT,
-    shares.CONTRACT,
-    treasury.CONTRACT,
-    voting.CONTRACT,
-    savings.CONTRACT,
-    security.CONTRACT,
-    credit.CONTRACT,
-    lending.CONTRACT,
-    documents.CONTRACT,
-)
-
-LATER_VERSIONS: Final[tuple[Contract, ...]] = (
-    auth.VERSION_2,
-    voting.VERSION_2,
-    shares.VERSION_2,
-    savings.VERSION_2,
-    lending.VERSION_2,
-)
-"""Oldest first. A chain runs one when its founding document pins it, or once it has decided it."""
-
-NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))
-
-REGISTRY: Final = Registry(BUILTINS, auth.has_role, grants, paused_until, LATER_VERSIONS, find_holding)
+        return getattr(builtins, name)

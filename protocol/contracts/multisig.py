@@ -248,7 +248,8 @@ def _match_rule(view: View, account: Address, template: Template) -> tuple[Under
 def is_signer_of(
     registry: Registry, view: View, account: Address, address: Address, pending: int = 0
 ) -> bool:
-    """Tell whether the policy of an account names somebody, or the rule under which a program of it waits."""
+    """Return whether the policy of an account names somebody, or the rule under which a program of it
+    waits."""
     rule = _find_rule(view, pending, account)
     trees = (auth.find_policy(view, account), None if rule is None else policies.read_policy(rule[3]))
     return any(tree is not None and _is_signer(registry, view, tree, address) for tree in trees)

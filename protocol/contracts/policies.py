@@ -147,7 +147,7 @@ def list_keys(policy: Policy) -> tuple[PublicKey, ...]:
 
 
 def is_met(policy: Policy, keys: Set[bytes], accounts: Set[Address], has_role: Callable[[str], bool]) -> bool:
-    """Tell whether a policy is met.
+    """Return whether a policy is met.
 
     Args:
         keys: that signed for this account.

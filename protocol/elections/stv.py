@@ -238,7 +238,7 @@ class Counting:
         return Count(self._quota, tuple(self._elected), tuple(self._stages))
 
     def _is_over(self) -> bool:
-        """Fill the last seats when no count is needed for it (rule 51), and tell whether all is done."""
+        """Fill the last seats when no count is needed for it (rule 51), and return whether all is done."""
         left = [c for c, is_in in enumerate(self._continuing) if is_in]
         vacancies = self._seats - len(self._elected)
         if 0 < len(left) <= vacancies:

@@ -64,12 +64,12 @@ def find_effective_rate(flows: Sequence[Flow]) -> int | None:
 
 
 def is_actuarial_rate(flows: Sequence[Flow], rate_ppm: int, periods_a_year: tuple[int, int]) -> bool:
-    """Tell whether a disclosed rate is right within `TOLERANCE_PPM`, by the change of sign around it."""
+    """Return whether a disclosed rate is right within `TOLERANCE_PPM`, by the change of sign around it."""
     return _changes_sign(lambda rate: _value_actuarial(flows, rate, periods_a_year), rate_ppm)
 
 
 def is_effective_rate(flows: Sequence[Flow], rate_ppm: int) -> bool:
-    """Tell whether a disclosed rate is right within `TOLERANCE_PPM`, by the change of sign around it."""
+    """Return whether a disclosed rate is right within `TOLERANCE_PPM`, by the change of sign around it."""
     return _changes_sign(lambda rate: _value_effective(flows, rate), rate_ppm)
 
 

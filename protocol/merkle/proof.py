@@ -112,7 +112,7 @@ class ListProof:
 
 
 def verify_state(root: bytes, key: bytes, value: bytes | None, proof: StateProof) -> bool:
-    """Tell whether the state under a root holds exactly this value at a key; None: the key is absent.
+    """Return whether the state under a root holds exactly this value at a key; None: the key is absent.
 
     Never raises, whatever the bytes: wrong sizes are simply no proof. Cost: about 5 us.
     """
@@ -241,7 +241,8 @@ def prove_item(leaves: Sequence[bytes], index: int) -> ListProof:
 
 
 def verify_item(root: bytes, size: int, index: int, leaf: bytes, proof: ListProof) -> bool:
-    """Tell whether item `index` of the list of `size` items under a root is `leaf`. Never raises on bad data.
+    """Return whether item `index` of the list of `size` items under a root is `leaf`. Never raises on bad
+    data.
 
     Source: RFC 9162, 2.1.3.2 (the algorithm for the tree of RFC 6962).
     """

@@ -186,7 +186,7 @@ class Ctx(QueryCtx):
     # --- money
 
     def open(self, asset: int, sub: int = 0) -> bool:
-        """Open an own account unless it exists; tell whether it is new."""
+        """Open an own account unless it exists; return whether it is new."""
         return open_account(self._view, account_key(self._address, ESCROW, _typed(ASSET, asset), _sub(sub)))
 
     def collect(self, owner: Address, asset: int, amount: int, sub: int = 0, ref: bytes = b"") -> int:

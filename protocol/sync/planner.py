@@ -258,7 +258,7 @@ class SyncPlanner:
 
     @property
     def is_stranded(self) -> bool:
-        """Tell whether peers are ahead of us and none has the block that we need next."""
+        """Return whether peers are ahead of us and none has the block that we need next."""
         ahead = [peer for peer in self._peers.values() if peer.height > self._checked]
         return bool(ahead) and self.target == self._checked
 
@@ -370,7 +370,7 @@ class SyncPlanner:
             self._out.append(ApplyRun(tuple(run)))
 
     def _claims_epoch(self, block: Block) -> bool:
-        """Tell whether a block goes on from ours in a next epoch, though ours has not been sealed."""
+        """Return whether a block goes on from ours in a next epoch, though ours has not been sealed."""
         header = block.header
         is_next = (header.genesis_hash, header.parent_id) == (self._genesis_hash, self._block_id)
         return is_next and header.epoch == self._record.number + 1

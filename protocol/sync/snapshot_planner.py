@@ -207,7 +207,7 @@ class SnapshotPlanner:
 
     @property
     def is_alone(self) -> bool:
-        """Tell whether there is nobody to ask."""
+        """Return whether there is nobody to ask."""
         return not self._peers
 
     def step(self, event: SnapshotInput) -> list[SnapshotEffect]:

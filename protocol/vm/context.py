@@ -192,7 +192,7 @@ class Context:
         self._spent: dict[int, int] | None = None
 
     def may_debit(self, owner: bytes) -> bool:
-        """Tell whether this call has authority over an owner's money."""
+        """Return whether this call has authority over an owner's money."""
         if owner == self.actor or self.environment.system == "gov" or owner == self.contract.address:
             return True
         return any(owner == take.owner for take in self.takes)
@@ -348,7 +348,7 @@ def _check_capability(context: Context, method: Method) -> None:
 
 
 def _check_role(context: Context, actor: Address, role: str) -> bool:
-    """Tell whether an actor may act in a role.
+    """Return whether an actor may act in a role.
 
     Raises:
         CallFailed: ROLE when he could, had the program waited.

@@ -2,7 +2,7 @@
 derive.
 
 JSON-RPC queries, command line and reference documentation come from these objects, so a contract is one
-module and one line in `contracts/__init__.py`. This file does not run anything (`vm/execute.py`).
+module and one line in `protocol/builtins.py`. This file does not run anything (`vm/execute.py`).
 
 *Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
 """
@@ -331,7 +331,7 @@ class Registry:
         return known.get(version)
 
     def has(self, contract: int, version: int, fingerprint: Hash32) -> bool:
-        """Tell whether this software has the very version that was decided."""
+        """Return whether this software has the very version that was decided."""
         found = self.find(contract, version)
         if found is None:
             return False

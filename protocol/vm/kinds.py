@@ -42,11 +42,11 @@ class Integer:
         return 1 if self.low >= 0 and self.high < 128 else INTEGER_BYTES
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         return type(value) is int and self.low <= value <= self.high
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         return isinstance(other, Integer) and self.low <= other.low and other.high <= self.high
 
 
@@ -64,11 +64,11 @@ class Data:
         return self.high + 3
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         return type(value) is bytes and self.low <= len(value) <= self.high
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         return isinstance(other, Data) and self.low <= other.low and other.high <= self.high
 
 
@@ -85,11 +85,11 @@ class Text:
         return self.high + 3
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         return type(value) is str and is_text(value, self.high)
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         return isinstance(other, Text) and other.high <= self.high
 
 
@@ -101,11 +101,11 @@ class Flag:
     size_bytes_max: int = 1
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         return type(value) is bool
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         return isinstance(other, Flag)
 
 
@@ -126,11 +126,11 @@ class Maybe:
         return self.kind.size_bytes_max
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         return value is None or self.kind.holds(value)
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         return self.kind.accepts(other.kind if isinstance(other, Maybe) else other)
 
 
@@ -153,14 +153,14 @@ class Many:
         return 3 + self.high * self.kind.size_bytes_max
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         if type(value) is not tuple or not self.low <= len(value) <= self.high:
             return False
         holds = self.kind.holds
         return all(holds(item) for item in value)
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         if not isinstance(other, Many) or other.low < self.low or other.high > self.high:
             return False
         return self.kind.accepts(other.kind)
@@ -192,13 +192,13 @@ class Fields:
         return 3 + sum([f.kind.size_bytes_max for f in self.fields])
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         if type(value) is not tuple or len(value) != len(self.fields):
             return False
         return all(f.kind.holds(item) for f, item in zip(self.fields, value, strict=True))
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         if not isinstance(other, Fields) or len(other.fields) != len(self.fields):
             return False
         return all(f.kind.accepts(g.kind) for f, g in zip(self.fields, other.fields, strict=True))
@@ -212,11 +212,11 @@ class Anything:
     size_bytes_max: int
 
     def holds(self, value: Value) -> bool:
-        """Tell whether a value is of this kind."""
+        """Return whether a value is of this kind."""
         return True
 
     def accepts(self, other: Kind) -> bool:
-        """Tell whether every value of another kind is of this one."""
+        """Return whether every value of another kind is of this one."""
         return isinstance(other, Anything) and other.name == self.name
 
 

@@ -5,7 +5,7 @@ Alice stands for the first loan of Dan, Bob has offered to; the papers behind hi
 
 from protocol.codec import Value
 from protocol.contracts.credit.records import ASSESSOR, DEFAULT_BANDS
-from protocol.contracts.security import doors
+from protocol.contracts.security import api
 from protocol.contracts.security.records import PAPER, VALUER
 from protocol.vm.program import literal
 from tests.bench.gas_cases import Case
@@ -30,13 +30,13 @@ def found_security(hall: Assembly) -> None:
     accounts = [int(str(hall.do(who, save(3, who, 1, 100))[0])) for who in (ALICE, BOB)]
     with hall.door() as ctx:
         for loan in (1, 2):
-            doors.register(ctx, loan, hall.numbers[DAN], COOP, 5)
+            api.register(ctx, loan, hall.numbers[DAN], COOP, 5)
     hall.do(ALICE, offer(ALICE, accounts[0], 10, 1))
     hall.do(DAN, call(7, DAN, 1, COOP, 10), call(8, DAN, 2, HASH))
     hall.do(BOARD2, worth(2, 1, 20))
     with hall.door() as ctx:
-        doors.bind(ctx, 1, 5)
-        doors.auction(ctx, 2, 15)
+        api.bind(ctx, 1, 5)
+        api.auction(ctx, 2, 15)
     hall.do(BOB, offer(BOB, accounts[1], 10, 1))
 
 

@@ -21,12 +21,13 @@ from node.mempool import Mempool
 from node.store.store import Store
 from node.wire import decode_batch, encode_batch, split
 from protocol import crypto
+from protocol.builtins import REGISTRY
 from protocol.chain.block import decode_block
 from protocol.chain.certificate import Vote, VoteKind, certify
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import assemble, compute_tx_id, decode_signed, make_signature
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
-from protocol.contracts import REGISTRY, auth
+from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.policies import address_of_key
 from protocol.merkle.tree import StateTree

@@ -14,10 +14,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
+from protocol.builtins import REGISTRY
 from protocol.chain.order import check_order, order_transactions
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import encode
-from protocol.contracts import REGISTRY, auth
+from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.contracts.ledger.contract import CONTRACT as LEDGER_CONTRACT
 from protocol.transition import check_admission, execute_block

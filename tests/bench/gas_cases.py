@@ -8,9 +8,10 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from protocol import crypto
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value, encode
-from protocol.contracts import BUILTINS, REGISTRY, sched
+from protocol.contracts import sched
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.conduct import CONVICTIONS
 from protocol.contracts.ledger.accounts import CUSTODY, MEMBER_FREE

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from protocol.codec import Value
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.enforcing import charge_off
-from protocol.contracts.security import doors
+from protocol.contracts.lending.collection import charge_off
+from protocol.contracts.security import api
 from protocol.contracts.security.records import get_case, put_case
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
@@ -61,9 +61,9 @@ def _found_losses(hall: Assembly) -> None:
     hall.do(CAROL, accept(hall, CAROL, loss))
     with hall.door() as below:
         ctx = below.enter(l.ID)
-        doors.auction(ctx, loss, 100)
+        api.auction(ctx, loss, 100)
         charge_off(ctx, loss)
-        doors.mark_late(ctx, loss, False)  # she stands for others in the cases of security
+        api.mark_late(ctx, loss, False)  # she stands for others in the cases of security
     hall.do(BOB, secure(12, BOB, loss, 1, 500))
 
 

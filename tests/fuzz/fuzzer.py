@@ -32,6 +32,7 @@ from node.wire import (
 )
 from protocol import codec, crypto
 from protocol.admission import ChainRules
+from protocol.builtins import REGISTRY
 from protocol.chain.block import decode_block
 from protocol.chain.certificate import decode_certificate
 from protocol.chain.genesis import decode_genesis
@@ -41,7 +42,6 @@ from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.consensus.messages import decode_message as decode_consensus
 from protocol.consensus.messages import list_signature_checks
 from protocol.consensus.safety import decode_safety
-from protocol.contracts import REGISTRY
 from protocol.errors import Rejected
 from protocol.sync.messages import decode_sync
 from protocol.sync.snapshot_messages import decode_snapshot_message

@@ -155,7 +155,7 @@ class Cluster:
         self.paused.discard(at)
 
     def is_up(self, at: int) -> bool:
-        """Tell whether a daemon was started and not ended by us."""
+        """Return whether a daemon was started and not ended by us."""
         return self._daemons[at] is not None
 
     def processes(self) -> list[tuple[str, int]]:
@@ -237,7 +237,7 @@ class Cluster:
         return found[0]
 
     def is_following(self, at: int) -> bool:
-        """Tell whether a daemon follows the chain and knows a leader."""
+        """Return whether a daemon follows the chain and knows a leader."""
         status = self.status(at)
         return status is not None and status.ready
 

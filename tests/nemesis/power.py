@@ -268,7 +268,7 @@ def _check_safety(cluster: Cluster, at: int, signed: Iterable[Signed]) -> Iterat
 
 
 def _is_known(record: SafetyRecord | None, signed: Signed) -> bool:
-    """Tell whether a record of the height of a signature knows it, or something later."""
+    """Return whether a record of the height of a signature knows it, or something later."""
     kind, view = signed.place.kind, signed.place.view
     if record is None or (record.epoch, record.height) < (signed.place.epoch, signed.place.height):
         return kind is SignKind.PROPOSAL

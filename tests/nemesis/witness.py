@@ -99,7 +99,7 @@ def _see(cluster: Cluster, at: int, bank: Bank, to_prove: Sequence[Payment]) -> 
 
 
 def _is_act(cluster: Cluster, at: int, tx_id: str) -> bool:
-    """Tell whether a transaction calls nothing but the registry."""
+    """Return whether a transaction calls nothing but the registry."""
     found = cluster.store(at).transaction(bytes.fromhex(tx_id[2:]))
     if found is None:
         return False

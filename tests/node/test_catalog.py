@@ -19,7 +19,7 @@ from node.catalog import (
     fill,
     label_of,
 )
-from protocol.contracts import BUILTINS, LATER_VERSIONS
+from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.errors import USER_ASSERT_BASE, Code
 from protocol.vm.contract import Contract
 

@@ -66,7 +66,7 @@ def is_sentence(text: str) -> bool:
 
 
 def is_chinese(text: str) -> bool:
-    """Tell whether a sentence was said in Chinese, and not just its joints; commands stay as they are."""
+    """Return whether a sentence was said in Chinese, and not just its joints; commands stay as they are."""
     return HAN.search(text) is not None and ENGLISH.search(COMMAND.sub("", text)) is None
 
 

@@ -13,9 +13,10 @@ from itertools import pairwise
 from random import Random
 from typing import Any, Final
 
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.codec import Value, encode
-from protocol.contracts import NEWEST, REGISTRY, auth
+from protocol.contracts import auth
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.crypto import sha256
 from protocol.types import Address, Gas, Seconds, Signature

@@ -4,12 +4,12 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from protocol import crypto
+from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.upgrades import get_versions, put_in_force
 from protocol.crypto import SecretKey

@@ -11,10 +11,11 @@ from random import Random
 from typing import Final
 
 from protocol import crypto
+from protocol.builtins import LATER_VERSIONS, REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.codec import decode
-from protocol.contracts import LATER_VERSIONS, REGISTRY, sched
+from protocol.contracts import sched
 from protocol.contracts.ledger import accounts as ledger
 from protocol.errors import Rejected
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX, STATE_VALUE_BYTES_MAX

@@ -10,10 +10,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol import crypto
+from protocol.builtins import REGISTRY
 from protocol.chain.order import order_transactions
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, decode
-from protocol.contracts import REGISTRY, auth
+from protocol.contracts import auth
 from protocol.contracts.ledger import accounts as ledger
 from protocol.errors import Rejected
 from protocol.params import AMOUNT_MAX

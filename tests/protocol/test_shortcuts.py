@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from protocol import transition
+from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, decode_own, encode
-from protocol.contracts import REGISTRY
 from protocol.contracts.assets import records
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, account_key
 from protocol.contracts.ledger.months import BOOK

@@ -8,10 +8,11 @@ takes all steps again from genesis. `drawn_programs.py` says what is drawn, `tow
 from dataclasses import dataclass, replace
 from unittest.mock import patch
 
+from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value, encode
-from protocol.contracts import REGISTRY, auth, sched
+from protocol.contracts import auth, sched
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.conduct import CONVICTIONS
 from protocol.contracts.ledger.accounts import CUSTODY

@@ -16,7 +16,7 @@ from typing import Any
 
 
 def contracts() -> dict[str, Any]:
-    from protocol.contracts import BUILTINS
+    from protocol.builtins import BUILTINS
 
     found: dict[str, Any] = {}
     for contract in BUILTINS:
@@ -51,7 +51,7 @@ def contracts() -> dict[str, Any]:
 def openrpc() -> dict[str, Any]:
     from node.rpc.methods.table import build_methods
     from node.rpc.openrpc import describe
-    from protocol.contracts import REGISTRY
+    from protocol.builtins import REGISTRY
 
     document = describe(build_methods(REGISTRY))
     found: dict[str, Any] = {}

@@ -19,8 +19,8 @@ from node.cluster.village import NAMES, call
 from node.store.opening import found_store
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
+from protocol.builtins import NEWEST
 from protocol.codec import Value
-from protocol.contracts import NEWEST
 from protocol.contracts.savings.records import ID as SAVINGS
 from protocol.contracts.voting.records import YES
 from protocol.money import SECONDS_PER_DAY

@@ -70,7 +70,7 @@ class Disk:
         del self.chain[place:]
 
     def holds(self, vote: Vote) -> bool:
-        """Tell whether the body that a vote is for is durable, or one with a newer polka (W3)."""
+        """Return whether the body that a vote is for is durable, or one with a newer polka (W3)."""
         safety = self.safety
         match safety:
             case RaftSafety():

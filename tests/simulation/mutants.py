@@ -31,7 +31,7 @@ CHECK_SECONDS_MAX = 120
 
 
 def run_check(folder: Path, *checks: str) -> bool:
-    """Run tests, or one simulation, in a copy and tell whether they passed."""
+    """Run tests, or one simulation, in a copy and return whether they passed."""
     is_simulated = checks[0].startswith("sim ")
     if is_simulated:
         _, engine, seeds = checks[0].split()
@@ -75,7 +75,7 @@ def plant(folder: Path, mutant: Mutant) -> str:
 
 
 def is_caught(mutant: Mutant, folders: "SimpleQueue[Path]") -> bool:
-    """Plant a mutant in a copy that nobody uses and tell whether its check fails."""
+    """Plant a mutant in a copy that nobody uses and return whether its check fails."""
     folder = folders.get()
     text = plant(folder, mutant)
     try:

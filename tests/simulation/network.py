@@ -78,7 +78,7 @@ class Network:
         self.is_calm = True
 
     def is_cut(self, one: int, other: int) -> bool:
-        """Tell whether two nodes cannot talk."""
+        """Return whether two nodes cannot talk."""
         links = {(one, other), (other, one)}
         return any(links & pairs for pairs in self._blocked.values())
 

@@ -160,7 +160,7 @@ class Oracle:
             self._on_proposal(message)
 
     def would_sign(self, node: int, message: Message) -> bool:
-        """Tell whether the double-sign guard of a node that forgot what it promised lets a message go."""
+        """Return whether the double-sign guard of a node that forgot what it promised lets a message go."""
         self._forgetful.add(node)
         if isinstance(message, VoteRequest | Grant) and message.claim.is_pre:
             return True
@@ -252,7 +252,7 @@ class Oracle:
                 )
 
     def _is_backed(self, vote: Vote) -> bool:
-        """Tell whether a quorum may stand behind a block: a polka, or the claim of an elected leader."""
+        """Return whether a quorum may stand behind a block: a polka, or the claim of an elected leader."""
         if vote.kind is VoteKind.ACK:
             return (vote.epoch, vote.view, vote.block_id) in self._claimed
         return vote.kind is VoteKind.PRECOMMIT or vote.valid_view is not None

@@ -91,7 +91,7 @@ AROUND = (
     ),
     Mutant(
         "epoch-of-members-cancelled-by-the-council",
-        "protocol/contracts/registry/doors.py",
+        "protocol/contracts/registry/authority.py",
         "if decided_by_members and not is_by_members(ctx):",
         "if False:",
         T_REACH + "test_no_council_cancels_what_members_decided",

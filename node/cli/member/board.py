@@ -22,8 +22,8 @@ from node.files import write_whole
 from node.rpc.amounts import format_amount
 from node.typed_input import find_name, read_json_file, read_name
 from protocol import crypto
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.policies import compute_address, read_policy
 from protocol.errors import Rejected
 from protocol.params import POLICY_LEAVES_MAX

@@ -104,7 +104,7 @@ class MemberHome:
         self._write(self.path / CONNECTION_FILE, msgspec.json.encode(connection))
 
     def is_connected(self) -> bool:
-        """Tell whether a chain is pinned."""
+        """Return whether a chain is pinned."""
         return (self.path / "genesis.bin").exists()
 
     def _write(self, file: Path, data: bytes) -> None:
@@ -357,7 +357,7 @@ def shorten(address: str) -> str:
 
 
 def is_address(text: str) -> bool:
-    """Tell whether a text is an address, whatever its case and spaces."""
+    """Return whether a text is an address, whatever its case and spaces."""
     try:
         parse_address(fold_name(text).replace(" ", ""))
     except Rejected:

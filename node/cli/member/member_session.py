@@ -14,7 +14,7 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
 from node.rpc.sign_in import sign_proof
 from node.vocabulary import reword
-from protocol.contracts import NEWEST, REGISTRY
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 from protocol.vm.contract import Registry
@@ -163,7 +163,7 @@ def known_contracts() -> Registry:
 
 
 def is_chinese() -> bool:
-    """Tell whether the member reads Chinese."""
+    """Return whether the member reads Chinese."""
     return session.terminal.language == "zh"
 
 

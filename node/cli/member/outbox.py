@@ -71,7 +71,7 @@ class Unanswered:
         return format_tx_id(self.signed.id)
 
     def is_like(self, actors: tuple[Address, ...], calls: tuple[Value, ...], command: str) -> bool:
-        """Tell whether another one would do the same: by its calls, memos aside, or by the words typed.
+        """Return whether another one would do the same: by its calls, memos aside, or by the words typed.
 
         The same words give other arguments where they say `+30d`, or "all that I owe".
         """

@@ -28,7 +28,7 @@ def list_policy_keys(policy: Any) -> tuple[PublicKey, ...]:
 
 
 def is_signer(name: str, address: Address, policy: Any) -> bool:
-    """Tell whether a key of this folder stands in the policy of an account; None is its first one."""
+    """Return whether a key of this folder stands in the policy of an account; None is its first one."""
     key = session.home.keyring.entry(name).public_key
     return address_of_key(key) == address if policy is None else key in list_policy_keys(policy)
 
@@ -47,7 +47,7 @@ def ask_is_signer(client: RpcClient, name: str, address: Address) -> bool:
 
 
 def is_unused(client: RpcClient, name: str) -> bool:
-    """Tell whether a key of this folder acts for no account yet."""
+    """Return whether a key of this folder acts for no account yet."""
     address = session.home.write_address(session.home.account_of(name))
     return not client.call("member_getPayee", address=address)["isOpen"]
 

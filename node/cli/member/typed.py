@@ -37,8 +37,8 @@ from node.typed_input import (
     straighten,
 )
 from protocol import codec
+from protocol.builtins import NEWEST
 from protocol.codec import Value
-from protocol.contracts import NEWEST
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Rejected
 from protocol.money import SECONDS_PER_DAY
@@ -259,7 +259,7 @@ class Words:
         return self.usual_asset or next(iter(assets.values()))
 
     def has_currencies(self) -> bool:
-        """Tell whether the co-op has more than one asset."""
+        """Return whether the co-op has more than one asset."""
         return len(self._all_assets()) > 1
 
     def find_currency(self, fields: Sequence[Field], values: dict[str, Any]) -> int | None:
@@ -311,7 +311,7 @@ class Words:
 
 
 def _is_day(text: str) -> bool:
-    """Tell whether a text names a day, and no time of it."""
+    """Return whether a text names a day, and no time of it."""
     try:
         read_date(text, datetime.date.today())
     except BadInput:

@@ -145,7 +145,7 @@ def decide(
 
 
 def _is_return(answer: dict[str, Any], engine: str) -> bool:
-    """Tell whether a change leads from BFT back to Raft, which has a door of its own."""
+    """Return whether a change leads from BFT back to Raft, which has a door of its own."""
     return bool(answer["epoch"]["protocol"] == "bft") and engine == "raft"
 
 

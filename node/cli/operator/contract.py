@@ -169,7 +169,7 @@ def contract_installed(number: int, version: int, /) -> None:
 def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:
     """List what a chain can decide to run, each with its package; empty: it comes with this program."""
     from node.plugin.loading import find_installed, load
-    from protocol.contracts import LATER_VERSIONS
+    from protocol.builtins import LATER_VERSIONS
 
     of_plugins = [(one, source.package) for source in map(find_installed, plugins) for one in load(source)]
     return [*[(one, "") for one in LATER_VERSIONS], *of_plugins]

@@ -10,7 +10,7 @@ from node.rpc.dispatch import Method
 from node.rpc.forms import Form
 from node.rpc.methods.params import AddressParam, At, Params
 from node.rpc.service import Call
-from protocol.contracts.credit.doors import collect_facts
+from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.credit.parts import compute_parts, compute_score, count_facts
 from protocol.money import compute_day
 from protocol.types import Seconds

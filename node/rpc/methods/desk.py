@@ -24,8 +24,8 @@ from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, read_account_key
 from protocol.contracts.ledger.holds import get_hold
-from protocol.contracts.lending.deciding import is_for_members
-from protocol.contracts.lending.product import get_product
+from protocol.contracts.lending.decisions import is_for_members
+from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPLIED, APPROVALS, LOANS, get_loan
 from protocol.contracts.members.records import (
     APPLICANT,

@@ -31,10 +31,11 @@ from node.rpc.service import Call
 from node.rpc.values import camel, plain_json, to_hex
 from protocol import codec
 from protocol.addresses import format_address, format_tx_id, parse_address
+from protocol.builtins import NEWEST
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import Value
-from protocol.contracts import NEWEST, auth, sched
+from protocol.contracts import auth, sched
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.vm.contract import Capability, Owner, Role, Signed, System

@@ -20,14 +20,14 @@ from node.rpc.methods.params import AddressParam, At, Params
 from node.rpc.service import Call
 from node.rpc.values import read_address, to_hex
 from protocol.addresses import format_address
-from protocol.contracts import REGISTRY
-from protocol.contracts.credit.doors import get_table, limit
-from protocol.contracts.lending.applying import apply as apply_for
-from protocol.contracts.lending.applying import check_range
-from protocol.contracts.lending.deciding import decide, is_secured
-from protocol.contracts.lending.lapsing import is_lapsed
+from protocol.builtins import REGISTRY
+from protocol.contracts.credit.api import get_table, limit
+from protocol.contracts.lending.applications import apply as apply_for
+from protocol.contracts.lending.applications import check_range
+from protocol.contracts.lending.decisions import decide, is_secured
+from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.posting import open_book
-from protocol.contracts.lending.product import Product, get_product
+from protocol.contracts.lending.product_records import Product, get_product
 from protocol.contracts.lending.records import (
     APPLIED,
     APPROVED,

@@ -14,6 +14,6 @@ A frozen balance still receives.
 
 *Source*: docs/internals/ledger.md#assets.
 
-Read `records.py`, `issue.py`, `cash.py`, `custody.py`, `payments.py`, `escrow.py`, `orders.py` and
+Read `records.py`, `issue.py`, `cash.py`, `custody.py`, `payments.py`, `escrow.py`, `freezes.py` and
 `contract.py`.
 """

@@ -3,7 +3,7 @@
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.assets import cash, custody, escrow, issue, orders, payments
+from protocol.contracts.assets import cash, custody, escrow, freezes, issue, payments
 from protocol.contracts.assets.records import (
     ACTIVE,
     ASSET_FIELDS,
@@ -368,17 +368,17 @@ _ORDERS: Final = (
         BOOL,
         (Role(COMPLIANCE), GOV),
         20,
-        orders.freeze,
+        freezes.freeze,
         "Let nothing leave a free balance for a while, by a document.",
     ),
     Method(
-        orders.LIFT_METHOD,
+        freezes.LIFT_METHOD,
         "lift_freeze",
         (_ACCOUNT, _ASSET),
         BOOL,
         (System("sched:assets"), GOV),
         20,
-        orders.lift,
+        freezes.lift,
         "Free what an order froze, when its time has come or the members say so.",
         0,
     ),
@@ -479,7 +479,7 @@ CONTRACT: Final = Contract(
         custody.ATTESTED,
         escrow.OPENED,
         escrow.ENDED,
-        orders.FROZE,
+        freezes.FROZE,
     ),
     errors=(
         ErrorType(SYMBOL_TAKEN, "SYMBOL_TAKEN", "Another asset has this symbol."),

@@ -17,5 +17,5 @@ score.
 
 *Source*: docs/internals/ledger.md#credit.
 
-Read `records.py`, `parts.py`, `doors.py`, `methods.py`, `contract.py`.
+Read `records.py`, `parts.py`, `api.py`, `methods.py`, `contract.py`.
 """

@@ -4,7 +4,7 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.credit import methods
-from protocol.contracts.credit.doors import collect_facts, compute_for, get_table
+from protocol.contracts.credit.api import collect_facts, compute_for, get_table
 from protocol.contracts.credit.parts import compute_limit, compute_parts, count_facts, find_band
 from protocol.contracts.credit.records import (
     ANSWERED,

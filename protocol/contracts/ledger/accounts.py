@@ -188,7 +188,7 @@ def default_flags(account_class: int) -> int:
 
 
 def is_account_class(account_class: int) -> bool:
-    """Tell whether a number is a class: 1xxx to 5xxx, or 9xxx for memoranda."""
+    """Return whether a number is a class: 1xxx to 5xxx, or 9xxx for memoranda."""
     return 1 <= account_class // 1_000 <= 5 or account_class // 1_000 == 9
 
 
@@ -198,7 +198,7 @@ def get_account(view: View, account: bytes) -> AccountRow | None:
 
 
 def open_account(view: View, account: bytes, flags: int | None = None) -> bool:
-    """Open an account unless it exists, by default with the flags of its class; tell whether it is new."""
+    """Open an account unless it exists, by default with the flags of its class; return whether it is new."""
     key = ACCOUNT.prefix + account
     if ACCOUNT.get(view, key) is not None:
         return False

@@ -22,7 +22,7 @@ _NOTHING: Final = (1, 0, 0, 0, 0, 0, 0, b"")
 
 
 def are_flags_kept(changes: list[Change]) -> bool:
-    """Tell whether every account keeps its flags and its counters their bounds."""
+    """Return whether every account keeps its flags and its counters their bounds."""
     row: Any
     for _, _, row in changes:
         if row is None:
@@ -36,7 +36,7 @@ def are_flags_kept(changes: list[Change]) -> bool:
 
 
 def are_books_balanced(changes: list[Change]) -> bool:
-    """Tell whether as much was debited as credited of each asset, pending and posted."""
+    """Return whether as much was debited as credited of each asset, pending and posted."""
     asset = changes[0][0][25:29]  # prefix 3, owner 20, class 2
     pending = posted = 0
     others: list[Change] = []
@@ -55,7 +55,7 @@ def are_books_balanced(changes: list[Change]) -> bool:
 
 
 def are_journals_gapless(changes: list[Change]) -> bool:
-    """Tell whether no journal went back, and none changed its hash without a new row."""
+    """Return whether no journal went back, and none changed its hash without a new row."""
     old: Any
     new: Any
     for _, old, new in changes:
@@ -67,7 +67,7 @@ def are_journals_gapless(changes: list[Change]) -> bool:
 
 
 def are_holds_resolved_once(changes: list[Change]) -> bool:
-    """Tell whether holds were resolved once at most, and nothing else of them changed."""
+    """Return whether holds were resolved once at most, and nothing else of them changed."""
     for _, old, new in changes:
         if new is None:
             return False

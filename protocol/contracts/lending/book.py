@@ -16,7 +16,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.lending.product import Product, list_bands
+from protocol.contracts.lending.product_records import Product, list_bands
 from protocol.contracts.lending.records import (
     DAY_NEVER,
     Instalment,
@@ -248,7 +248,7 @@ class Book:
         return round_interest(self.state.undue)
 
     def is_settled(self) -> bool:
-        """Tell whether nothing is owed any more."""
+        """Return whether nothing is owed any more."""
         state = self.state
         return not (state.principal_out or state.undue or self.count_due())
 
@@ -412,7 +412,7 @@ def _is_paid(row: Instalment) -> bool:
 
 
 def is_held_back(product: Product, n: int, rows: int) -> bool:
-    """Tell whether the interest of a row falls due with a later one."""
+    """Return whether the interest of a row falls due with a later one."""
     return n < (rows - 1 if product.method == Method.BULLET else min(product.grace_interest, rows - 1))
 
 

@@ -14,7 +14,7 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.lending.book import PENALTY_UNIT, Book, is_held_back
-from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import HELD_DAYS, Instalment, Loan, State
 from protocol.contracts.lending.terms import find_due_day, shorten_grace
 from protocol.finance.allocation import FutureRule
@@ -198,7 +198,7 @@ class Book2(Book):
             self._set_slope()
 
     def _is_payoff(self) -> bool:
-        """Tell whether money in advance covers the principal, or would have before the last due day."""
+        """Return whether money in advance covers the principal, or would have before the last due day."""
         state, coming = self.state, self.row(self.state.due_n)
         lack = state.principal_out - state.advance
         since = state.penalty_charged + (self.row(state.due_n - 1).interest if state.due_n else 0)

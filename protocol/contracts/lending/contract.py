@@ -5,17 +5,17 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.lending import (
-    ageing,
-    applying,
-    deciding,
-    enforcing,
-    lapsing,
-    offering,
+    applications,
+    collection,
+    daily_job,
+    decisions,
+    expired_offers,
+    products,
+    repayments,
     rescheduling,
-    serving,
 )
 from protocol.contracts.lending.posting import open_book
-from protocol.contracts.lending.product import PRODUCT_FIELDS, PRODUCTS, get_product, get_terms
+from protocol.contracts.lending.product_records import PRODUCT_FIELDS, PRODUCTS, get_product, get_terms
 from protocol.contracts.lending.records import (
     APPROVALS,
     ARCHIVE,
@@ -117,7 +117,7 @@ def _query_products(query: QueryContext) -> Value:
 
 def _query_quote(query: QueryContext, number: int, principal: int, rows: int, day: int) -> Value:
     product = get_product(query.view, number)
-    applying.check_range(product, principal, rows)
+    applications.check_range(product, principal, rows)
     made = make_rows(product, principal, rows, day, get_next_version(query.view))
     interest = sum([row.interest for row in made])
     fee = compute_fee(product, principal)
@@ -222,7 +222,7 @@ _APPLYING: Final = (
         PRODUCT,
         DECIDERS,
         300,
-        offering.create_product,
+        products.create_product,
         "Create a product; returns its number.",
     ),
     Method(
@@ -232,7 +232,7 @@ _APPLYING: Final = (
         BOOL,
         DECIDERS,
         40,
-        offering.close_product,
+        products.close_product,
         "Take no more applications for a product; its loans go on.",
     ),
     Method(
@@ -249,7 +249,7 @@ _APPLYING: Final = (
         LOAN,
         (Owner("from"),),
         2_000,
-        applying.apply,
+        applications.apply,
         "Ask for a loan; returns its number.",
     ),
     Method(
@@ -259,7 +259,7 @@ _APPLYING: Final = (
         _STATUS,
         (Signed(),),
         100,
-        deciding.decide,
+        decisions.decide,
         "Let the policy decide on an application; returns its status.",
     ),
     Method(
@@ -269,7 +269,7 @@ _APPLYING: Final = (
         _STATUS,
         _BY_PEOPLE,
         100,
-        deciding.approve,
+        decisions.approve,
         "Approve an application as one of the committee, or by a vote; returns its status.",
     ),
     Method(
@@ -279,7 +279,7 @@ _APPLYING: Final = (
         _STATUS,
         _BY_PEOPLE,
         60,
-        deciding.reject,
+        decisions.reject,
         "Reject an application as one of the committee, or by a vote; returns its status.",
     ),
     Method(
@@ -289,7 +289,7 @@ _APPLYING: Final = (
         _STATUS,
         (Owner("from"),),
         60,
-        applying.withdraw,
+        applications.withdraw,
         "Take an application back; returns its status.",
     ),
     Method(
@@ -299,7 +299,7 @@ _APPLYING: Final = (
         AMOUNT,
         (Owner("from"),),
         2_000,
-        applying.accept,
+        applications.accept,
         "Accept the exact terms of today and what they cost a year, and be paid out; returns what arrives.",
     ),
 )
@@ -311,7 +311,7 @@ _SERVING: Final = (
         AMOUNT,
         (Owner("from"),),
         300,
-        serving.repay,
+        repayments.repay,
         "Pay on a loan, anybody's; returns what still pays it off.",
         0,
     ),
@@ -322,7 +322,7 @@ _SERVING: Final = (
         AMOUNT,
         (Owner("from"),),
         300,
-        serving.pay_due,
+        repayments.pay_due,
         "Pay what is due today, as far as there is free balance; returns it.",
         0,
     ),
@@ -333,7 +333,7 @@ _SERVING: Final = (
         AMOUNT,
         (Owner("from"),),
         200,
-        serving.refund,
+        repayments.refund,
         "Get back what is kept in advance; returns it.",
     ),
     Method(
@@ -343,7 +343,7 @@ _SERVING: Final = (
         AMOUNT,
         _OFFICER,
         200,
-        serving.waive,
+        repayments.waive,
         "Forgive penalties or interest that are due; returns what is owed of them still.",
     ),
     Method(
@@ -353,7 +353,7 @@ _SERVING: Final = (
         AMOUNT,
         _OFFICER,
         1_000,
-        serving.reverse,
+        repayments.reverse,
         "Reverse a payment and do over what came after it; returns what now pays the loan off.",
     ),
     Method(
@@ -363,7 +363,7 @@ _SERVING: Final = (
         AMOUNT,
         (Owner("from"),),
         200,
-        enforcing.recover,
+        collection.recover,
         "Pay on a loan that was charged off: the co-op first, then its guarantors; returns what was taken.",
         0,
     ),
@@ -374,7 +374,7 @@ _SERVING: Final = (
         AMOUNT,
         (Signed(),),
         300,
-        enforcing.collect,
+        collection.collect,
         "Let what the sale of collateral has brought pay on a loan; returns it.",
     ),
     Method(
@@ -404,17 +404,17 @@ _SERVING: Final = (
         AMOUNT,
         _OFFICER,
         300,
-        enforcing.call_in,
+        collection.call_in,
         "Call in a loan whose margin call was not met, and sell its collateral; returns what is due now.",
     ),
     Method(
-        ageing.DAILY_METHOD,
+        daily_job.DAILY_METHOD,
         "run_day",
         (_PRODUCT,),
         BOOL,
         (System("sched:lending"),),
         200,
-        ageing.run_day,
+        daily_job.run_day,
         "Look at the loans and approvals of a product for which it is time, by the chain itself.",
     ),
 )
@@ -535,24 +535,24 @@ CONTRACT: Final = Contract(
         Query("total", (_PRODUCT,), Maybe(TOTAL_STATE), _query_total, "Return sums of a product."),
     ),
     events=(
-        offering.PRODUCT_MADE,
-        applying.ASKED,
-        lapsing.DECIDED,
-        applying.DISBURSED,
-        serving.REPAID,
-        serving.GAVE_BACK,
-        serving.REVERSED,
-        serving.FORGAVE,
-        ageing.FELL_DUE,
-        ageing.NOTICED,
-        ageing.CLASSED,
-        enforcing.ENFORCED,
-        enforcing.WRITTEN_OFF,
-        enforcing.CAME_BACK,
+        products.PRODUCT_MADE,
+        applications.ASKED,
+        expired_offers.DECIDED,
+        applications.DISBURSED,
+        repayments.REPAID,
+        repayments.GAVE_BACK,
+        repayments.REVERSED,
+        repayments.FORGAVE,
+        daily_job.FELL_DUE,
+        daily_job.NOTICED,
+        daily_job.CLASSED,
+        collection.ENFORCED,
+        collection.WRITTEN_OFF,
+        collection.CAME_BACK,
         rescheduling.RESCHEDULED,
-        ageing.PUT_OFF,
-        enforcing.PAID_BACK,
-        enforcing.CALLED_IN,
+        daily_job.PUT_OFF,
+        collection.PAID_BACK,
+        collection.CALLED_IN,
     ),
     errors=(
         ErrorType(NO_PRODUCT, "NO_PRODUCT", "There is no such loan product, or it is closed."),
@@ -595,10 +595,10 @@ VERSION_2: Final = replace(
             AMOUNT,
             _OFFICER,
             1_000,
-            serving.backdate,
+            repayments.backdate,
             "Let a payment count from an earlier day; returns what now pays the loan off.",
         ),
     ),
-    events=(*CONTRACT.events, serving.BACKDATED),
+    events=(*CONTRACT.events, repayments.BACKDATED),
     errors=(*CONTRACT.errors, ErrorType(VALUE_DAY, "VALUE_DAY", "The payment cannot count from that day.")),
 )

@@ -21,12 +21,13 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from protocol.contracts.credit.doors import note_row, undo_row
+from protocol.contracts.credit.api import note_row, undo_row
 from protocol.contracts.ledger.accounts import get_account, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
-from protocol.contracts.lending.product import Product, get_product, ledger_key, list_bands
+from protocol.contracts.lending.notify import count_term, tell
+from protocol.contracts.lending.product_records import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
     ACTIVE,
     ADVANCES,
@@ -62,9 +63,8 @@ from protocol.contracts.lending.records import (
     put_state,
     read_exact,
 )
-from protocol.contracts.lending.telling import count_term, tell
-from protocol.contracts.members.standing import unbind
-from protocol.contracts.security import doors as security
+from protocol.contracts.members.status import unbind
+from protocol.contracts.security import api as security
 from protocol.errors import Code
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
 from protocol.finance.provisioning import compute_top_up
@@ -195,7 +195,7 @@ def write_rows(ctx: Context, number: int, book: Book, numbers: Iterable[int]) ->
 
 
 def _is_fresh(ctx: Context, number: int, member: int, row: Instalment) -> bool:
-    """Tell whether a row may have been paid with another loan: as much was lent just before."""
+    """Return whether a row may have been paid with another loan: as much was lent just before."""
     lent, first = 0, LENT.key(member, max(row.paid_day - FRESH_DAYS, 0))
     for key, (_, principal) in LENT.scan(ctx.view, member, start=first):
         _, day, loan = LENT.parts(key)

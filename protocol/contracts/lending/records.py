@@ -1,7 +1,7 @@
 """What lending keeps of loans: their rows, what moves of them, events, and the sums of a product.
 
-What a product says is `product.py`. Knows no movement: what a loan does over time is `book.py`, what reaches
-the ledger is `posting.py`.
+What a product says is `product_records.py`. Knows no movement: what a loan does over time is `book.py`, what
+reaches the ledger is `posting.py`.
 """
 
 from dataclasses import dataclass

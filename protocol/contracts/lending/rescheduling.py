@@ -10,12 +10,13 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.lending.applying import get_own
+from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, is_held_back
 from protocol.contracts.lending.book_2 import Book2, cut_interest
-from protocol.contracts.lending.deciding import get_committee_actor
+from protocol.contracts.lending.decisions import get_committee_actor
+from protocol.contracts.lending.notify import tell
 from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
-from protocol.contracts.lending.product import Product, get_product, get_terms
+from protocol.contracts.lending.product_records import Product, get_product, get_terms
 from protocol.contracts.lending.records import (
     ACTIVE,
     ARCHIVE,
@@ -36,7 +37,6 @@ from protocol.contracts.lending.records import (
     put_origin,
     put_state,
 )
-from protocol.contracts.lending.telling import tell
 from protocol.contracts.lending.terms import find_due_day, pay_rows, shorten_grace
 from protocol.contracts.members.records import MEMBER, get_member
 from protocol.finance.day_count import ACCRUAL_UNIT

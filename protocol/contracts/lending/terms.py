@@ -9,7 +9,7 @@ from dataclasses import astuple, replace
 from typing import Final
 
 from protocol import codec, crypto
-from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import TERMS, Instalment, get_version
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.annual_rate import Flow, find_effective_rate, is_effective_rate

@@ -1,6 +1,6 @@
 """members: who belongs to the co-op, in which standing, and who holds which office.
 
-A membership begins as an application and moves along one table of transitions (`standing.py`); every other
+A membership begins as an application and moves along one table of transitions (`status.py`); every other
 step has a code. Personal data never come here: an applicant leaves a salted commitment, a registrar attests a
 level and posts a tag that is the same for the same person, so that nobody joins twice.
 
@@ -15,5 +15,5 @@ that did not become a membership.
 
 *Source*: docs/internals/ledger.md#members.
 
-Read `records.py` (what is kept), `standing.py`, `roles.py`, then `methods.py` and `contract.py`.
+Read `records.py` (what is kept), `status.py`, `roles.py`, then `methods.py` and `contract.py`.
 """

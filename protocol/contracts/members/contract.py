@@ -4,7 +4,7 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.members import methods, roles, standing
+from protocol.contracts.members import methods, roles, status
 from protocol.contracts.members.records import (
     BOARD,
     COUNTER,
@@ -85,11 +85,11 @@ def _query_members(query: QueryContext, after: int) -> Value:
 
 
 def _query_standing_at(query: QueryContext, number: int, height: int) -> Value:
-    return standing.find_standing(query.view, number, height)
+    return status.find_standing(query.view, number, height)
 
 
 def _query_eligible_at(query: QueryContext, height: int) -> Value:
-    return standing.count_eligible(query.view, height)
+    return status.count_eligible(query.view, height)
 
 
 def _query_ties(query: QueryContext, number: int, after: int | None) -> Value:
@@ -428,7 +428,7 @@ CONTRACT: Final = Contract(
     events=(
         methods.APPLIED,
         methods.ATTESTED,
-        standing.CHANGED,
+        status.CHANGED,
         roles.DEFINED,
         roles.GRANTED,
         roles.TURNED,

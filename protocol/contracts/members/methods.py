@@ -1,6 +1,6 @@
 """What a program can do with memberships: apply, attest, admit, suspend, leave, and what follows a death.
 
-The table of steps and their consequences is `standing.py`; who may call is in the schema, `contract.py`.
+The table of steps and their consequences is `status.py`; who may call is in the schema, `contract.py`.
 """
 
 from dataclasses import replace
@@ -43,7 +43,7 @@ from protocol.contracts.members.records import (
     put_member,
 )
 from protocol.contracts.members.roles import TURNED
-from protocol.contracts.members.standing import (
+from protocol.contracts.members.status import (
     CHANGED,
     admit,
     admit_if_met,

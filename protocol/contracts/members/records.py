@@ -1,6 +1,6 @@
 """What members keeps: memberships, their history, tags, ties, rules and offices.
 
-Knows no step from one standing to another (`standing.py`).
+Knows no step from one standing to another (`status.py`).
 """
 
 from dataclasses import dataclass, fields

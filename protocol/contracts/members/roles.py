@@ -5,7 +5,7 @@ must have waited, as a pending program that everybody can see (`multisig.py`), a
 program.
 
 What counts is what auth says (`auth.ROLES`); this file puts a role there when its delay is over and takes it
-away when its term is. Knows no standing (`standing.py`), except that some offices are lost with it.
+away when its term is. Knows no standing (`status.py`), except that some offices are lost with it.
 """
 
 from typing import Final, TypeAlias
@@ -88,7 +88,7 @@ def delay_role(ctx: Context, role: str, seconds: int) -> Value:
 
 
 def guards_delayed(view: View, guardian: Address, holder: Address) -> bool:
-    """Tell whether an account is the guardian of an office that its holder uses with a delay."""
+    """Return whether an account is the guardian of an office that its holder uses with a delay."""
     for name in auth.list_roles(view, holder):
         row = ROLES.get(view, ROLES.key(name)) if auth.get_role_delay(view, name) else None
         if row is not None and row[2] and auth.has_role(view, guardian, row[2]):
@@ -147,7 +147,7 @@ def revoke_role(ctx: Context, holder: Address, role: str) -> Value:
 
 
 def is_active(view: View, account: Address) -> bool:
-    """Tell whether an account is that of an active member."""
+    """Return whether an account is that of an active member."""
     number = find_by_account(view, account)
     return number is not None and get_member(view, number).status == ACTIVE
 

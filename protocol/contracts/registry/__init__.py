@@ -2,7 +2,7 @@
 
 A validator-to-be says `ready` under its new consensus key. Whoever holds the role `council` (the founding
 board), or the members' vote through the same door, proposes the next epoch: engine, validators, and when.
-Members may close doors to the council for good; the way back from BFT to Raft has its own (`doors.py`).
+Members may close doors to the council for good; the way back from BFT to Raft has its own (`authority.py`).
 Then the old epoch seals, and the next record takes over. One change at a time; until the seal it can be
 cancelled, and everybody sees it coming. This contract only writes records; what a seal means is known by
 consensus, which never hears of this contract.
@@ -17,5 +17,5 @@ finds the same.
 
 *Source*: docs/internals/consensus.md#m1, #m2, #m11, #return-to-raft; docs/internals/ledger.md#versions, #d10.
 
-Read `records.py`, `doors.py`, `epochs.py`, `values.py`, `upgrades.py`, `pauses.py`, `contract.py`.
+Read `records.py`, `authority.py`, `epochs.py`, `values.py`, `upgrades.py`, `pauses.py`, `contract.py`.
 """

@@ -4,8 +4,8 @@ from typing import Final
 
 from protocol.contracts import conduct
 from protocol.contracts.parameters import NEXT_VALUES, PARAMETERS, VALUES
-from protocol.contracts.registry import doors, epochs, pauses, upgrades, values
-from protocol.contracts.registry.doors import until_taken_over
+from protocol.contracts.registry import authority, epochs, pauses, upgrades, values
+from protocol.contracts.registry.authority import until_taken_over
 from protocol.contracts.registry.records import (
     CHANGE_FIELDS,
     COUNCIL,
@@ -207,7 +207,7 @@ METHODS: Final = (
         BOOL,
         (GOV,),
         20,
-        doors.take_over,
+        authority.take_over,
         "Let the council decide something no more, for good; tells whether that is new.",
     ),
     Method(
@@ -269,7 +269,7 @@ QUERIES: Final = (
         "taken_over",
         (),
         Many(U16, QUERY_ITEMS_MAX),
-        doors.query_taken_over,
+        authority.query_taken_over,
         "List the methods of this contract that members decide alone; the council decides the others, too.",
     ),
     Query(

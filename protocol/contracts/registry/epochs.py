@@ -19,7 +19,7 @@ from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_
 from protocol.codec import Value
 from protocol.contracts import conduct, policies
 from protocol.contracts.parameters import EPOCH_DELAY, RAFT_RETURN, READY_BLOCKS, get_value
-from protocol.contracts.registry.doors import check_may_cancel, is_by_members
+from protocol.contracts.registry.authority import check_may_cancel, is_by_members
 from protocol.contracts.registry.records import (
     CANCELLED,
     CHANGE_PENDING,

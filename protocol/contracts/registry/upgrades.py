@@ -15,7 +15,7 @@ that an older version wrote is read by the newer one, by the schema version that
 
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
-from protocol.contracts.registry.doors import check_may_cancel, is_by_members
+from protocol.contracts.registry.authority import check_may_cancel, is_by_members
 from protocol.contracts.registry.epochs import check_own_key
 from protocol.contracts.registry.records import (
     INSTALLED,

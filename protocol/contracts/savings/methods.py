@@ -12,7 +12,7 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_ac
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import ACTIVE, EXITING, MEMBER, PROBATION, SUSPENDED, get_by_account
 from protocol.contracts.members.records import GROUP as MEMBER_GROUP
-from protocol.contracts.members.standing import bind, unbind
+from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import DAYS
 from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total

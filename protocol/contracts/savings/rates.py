@@ -84,7 +84,8 @@ def fix_rates(view: View, number: int, today: int) -> None:
 
 
 def take_change(view: View, number: int, today: int) -> bool:
-    """Tell whether deposits wait to join the sums, and forget a change that all of them can follow today."""
+    """Return whether deposits wait to join the sums, and forget a change that all of them can follow
+    today."""
     sums = FIXED_SUMS.peek(view, FIXED_SUMS.key(number))
     if sums is None or not sums[3]:
         return False

@@ -19,5 +19,5 @@ buyer ends by the clock, without a job.
 
 *Source*: docs/internals/ledger.md#lending, #security.
 
-Read `records.py`, `guarantees.py`, `collateral.py`, `auctions.py`, `doors.py`, `contract.py`.
+Read `records.py`, `guarantees.py`, `collateral.py`, `auctions.py`, `api.py`, `contract.py`.
 """

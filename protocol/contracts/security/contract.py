@@ -108,7 +108,7 @@ def _query_limits(query: QueryContext) -> Value:
 
 
 def _is_promise_kept(changes: list[Change]) -> bool:
-    """Tell whether no guarantee holds, or has paid, more than was promised, and none grew."""
+    """Return whether no guarantee holds, or has paid, more than was promised, and none grew."""
     for _, old, new in changes:
         if new is None:
             continue
@@ -122,7 +122,7 @@ def _is_promise_kept(changes: list[Change]) -> bool:
 
 
 def _is_case_sound(changes: list[Change]) -> bool:
-    """Tell whether no file needs more than when it was bound, or lets sales bring more than is owed."""
+    """Return whether no file needs more than when it was bound, or lets sales bring more than is owed."""
     for _, _, new in changes:
         if new is None:
             continue

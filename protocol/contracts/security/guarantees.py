@@ -12,7 +12,7 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_ac
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import ACTIVE as MEMBER_ACTIVE
 from protocol.contracts.members.records import MEMBER, find_by_account, get_by_account, get_member
-from protocol.contracts.members.standing import bind, unbind
+from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.savings.methods import lock, seize, unlock
 from protocol.contracts.savings.records import NO_ACCOUNT as NO_SAVINGS
 from protocol.contracts.savings.records import get_product, get_savings, sum_savings

@@ -10,7 +10,7 @@ from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import ACTIVE, APPLICANT, MEMBER, PROBATION, Member, get_by_account
-from protocol.contracts.members.standing import set_shares_paid
+from protocol.contracts.members.status import set_shares_paid
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
     CLASS,

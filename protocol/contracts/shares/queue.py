@@ -28,7 +28,7 @@ from protocol.contracts.members.records import (
     get_by_account,
     get_member,
 )
-from protocol.contracts.members.standing import bind, set_shares_paid, unbind
+from protocol.contracts.members.status import bind, set_shares_paid, unbind
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
     BASIS_POINTS,
@@ -243,7 +243,7 @@ def _find_price(ctx: Context, share: ClassRow) -> Price:
 
 
 def _is_solvent(view: View, share: ClassRow, price: Price, count: int) -> bool:
-    """Tell whether net assets cover deposits and capital before and after a payment leaves the co-op."""
+    """Return whether net assets cover deposits and capital before and after a payment leaves the co-op."""
     balances = list_balances(view, share[2])
     deposits = sum([find_balance(balances, account_class) for account_class in DEPOSITS])
     net = deposits + compute_equity(balances)

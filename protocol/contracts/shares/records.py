@@ -7,7 +7,7 @@ from typing import Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBER
-from protocol.contracts.members.standing import bind, unbind
+from protocol.contracts.members.status import bind, unbind
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context
 from protocol.vm.contract import compute_contract_address

@@ -233,7 +233,8 @@ def surplus_key(asset: int) -> bytes:
 
 
 def holds_any(ctx: Context, *roles: str) -> bool:
-    """Tell whether a call is gov's, or its actor holds one of the roles; an empty role is held by nobody."""
+    """Return whether a call is gov's, or its actor holds one of the roles; an empty role is held by
+    nobody."""
     if ctx.environment.system == GOV.name:
         return True
     actor = ctx.actor

@@ -12,7 +12,7 @@ of the type that may call `set_policy`, never in favour of the vote that changes
 
 *Source*: docs/internals/ledger.md#voting, #d8, #d9.
 
-Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `ballots.py`, `proposals.py`, `shapes.py`,
-`deadlines.py`, `vetoes.py`, `hearings.py`, `leaving.py`, `elections.py`, `counting.py`, `priorities.py`,
-`queries.py` and `contract.py`.
+Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `ballots.py`, `proposals.py`,
+`repeat_proposals.py`, `deadlines.py`, `vetoes.py`, `hearings.py`, `dissent.py`, `elections.py`,
+`counting.py`, `priorities.py`, `queries.py` and `contract.py`.
 """

@@ -363,7 +363,7 @@ def go_on(view: View, number: int, leaver: int | None = None) -> tuple[int, ...]
 
 
 def is_counting(view: View, number: int) -> bool:
-    """Tell whether a count has begun and is not over."""
+    """Return whether a count has begun and is not over."""
     row = COUNTS.get(view, COUNTS.key(number))
     return row is not None and row[2] != COUNTED
 

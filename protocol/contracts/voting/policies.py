@@ -4,11 +4,11 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.registry.doors import CANCELLED_BY, RETURN_METHODS, take_over
+from protocol.contracts.registry.authority import CANCELLED_BY, RETURN_METHODS, take_over
 from protocol.contracts.registry.records import ID as REGISTRY_ID
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.voting.deadlines import set_calendar
-from protocol.contracts.voting.leaving import set_retention
+from protocol.contracts.voting.dissent import set_retention
 from protocol.contracts.voting.records import (
     BY_SHARES,
     COUNTER,

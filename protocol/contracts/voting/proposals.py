@@ -25,14 +25,9 @@ from protocol.contracts.voting.deadlines import (
     call_later,
     find_end,
 )
+from protocol.contracts.voting.dissent import begin_leaving, carry_terms, freeze_terms, have_too_many_left
 from protocol.contracts.voting.elections import GRANT_ROLE_METHOD, open_election
 from protocol.contracts.voting.hearings import check_hearing, keep_hearing
-from protocol.contracts.voting.leaving import (
-    begin_leaving,
-    carry_terms,
-    freeze_terms,
-    have_too_many_left,
-)
 from protocol.contracts.voting.priorities import open_priorities
 from protocol.contracts.voting.records import (
     ADDRESS_OF,
@@ -81,7 +76,13 @@ from protocol.contracts.voting.records import (
     put_proposal,
     read_tally,
 )
-from protocol.contracts.voting.shapes import check_cooldown, drop_calls, keep_calls, list_calls, move_calls
+from protocol.contracts.voting.repeat_proposals import (
+    check_cooldown,
+    drop_calls,
+    keep_calls,
+    list_calls,
+    move_calls,
+)
 from protocol.contracts.voting.vetoes import object_to
 from protocol.contracts.voting.weights import compute_electorate
 from protocol.elections.decision import Outcome as Decision

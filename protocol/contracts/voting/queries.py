@@ -2,15 +2,7 @@
 
 from protocol.codec import Value
 from protocol.contracts.stored import load_program
-from protocol.contracts.voting import (
-    counting,
-    elections,
-    hearings,
-    leaving,
-    priorities,
-    vetoes,
-    weights,
-)
+from protocol.contracts.voting import counting, dissent, elections, hearings, priorities, vetoes, weights
 from protocol.contracts.voting.records import (
     BALLOTS,
     BY_STATE,
@@ -76,7 +68,7 @@ def query_ballot(query: QueryContext, number: int, member: int) -> Value:
 
 
 def query_may_vote(query: QueryContext, number: int, member: int) -> Value:
-    """Tell whether a member may vote."""
+    """Return whether a member may vote."""
     row = PROPOSALS.get(query.view, PROPOSALS.key(number))
     if row is None:
         return False
@@ -120,7 +112,7 @@ def query_count(query: QueryContext, number: int) -> Value:
 
 def query_leaving(query: QueryContext, number: int) -> Value:
     """Return how many may leave over a proposal, and how many have."""
-    row = leaving.LEAVING.get(query.view, leaving.LEAVING.key(number))
+    row = dissent.LEAVING.get(query.view, dissent.LEAVING.key(number))
     return None if row is None else row[1:]
 
 

@@ -48,7 +48,7 @@ def count_roll(view: View, policy: Policy, proposal: Proposal, members: int) -> 
 
 
 def is_roll_unfinished(view: View, policy: Policy, proposal: Proposal) -> bool:
-    """Tell whether members wait to be counted."""
+    """Return whether members wait to be counted."""
     row = find_roll(view, policy, proposal)
     return row is not None and row[1] > 0
 

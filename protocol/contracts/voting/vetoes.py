@@ -11,7 +11,7 @@ themselves, and not against the co-op.
 from typing import Final, TypeAlias
 
 from protocol.contracts.members.records import MEMBER, get_by_account
-from protocol.contracts.members.standing import count_eligible
+from protocol.contracts.members.status import count_eligible
 from protocol.contracts.voting.records import (
     ID,
     PASSED,

@@ -6,7 +6,7 @@ members on one type of proposals, directly and never on; who votes himself takes
 
 from protocol.codec import Value
 from protocol.contracts.members.records import ACTIVE, find_member, get_by_account
-from protocol.contracts.members.standing import count_eligible, find_standing
+from protocol.contracts.members.status import count_eligible, find_standing
 from protocol.contracts.shares.records import count_held_at, count_issued_at
 from protocol.contracts.voting.records import (
     BY_MEMBER,
@@ -76,7 +76,7 @@ def find_weight_of_one(view: View, policy: Policy, proposal: Proposal, number: i
 
 
 def is_voter(view: View, policy: Policy, proposal: Proposal, number: int) -> bool:
-    """Tell whether a member was active at the snapshot, and for long enough."""
+    """Return whether a member was active at the snapshot, and for long enough."""
     member = find_member(view, number)
     if member is None or find_standing(view, number, proposal.snapshot) != ACTIVE:
         return False
@@ -84,7 +84,7 @@ def is_voter(view: View, policy: Policy, proposal: Proposal, number: int) -> boo
 
 
 def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> bool:
-    """Tell whether a member may vote on a proposal."""
+    """Return whether a member may vote on a proposal."""
     if not is_voter(view, policy, proposal, number):
         return False
     return policy.weight == BY_MEMBER or bool(

@@ -21,10 +21,10 @@ from node.cluster.village import (
     board_policy,
     make_village,
 )
+from protocol.builtins import REGISTRY
 from protocol.chain.genesis import decode_genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.members.records import ACTIVE
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.records import COUNCIL

@@ -13,10 +13,11 @@ from node.founding.writing import write_founding
 from node.terms.coop import KINDS
 from node.terms.products import LOAN, SAVINGS
 from protocol import codec, crypto
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY, multisig
+from protocol.contracts import multisig
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.members.records import ACTIVE
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import EXECUTED

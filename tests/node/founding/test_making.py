@@ -15,8 +15,8 @@ from node.founding.making import choose_tree_bits, make_founding
 from node.founding.sections import MEMBERS_MAX
 from node.founding.writing import write_founding
 from node.terms.coop import KINDS
+from protocol.builtins import NEWEST
 from protocol.chain.genesis import list_pinned_versions
-from protocol.contracts import NEWEST
 from tests.node.founding.folders import (
     LATER_MS,
     make_folder,

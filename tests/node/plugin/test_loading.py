@@ -9,7 +9,7 @@ import pytest
 
 from node.errors import OperationError
 from node.plugin.loading import find_installed, find_project, install_plugins, load, read_modules
-from protocol.contracts import REGISTRY
+from protocol.builtins import REGISTRY
 
 SAMPLE = Path(__file__).parents[2] / "plugin_sample"
 

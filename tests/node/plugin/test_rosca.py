@@ -8,10 +8,10 @@ import pytest
 
 from node.plugin.loading import find_project, load
 from protocol import transition
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, REGISTRY
 from protocol.contracts.registry import records as registry
 from protocol.contracts.retirement import find_holding
 from protocol.errors import Code, Rejected

@@ -32,8 +32,8 @@ from node.rpc.methods.table import build_methods
 from node.rpc.page_files import Site
 from node.rpc.server import Web
 from node.rpc.service import News, Service, facts_of
+from protocol.builtins import REGISTRY
 from protocol.chain.evidence import decode_evidence
-from protocol.contracts import REGISTRY
 from protocol.errors import Code, Rejected
 from protocol.types import Height
 from tests.node.small_chain import SmallChain

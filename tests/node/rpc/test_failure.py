@@ -3,8 +3,8 @@
 import pytest
 
 from node.rpc.failure import failure_of_receipt
+from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt
-from protocol.contracts import REGISTRY
 from protocol.contracts.assets.records import DAILY_LIMIT
 from protocol.errors import Code, Reason
 from protocol.types import Gas, Height, TxId

@@ -4,8 +4,8 @@ from dataclasses import replace
 from typing import Any
 
 from node.rpc.forms import event_form, program_form
+from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Event
-from protocol.contracts import REGISTRY
 from protocol.vm.contract import Registry
 
 

@@ -12,7 +12,7 @@ from node.rpc.methods.table import build_methods
 from node.rpc.openrpc import describe
 from node.rpc.param_texts import PARAM_TEXTS
 from node.rpc.values import kind_schema, kind_value
-from protocol.contracts import REGISTRY
+from protocol.builtins import REGISTRY
 from protocol.vm.kinds import HASH
 from tests.node.rpc.conftest import APP
 from tests.node.rpc.test_live import ask, live, next_event

@@ -19,7 +19,8 @@ from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MA
 from node.rpc.subscriptions import follow
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts import REGISTRY, auth, grants, multisig
+from protocol.builtins import REGISTRY
+from protocol.contracts import auth, grants, multisig
 from protocol.contracts.parameters import BOOKS_PUBLIC
 from protocol.errors import Rejected
 from protocol.vm.program import TAG_LIST, literal

@@ -7,8 +7,8 @@ from node.terms.form import read_terms
 from node.terms.forms import FORMS
 from node.terms.rules import APPROPRIATION, FUND
 from node.terms.templates import list_templates, list_usual
+from protocol.builtins import REGISTRY
 from protocol.codec import Value, encode
-from protocol.contracts import REGISTRY
 from protocol.contracts.lending.records import ACTIVE as LOAN_ACTIVE
 from protocol.contracts.lending.records import APPROVED
 from protocol.contracts.members.records import ACTIVE

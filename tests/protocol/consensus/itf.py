@@ -405,7 +405,8 @@ class Replay:
         return count
 
     def is_needless(self, place: Place, word: tuple[Json, ...]) -> bool:
-        """Tell whether the model voted for what we had decided by then, or after we prevoted on entering."""
+        """Return whether the model voted for what we had decided by then, or after we prevoted on
+        entering."""
         if word[2] == "PREVOTE" and any(early[:3] == word[:3] for early in place.early):
             return True
         decided = place.decided.get(word[0])
@@ -429,7 +430,7 @@ def place_of_key(key: TimerKey | None) -> tuple[str, int, int] | None:
 
 
 def is_step(old: Json, new: Json) -> bool:
-    """Tell whether a validator took an input, not only the network delivered to it."""
+    """Return whether a validator took an input, not only the network delivered to it."""
     if old["es"] != new["es"]:
         return True
     names = ("incomingVotes", "incomingProposals", "incomingCertificates", "timeouts")

@@ -7,8 +7,8 @@ from typing import Any
 from hypothesis import strategies as st
 
 from protocol import crypto
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.members.records import Member, find_member, put_member
 from protocol.money import compute_day

@@ -2,9 +2,10 @@
 
 import pytest
 
+from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
-from protocol.contracts import REGISTRY, auth
+from protocol.contracts import auth
 from protocol.contracts.policies import compute_address, single_key_policy
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX, ROLE_NAME_BYTES_MAX, SEEN_PRUNED_PER_BLOCK_MAX

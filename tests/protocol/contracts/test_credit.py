@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from protocol.codec import Value
-from protocol.contracts.credit import doors
+from protocol.contracts.credit import api
 from protocol.contracts.credit import records as r
 from protocol.contracts.credit.parts import (
     DECAY,
@@ -59,13 +59,13 @@ class Bureau(Coop):
         assert type(score) is int and type(parts) is tuple and as_of == int(self.time) // DAY
         assert score == sum([int(str(part)) for part in parts])
         with self.door() as ctx:
-            assert doors.score(ctx, self.numbers[who]).score == score
+            assert api.score(ctx, self.numbers[who]).score == score
         return score, tuple([int(str(part)) for part in parts])
 
     def pays(self, who: Person, days_late: int, principal: int = 1_000, term: int = 360) -> None:
         with self.door() as ctx:
             due = ctx.environment.day - days_late
-            doors.note_row(ctx, self.numbers[who], due, principal, days_late, term, False)
+            api.note_row(ctx, self.numbers[who], due, principal, days_late, term, False)
 
 
 # --- formulas
@@ -238,8 +238,8 @@ def test_short_loans_and_fresh_money_count_nothing() -> None:
     bureau = Bureau()
     bureau.pays(ALICE, 0, term=r.TERM_DAYS_MIN - 1)
     with bureau.door() as ctx:
-        doors.note_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
-        doors.undo_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
+        api.note_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
+        api.undo_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
     assert bureau.score(ALICE)[0] == 400
     bureau.pays(ALICE, 0, term=r.TERM_DAYS_MIN)
     assert bureau.score(ALICE)[0] > 400
@@ -254,7 +254,7 @@ def test_a_reversed_payment_is_as_if_it_had_not_been() -> None:
     assert bureau.score(ALICE) != before
     bureau.run(seconds=DAY - 1)
     with bureau.door() as ctx:
-        doors.undo_row(ctx, bureau.numbers[ALICE], due, 777, 40, 360, False)
+        api.undo_row(ctx, bureau.numbers[ALICE], due, 777, 40, 360, False)
     assert bureau.score(ALICE) == before
 
 
@@ -262,7 +262,7 @@ def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
     bureau = Bureau()
     number, today = bureau.numbers[ALICE], int(bureau.time) // DAY
     with bureau.door() as ctx:
-        doors.note_loan(ctx, number, 1, COOP, 1_000, 800, 360, 200, today)
+        api.note_loan(ctx, number, 1, COOP, 1_000, 800, 360, 200, today)
     seen = []
     for _ in range(4):
         seen.append(bureau.score(ALICE)[1][0])
@@ -270,8 +270,8 @@ def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
     assert seen == sorted(seen, reverse=True) and seen[0] > 140 > seen[-1]
     waiting = bureau.score(ALICE)[1][0]
     with bureau.door() as ctx:
-        doors.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
-        doors.note_row(ctx, number, today, 200, ctx.environment.day - today, 360, False)
+        api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
+        api.note_row(ctx, number, today, 200, ctx.environment.day - today, 360, False)
     assert bureau.score(ALICE)[1][0] == waiting
 
 
@@ -280,14 +280,14 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
     number = bureau.numbers[ALICE]
     bureau.do(ALICE, save(3, ALICE, 1, 500))
     with bureau.door() as ctx:
-        doors.note_loan(ctx, number, 1, COOP, 1_000, 100, 360)
-        doors.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
+        api.note_loan(ctx, number, 1, COOP, 1_000, 100, 360)
+        api.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
     assert bureau.score(ALICE)[1][2] == 120  # 500 by 1,000
     rows = bureau.ask("credit", "explain", number)
     assert type(rows) is tuple and rows[5] == (6, 41, 50, 820, 1_000, 0, 450, 1)
     with bureau.door() as ctx:
-        doors.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
-        doors.note_loan(ctx, number, 2, COOP, 2_000, 0, 360)
+        api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
+        api.note_loan(ctx, number, 2, COOP, 2_000, 0, 360)
     assert bureau.score(ALICE)[1][2] == 150
     check_books(bureau)
 
@@ -296,20 +296,20 @@ def test_so_many_loans_are_looked_at() -> None:
     bureau = Bureau()
     with bureau.door() as ctx:
         for loan in range(1, r.LOANS_MAX + 1):
-            doors.note_loan(ctx, bureau.numbers[BOB], loan, COOP, 10, 10, 360)
-        doors.note_loan(ctx, bureau.numbers[BOB], 1, COOP, 10, 9, 360)
+            api.note_loan(ctx, bureau.numbers[BOB], loan, COOP, 10, 10, 360)
+        api.note_loan(ctx, bureau.numbers[BOB], 1, COOP, 10, 9, 360)
         with pytest.raises(CallFailed) as failed:
-            doors.note_loan(ctx, bureau.numbers[BOB], 1_000, COOP, 10, 10, 360)
+            api.note_loan(ctx, bureau.numbers[BOB], 1_000, COOP, 10, 10, 360)
     assert failed.value.code == r.TOO_MANY
 
 
 def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
     bureau = Bureau()
     with bureau.door() as ctx:
-        doors.note_guarantee(ctx, bureau.numbers[ALICE], True, False)
-        doors.note_guarantee(ctx, bureau.numbers[ALICE], False, True)
+        api.note_guarantee(ctx, bureau.numbers[ALICE], True, False)
+        api.note_guarantee(ctx, bureau.numbers[ALICE], False, True)
         for _ in range(3):
-            doors.note_guarantee(ctx, bureau.numbers[BOB], True, False)
+            api.note_guarantee(ctx, bureau.numbers[BOB], True, False)
     rows = bureau.ask("credit", "explain", bureau.numbers[ALICE])
     assert type(rows) is tuple and rows[4] == (5, 53, 100, 666, 500, 0, 2, 1)
     assert bureau.score(BOB)[1][4] == 100
@@ -399,5 +399,5 @@ def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     assert bureau.ask("credit", "bands", COOP) == (bands, 1_501)
     assert bureau.ask("credit", "offer", number, COOP) == (1_501, 30_000, 5)
     with bureau.door() as ctx:
-        assert doors.limit(ctx, number, COOP, 9_999, 1_400, 9_999) == doors.Offer(1_400, 5, score)
+        assert api.limit(ctx, number, COOP, 9_999, 1_400, 9_999) == api.Offer(1_400, 5, score)
     assert bureau.ask("credit", "bands", 2) == (r.DEFAULT_BANDS, 0)

@@ -6,7 +6,7 @@ import pytest
 
 from protocol.codec import Value
 from protocol.contracts.assets import records as assets
-from protocol.contracts.assets.orders import LIFT_METHOD
+from protocol.contracts.assets.freezes import LIFT_METHOD
 from protocol.contracts.ledger.accounts import (
     COMPLIANCE,
     FROZEN_BY_ORDER,

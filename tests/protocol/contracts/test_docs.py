@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.contracts import BUILTINS
+from protocol.builtins import BUILTINS
 from protocol.vm.contract import Contract
 from protocol.vm.kinds import Field
 

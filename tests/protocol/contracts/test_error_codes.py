@@ -10,7 +10,7 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
-from protocol.contracts import BUILTINS
+from protocol.builtins import BUILTINS
 from protocol.errors import USER_ASSERT_BASE, Code
 
 TESTS = Path(__file__).parents[2]

@@ -1,6 +1,6 @@
 """Every method has a calibration case, and every case succeeds, so `scripts/calibrate_gas` sees them all."""
 
-from protocol.contracts import BUILTINS
+from protocol.builtins import BUILTINS
 from protocol.errors import Code
 from tests.bench.coop_gas_cases import make_coop_cases, make_coop_world
 from tests.bench.gas_cases import Case, list_missing, make_cases, make_world, prepare, run_case

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from protocol import transition
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, REGISTRY
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     HOLDS,

@@ -4,7 +4,7 @@ import pytest
 
 from protocol.codec import Value
 from protocol.contracts.members import records as m
-from protocol.contracts.voting import leaving
+from protocol.contracts.voting import dissent
 from protocol.contracts.voting import records as v
 from protocol.errors import Code
 from tests.protocol.contracts.coop_world import SHARES, check_books
@@ -104,7 +104,7 @@ def test_terms_are_those_of_the_day_on_which_it_was_made() -> None:
     assert hall.ask("voting", "leaving", other) is None
     hall.vote(other, *[(who, YES) for who in (CAROL, DAN, EVE)], (BOB, NO))
     hall.run(seconds=1_000)
-    assert hall.code(BOB, leave(BOB, other)) == leaving.NO_LEAVING
+    assert hall.code(BOB, leave(BOB, other)) == dissent.NO_LEAVING
 
 
 def test_a_second_reading_has_the_terms_of_the_first() -> None:

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
+from protocol.builtins import REGISTRY
 from protocol.codec import Value, decode
-from protocol.contracts import REGISTRY
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger import holds, legs
 from protocol.errors import CallFailed, Code

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.holds import expire_holds
 from protocol.errors import Code

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.deciding import Findings, find_referral, find_refusal
+from protocol.contracts.lending.decisions import Findings, find_referral, find_refusal
 from protocol.contracts.lending.posting import OWN_CLASSES
-from protocol.contracts.lending.product import get_product
+from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members import records as m
 from protocol.errors import Code
 from protocol.finance.allocation import DEFAULT_ORDER, FutureRule

@@ -3,7 +3,7 @@
 import pytest
 
 from protocol.contracts.credit import records as c
-from protocol.contracts.credit.doors import collect_facts
+from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.credit.parts import Facts
 from protocol.contracts.lending import records as l
 from protocol.vm.view import View

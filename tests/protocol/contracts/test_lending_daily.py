@@ -5,15 +5,15 @@ from dataclasses import replace
 
 import pytest
 
+from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Event
-from protocol.contracts import REGISTRY
 from protocol.contracts.credit import records as c
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
-from protocol.contracts.lending import ageing
+from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.book import empty_state
 from protocol.contracts.lending.posting import count_loan, post_change
-from protocol.contracts.lending.product import get_product
+from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.security.records import Case, put_case
 from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
@@ -103,8 +103,8 @@ def test_10000_loans_that_are_due_in_one_day_are_spread_over_blocks() -> None:
     while sum(sizes) < MANY:
         (receipt,) = bank.run(seconds=2 if sizes else DAY).job_receipts
         assert receipt.code == 0 and receipt.gas <= JOB_GAS_MAX
-        sizes.append(sum(event.event == ageing.FELL_DUE.id for event in receipt.events))
-    assert sizes == [ageing.RUN_LOANS_MAX] * (MANY // ageing.RUN_LOANS_MAX)
+        sizes.append(sum(event.event == daily_job.FELL_DUE.id for event in receipt.events))
+    assert sizes == [daily_job.RUN_LOANS_MAX] * (MANY // daily_job.RUN_LOANS_MAX)
     check_lending(bank)
     assert bank.stored(MANY).due_n == 1
 
@@ -124,7 +124,7 @@ def test_a_loan_that_fails_holds_up_no_other_and_is_looked_at_again(failing: int
     bank.write(view.collect_writes())
     bank.days(bank.rows_of(first)[0][0] - bank.day - 1)
     told = [event for _ in range(3) for event in run_day(bank)]
-    put_off = [event.fields for event in told if event.event == ageing.PUT_OFF.id]
+    put_off = [event.fields for event in told if event.event == daily_job.PUT_OFF.id]
     assert put_off and set(put_off) == {(failing, member, c.TOO_MANY)}
     assert [bank.stored(n).due_n for n in range(1, 6)] == [int(n != failing) for n in range(1, 6)]
     assert bank.stored(failing).next_day == bank.day + 1
@@ -142,18 +142,18 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
     loan = bank.borrow(ALICE)
     multiply(bank, loan, 4)
     bank.days(bank.rows_of(loan)[0][0] - bank.day - 1)
-    monkeypatch.setattr(ageing, "RUN_GAS", 5_600)
-    sizes = [sum(event.event == ageing.FELL_DUE.id for event in run_day(bank))]
+    monkeypatch.setattr(daily_job, "RUN_GAS", 5_600)
+    sizes = [sum(event.event == daily_job.FELL_DUE.id for event in run_day(bank))]
     while sizes[-1]:
         (receipt,) = bank.run(seconds=2).job_receipts or (None,)
-        sizes.append((receipt and sum(event.event == ageing.FELL_DUE.id for event in receipt.events)) or 0)
+        sizes.append((receipt and sum(event.event == daily_job.FELL_DUE.id for event in receipt.events)) or 0)
     assert sizes == [3, 2, 0]
-    monkeypatch.setattr(ageing, "LOAN_GAS_MAX", 1_000)
-    monkeypatch.setattr(ageing, "RUN_GAS", 500_000)
+    monkeypatch.setattr(daily_job, "LOAN_GAS_MAX", 1_000)
+    monkeypatch.setattr(daily_job, "RUN_GAS", 500_000)
     bank.days(bank.rows_of(loan)[1][0] - bank.day - 1)
     told = run_day(bank)
-    assert [event.fields[0] for event in told if event.event == ageing.PUT_OFF.id] == [1, 2, 3, 4, 5]
-    assert {event.fields[2] for event in told if event.event == ageing.PUT_OFF.id} == {int(Code.GAS)}
+    assert [event.fields[0] for event in told if event.event == daily_job.PUT_OFF.id] == [1, 2, 3, 4, 5]
+    assert {event.fields[2] for event in told if event.event == daily_job.PUT_OFF.id} == {int(Code.GAS)}
     check_lending(bank)
 
 

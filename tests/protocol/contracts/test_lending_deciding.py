@@ -4,10 +4,10 @@ from typing import Any
 
 import pytest
 
-from protocol.contracts.lending import ageing, lapsing
+from protocol.contracts.lending import daily_job, expired_offers
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.deciding import find_missing, is_secured
-from protocol.contracts.lending.product import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE, get_product
+from protocol.contracts.lending.decisions import find_missing, is_secured
+from protocol.contracts.lending.product_records import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE, get_product
 from protocol.contracts.savings.records import get_savings
 from protocol.contracts.security.records import (
     COLLATERAL_MAX,
@@ -208,7 +208,7 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.APPROVED, 500)
     told = [event for run in bank.run(seconds=DAY).job_receipts for event in run.events]
     member = bank.numbers[ALICE]
-    assert [e.fields for e in told if e.contract == l.ID and e.event == lapsing.DECIDED.id] == [
+    assert [e.fields for e in told if e.contract == l.ID and e.event == expired_offers.DECIDED.id] == [
         (loan, member, l.LAPSED)
     ]
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 0)
@@ -236,7 +236,7 @@ def test_approvals_lapse_a_few_in_a_run(monkeypatch: pytest.MonkeyPatch) -> None
     loans = [bank.ask_for(who) for who in (ALICE, BOB, CAROL)]
     for loan in loans:
         bank.do(ALICE, call(4, loan))
-    monkeypatch.setattr(ageing, "RUN_LOANS_MAX", 2)
+    monkeypatch.setattr(daily_job, "RUN_LOANS_MAX", 2)
     bank.days(l.OFFER_DAYS, 10)
     bank.run(seconds=DAY)
     assert [bank.loan(loan).status for loan in loans] == [l.LAPSED, l.LAPSED, l.APPROVED]
@@ -251,7 +251,7 @@ def test_what_cannot_be_given_back_as_an_approval_lapses_is_taken_back(
     loan = bank.ask_for(ALICE)
     bank.do(BOB, offer(BOB, bank.savings[BOB], 500, loan))
     bank.do(ALICE, call(4, loan))
-    monkeypatch.setattr(lapsing, "OFFER_GAS_MAX", 100)
+    monkeypatch.setattr(expired_offers, "OFFER_GAS_MAX", 100)
     bank.days(l.OFFER_DAYS + 1, 10)
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 500)
     bank.do(BOB, secure(4, BOB, loan))
@@ -282,7 +282,7 @@ def test_the_largest_approval_lapses_within_its_gas(monkeypatch: pytest.MonkeyPa
         bank.do(ALICE, secure(7, ALICE, loan, COOP, 500))
     bank.do(ALICE, call(4, loan))
     free = bank.free(ALICE)
-    monkeypatch.setattr(lapsing, "OFFER_GAS_MAX", lapsing.OFFER_GAS_MAX // 2)
+    monkeypatch.setattr(expired_offers, "OFFER_GAS_MAX", expired_offers.OFFER_GAS_MAX // 2)
     bank.days(l.OFFER_DAYS + 1, 10)
     assert bank.loan(loan).status == l.LAPSED and bank.free(ALICE) == free + 500 * COLLATERAL_MAX
     assert not any(locked(bank, who) for who in bank.savings if who is not ALICE)

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from protocol.contracts.credit.doors import collect_facts, compute_for
+from protocol.contracts.credit.api import collect_facts, compute_for
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import VERSION_2
-from protocol.contracts.lending.product import get_product
+from protocol.contracts.lending.product_records import get_product
 from protocol.finance.allocation import FutureRule
 from protocol.finance.schedule import PeriodUnit
 from protocol.vm.view import View

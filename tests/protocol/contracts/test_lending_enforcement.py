@@ -2,14 +2,14 @@
 
 from typing import Any
 
-from protocol.contracts import REGISTRY
-from protocol.contracts.credit import doors as credit
-from protocol.contracts.lending import ageing
+from protocol.builtins import REGISTRY
+from protocol.contracts.credit import api as credit
+from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.ageing import LOAN_GAS_MAX
+from protocol.contracts.lending.daily_job import LOAN_GAS_MAX
 from protocol.contracts.members import records as m
 from protocol.contracts.savings import records as s
-from protocol.contracts.security import doors
+from protocol.contracts.security import api
 from protocol.contracts.security import records as r
 from protocol.contracts.security.records import GUARANTEES_MAX, PAPER, VALUER
 from protocol.finance.schedule import ROWS_MAX
@@ -233,7 +233,7 @@ def test_what_a_sale_brings_beyond_a_loss_is_the_borrowers() -> None:
     bank.do(BOB, call(15, BOB.address, loan, owed - 40))
     view = View(bank.state)
     environment = Environment(bank.time, bank.day, Height(bank.height + 1), 0, bytes(32), ())
-    doors.auction(Context(view, REGISTRY, environment, REGISTRY.by_id[l.ID], None), loan, 100)
+    api.auction(Context(view, REGISTRY, environment, REGISTRY.by_id[l.ID], None), loan, 100)
     bank.write(view.collect_writes())
     bank.do(CAROL, secure(12, CAROL, loan, 1, 700_000))
     before = bank.free(ALICE)
@@ -333,7 +333,7 @@ def test_the_largest_loan_is_charged_off_within_its_gas() -> None:
     most = 0
     while bank.loan(loan).status == l.ACTIVE:
         for run in bank.run(seconds=DAY).job_receipts:
-            assert all(event.event != ageing.PUT_OFF.id for event in run.events if event.contract == l.ID)
+            assert all(event.event != daily_job.PUT_OFF.id for event in run.events if event.contract == l.ID)
             most = max(most, run.gas)
     assert bank.loan(loan).status == l.CHARGED_OFF
     assert 300_000 < most < LOAN_GAS_MAX * 3 // 4, "it is near, so a dearer loan would be put off for ever"

@@ -10,7 +10,7 @@ import pytest
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.book import Book, empty_state
 from protocol.contracts.lending.book_2 import Book2
-from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.terms import make_rows
 from protocol.errors import CallFailed
 from protocol.finance.allocation import FutureRule

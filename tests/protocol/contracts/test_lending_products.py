@@ -9,8 +9,8 @@ from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.deciding import Findings, find_referral
-from protocol.contracts.lending.product import CUSTOM_ROWS_MAX, get_product
+from protocol.contracts.lending.decisions import Findings, find_referral
+from protocol.contracts.lending.product_records import CUSTOM_ROWS_MAX, get_product
 from protocol.contracts.treasury import records as t
 from protocol.errors import Rejected
 from protocol.finance.allocation import FutureRule

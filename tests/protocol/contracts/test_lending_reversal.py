@@ -7,7 +7,7 @@ import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from protocol.contracts.credit.doors import collect_facts
+from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.lending import records as l
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule

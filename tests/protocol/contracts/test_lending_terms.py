@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from protocol.contracts.lending.product import Product
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import RATE_MAX_PPM, TERMS, Instalment
 from protocol.contracts.lending.terms import check_rate, compute_fee, compute_rate, make_rows
 from protocol.errors import CallFailed, Code

@@ -9,11 +9,12 @@ from typing import Any
 
 import pytest
 
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY, documents, multisig, policies
+from protocol.contracts import documents, multisig, policies
 from protocol.contracts.credit import records as credit
 from protocol.contracts.ledger import accounts
-from protocol.contracts.lending import product as loan_product
+from protocol.contracts.lending import product_records as loan_product
 from protocol.contracts.lending import records as lending
 from protocol.contracts.registry import pauses
 from protocol.contracts.savings import records as savings

@@ -5,7 +5,7 @@ import pytest
 from protocol.codec import Value, encode
 from protocol.contracts import auth, multisig
 from protocol.contracts.members import records as m
-from protocol.contracts.members.standing import settle_due
+from protocol.contracts.members.status import settle_due
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code, Rejected
 from protocol.params import PENDING_DELAY_SECONDS_MAX, QUERY_ITEMS_MAX

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.members import records as m
-from protocol.contracts.members import standing
+from protocol.contracts.members import status as standing
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.view import View

@@ -4,8 +4,9 @@ from typing import Any
 
 import pytest
 
+from protocol.builtins import BUILTINS
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, auth, grants, multisig, sched
+from protocol.contracts import auth, grants, multisig, sched
 from protocol.contracts.conduct import CONVICTIONS
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL
 from protocol.contracts.members.records import OFFICES, TIES

@@ -5,9 +5,10 @@ from collections.abc import Callable
 import pytest
 
 from protocol import transition
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, REGISTRY, retirement
+from protocol.contracts import retirement
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.registry import records as registry

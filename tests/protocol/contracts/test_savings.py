@@ -97,7 +97,7 @@ class Bank(Coop):
         return Fraction(s.read_exact(total[2]), ACCRUAL_UNIT)
 
     def context(self) -> Context:
-        from protocol.contracts import REGISTRY
+        from protocol.builtins import REGISTRY
         from protocol.types import Height
 
         environment = Environment(self.time, int(self.time) // DAY, Height(self.height + 1), 0, bytes(32), ())

@@ -8,9 +8,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol import crypto, transition
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.codec import Value, encode
-from protocol.contracts import BUILTINS, REGISTRY, auth, sched
+from protocol.contracts import auth, sched
 from protocol.contracts.parameters import JOBS_GAS
 from protocol.contracts.periods import DAYS, MONTHS, ONCE
 from protocol.errors import Code, Rejected

@@ -16,7 +16,7 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.savings.records import NO_ACCOUNT, get_savings
-from protocol.contracts.security import doors
+from protocol.contracts.security import api
 from protocol.contracts.security import records as r
 from protocol.contracts.security.contract import CONTRACT
 from protocol.errors import CallFailed, Code
@@ -80,11 +80,11 @@ class Vault(Coop):
 
     def ask_loan(self, loan: int, who: Person, most: int = 5) -> None:
         with self.door() as ctx:
-            doors.register(ctx, loan, self.numbers[who], COOP, most)
+            api.register(ctx, loan, self.numbers[who], COOP, most)
 
     def bind(self, required: int | None = None, loan: int = LOAN) -> None:
         with self.door() as ctx:
-            doors.bind(ctx, loan, required)
+            api.bind(ctx, loan, required)
 
     def locked(self, who: Person) -> int:
         return get_savings(View(self.state), self.savings[who]).locked
@@ -94,7 +94,7 @@ class Vault(Coop):
 
     def cover(self) -> int:
         with self.door() as ctx:
-            return doors.cover(ctx, LOAN)
+            return api.cover(ctx, LOAN)
 
     def paid(self) -> int:
         row = get_account(View(self.state), PAID_TO)
@@ -120,11 +120,11 @@ def test_an_offer_is_locked_bound_shrunk_and_released() -> None:
     vault.bind()
     assert (vault.memorandum(), vault.case().required) == (901, 901)
     with vault.door() as ctx:
-        assert doors.shrink(ctx, LOAN, 2, 3) == 300
+        assert api.shrink(ctx, LOAN, 2, 3) == 300
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (400, 201, 601)
     with vault.door() as ctx:
-        assert doors.shrink(ctx, LOAN, 2, 3) == 0
-        doors.release(ctx, LOAN)
+        assert api.shrink(ctx, LOAN, 2, 3) == 0
+        api.release(ctx, LOAN)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (0, 0, 0)
     assert vault.ask("security", "case", LOAN) is None
     assert (
@@ -208,10 +208,10 @@ def test_who_is_long_overdue_stands_for_nobody() -> None:
     vault = Vault()
     vault.ask_loan(8, BOB)
     with vault.door() as ctx:
-        doors.mark_late(ctx, 8, True)
+        api.mark_late(ctx, 8, True)
     assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == r.LATE
     with vault.door() as ctx:
-        doors.mark_late(ctx, 8, False)
+        api.mark_late(ctx, 8, False)
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
 
 
@@ -240,8 +240,8 @@ def test_a_coop_may_allow_rings_and_can_tell_them() -> None:
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 10))
     assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 8)) == r.RING
     view = View(vault.state)
-    assert doors.is_in_ring(view, LOAN, vault.numbers[CAROL])
-    assert not doors.is_in_ring(view, LOAN, vault.numbers[DAN])
+    assert api.is_in_ring(view, LOAN, vault.numbers[CAROL])
+    assert not api.is_in_ring(view, LOAN, vault.numbers[DAN])
 
 
 def test_another_takes_a_guarantors_place_with_as_much() -> None:
@@ -249,7 +249,7 @@ def test_another_takes_a_guarantors_place_with_as_much() -> None:
     vault.do(BOB, offer(BOB, vault.savings[BOB], 600))
     vault.bind()
     with vault.door() as ctx:
-        doors.shrink(ctx, LOAN, 1, 2)
+        api.shrink(ctx, LOAN, 1, 2)
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 299))
     by = call(6, BOB, LOAN, vault.numbers[CAROL])
     assert vault.code(BOB, by) == r.TOO_MUCH
@@ -260,7 +260,7 @@ def test_another_takes_a_guarantors_place_with_as_much() -> None:
     assert vault.do(BOB, by) == (300,)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (0, 300, 300)
     with vault.door() as ctx:
-        assert doors.shrink(ctx, LOAN, 1, 4) == 150
+        assert api.shrink(ctx, LOAN, 1, 4) == 150
     check_books(vault)
 
 
@@ -271,14 +271,14 @@ def test_guarantors_pay_in_parts_by_largest_remainder() -> None:
     vault.bind()
     vault.do(EVE, offer(EVE, vault.savings[EVE], 500))  # after the loan was paid out: nobody calls it
     with vault.door() as ctx:
-        assert doors.call(ctx, LOAN, 200, PAID_TO) == 200
+        assert api.call(ctx, LOAN, 200, PAID_TO) == 200
     assert [vault.locked(who) for who in (BOB, CAROL, DAN, EVE)] == [33, 34, 34, 500]
     balances = [vault.ask("savings", "account", vault.savings[who]) for who in (BOB, CAROL, DAN)]
     assert [row[10] for row in balances if type(row) is tuple] == [933, 934, 933]
     assert (vault.paid(), vault.memorandum()) == (200, 101)
     with vault.door() as ctx:
-        assert doors.call(ctx, LOAN, 500, PAID_TO) == 101
-        assert doors.call(ctx, LOAN, 500, PAID_TO) == 0
+        assert api.call(ctx, LOAN, 500, PAID_TO) == 101
+        assert api.call(ctx, LOAN, 500, PAID_TO) == 0
     assert vault.paid() == 301
     check_books(vault)
 
@@ -298,9 +298,9 @@ def test_what_is_locked_is_what_guarantees_hold(amounts: list[int], steps: list[
     for is_call, number in steps:
         with vault.door() as ctx:
             if is_call:
-                came += doors.call(ctx, LOAN, number, PAID_TO)
+                came += api.call(ctx, LOAN, number, PAID_TO)
             else:
-                doors.shrink(ctx, LOAN, min(number, 1_000), 1_000)
+                api.shrink(ctx, LOAN, min(number, 1_000), 1_000)
         held = {n: g.held for n, g in r.list_guarantees(View(vault.state), LOAN)}
         assert [vault.locked(who) for who in people] == [held[vault.numbers[who]] for who in people]
         assert vault.memorandum() == sum(held.values())
@@ -331,7 +331,7 @@ def test_an_asset_is_pledged_valued_topped_up_and_taken_back() -> None:
     assert vault.code(BOB, call(10, BOB, LOAN, 1, 1)) == r.NO_COLLATERAL
     assert vault.code(ALICE, call(10, ALICE, LOAN, 2, 1)) == r.NO_COLLATERAL
     with vault.door() as ctx:
-        doors.shrink(ctx, LOAN, 0, 10)
+        api.shrink(ctx, LOAN, 0, 10)
     assert vault.do(ALICE, call(10, ALICE, LOAN, 1, 139)) == (0,)
     assert vault.gold(ALICE) == 1_000
     check_books(vault)
@@ -401,10 +401,10 @@ def test_a_margin_call_is_met_by_a_top_up_or_becomes_a_shortage() -> None:
     vault.do(VALUER1, worth(LOAN, 1, 500))
     vault.run(seconds=r.MARGIN_DAYS * DAY)
     with vault.door() as ctx:
-        assert not doors.is_short(ctx, LOAN)
+        assert not api.is_short(ctx, LOAN)
     vault.run(seconds=DAY)
     with vault.door() as ctx:
-        assert doors.is_short(ctx, LOAN)
+        assert api.is_short(ctx, LOAN)
 
 
 def test_guarantees_stay_when_collateral_has_lost_its_worth() -> None:
@@ -416,12 +416,12 @@ def test_guarantees_stay_when_collateral_has_lost_its_worth() -> None:
     vault.bind()
     vault.do(VALUER1, worth(LOAN, 1, 500))  # 1,400 -> 1,000; half of the principal needs 700
     with vault.door() as ctx:
-        assert doors.shrink(ctx, LOAN, 1, 2) == 300
-        assert doors.shrink(ctx, LOAN, 1, 2) == 0
+        assert api.shrink(ctx, LOAN, 1, 2) == 300
+        assert api.shrink(ctx, LOAN, 1, 2) == 0
     vault.do(VALUER1, worth(LOAN, 1, 400))
     with vault.door() as ctx:
-        assert doors.cover(ctx, LOAN) == 620
-        assert doors.shrink(ctx, LOAN, 2, 5) == 60  # spare is 620 - 560
+        assert api.cover(ctx, LOAN) == 620
+        assert api.shrink(ctx, LOAN, 2, 5) == 60  # spare is 620 - 560
     assert (vault.locked(BOB), vault.locked(CAROL)) == (160, 80)
 
 
@@ -430,7 +430,7 @@ def test_guarantees_stay_when_collateral_has_lost_its_worth() -> None:
 
 def sell(vault: Vault, amount: int) -> int:
     with vault.door() as ctx:
-        return doors.auction(ctx, LOAN, amount)
+        return api.auction(ctx, LOAN, amount)
 
 
 def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
@@ -449,8 +449,8 @@ def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
     assert vault.do(BOB, bid) == (900,)
     assert (before - vault.free(BOB), vault.free(ALICE) - gets, vault.gold(BOB)) == (900, 200, 100)
     with vault.door() as ctx:
-        assert doors.collect(ctx, LOAN, PAID_TO) == 700
-        assert doors.collect(ctx, LOAN, PAID_TO) == 0
+        assert api.collect(ctx, LOAN, PAID_TO) == 700
+        assert api.collect(ctx, LOAN, PAID_TO) == 0
     assert (vault.paid(), vault.case().owed) == (700, 0)
     assert vault.code(BOB, bid) == r.NO_COLLATERAL
     check_books(vault)
@@ -472,7 +472,7 @@ def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
     assert vault.case().proceeds == 1_200
     assert sell(vault, 0) == 0
     with vault.door() as ctx:
-        doors.release(ctx, LOAN)
+        api.release(ctx, LOAN)
     check_books(vault)
 
 
@@ -484,8 +484,8 @@ def test_the_loans_own_asset_needs_no_auction() -> None:
     before = vault.free(ALICE)
     assert sell(vault, 120) == 0
     with vault.door() as ctx:
-        assert doors.collect(ctx, LOAN, PAID_TO) == 120
-        doors.drop(ctx, LOAN)
+        assert api.collect(ctx, LOAN, PAID_TO) == 120
+        api.drop(ctx, LOAN)
     assert vault.free(ALICE) == before + 30
     check_books(vault)
 

@@ -11,7 +11,7 @@ from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.members import records as m
-from protocol.contracts.members.standing import bind, unbind
+from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.shares import records as s
 from protocol.errors import Code, Rejected
 from protocol.params import AMOUNT_MAX, QUERY_ITEMS_MAX

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from protocol import transition
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, REGISTRY
 from protocol.contracts.registry import records as registry
 from protocol.errors import Code, Rejected, VersionsMissing
 from protocol.params import (

@@ -2,10 +2,10 @@
 
 import pytest
 
+from protocol.builtins import BUILTINS
 from protocol.codec import Value
-from protocol.contracts import BUILTINS
 from protocol.contracts.voting import records as v
-from protocol.contracts.voting.shapes import THINGS, is_thing
+from protocol.contracts.voting.repeat_proposals import THINGS, is_thing
 from protocol.errors import Code
 from protocol.vm.contract import GOV
 from protocol.vm.kinds import Integer

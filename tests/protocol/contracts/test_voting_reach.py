@@ -4,11 +4,11 @@ from typing import Any
 
 import pytest
 
+from protocol.builtins import BUILTINS
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
-from protocol.contracts import BUILTINS
+from protocol.contracts.registry.authority import CANCELLED_BY
 from protocol.contracts.registry.contract import DECIDERS
-from protocol.contracts.registry.doors import CANCELLED_BY
 from protocol.contracts.registry.records import COUNCIL, FOR_MEMBERS, NOT_READY, WAY_BACK
 from protocol.contracts.voting import records as v
 from protocol.errors import Code

@@ -2,11 +2,11 @@
 
 import pytest
 
+from protocol.builtins import LATER_VERSIONS
 from protocol.codec import encode
-from protocol.contracts import LATER_VERSIONS
 from protocol.contracts.members import records as m
-from protocol.contracts.members.standing import change
-from protocol.contracts.registry.doors import RETURN_METHODS
+from protocol.contracts.members.status import change
+from protocol.contracts.registry.authority import RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.contract import VERSION_2

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from protocol import transition
-from protocol.contracts import BUILTINS, REGISTRY, auth
+from protocol.builtins import BUILTINS, REGISTRY
+from protocol.contracts import auth
 from protocol.contracts.registry.records import VERSIONS
 from protocol.contracts.voting import proposals
 from protocol.contracts.voting import records as v

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 
 from protocol import transition
+from protocol.builtins import BUILTINS, REGISTRY
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, REGISTRY
 from protocol.errors import Code
 from protocol.params import PLUGIN_ID_MIN, PLUGIN_LAYER_MIN, PLUGIN_SCAN_MAX
 from protocol.plugin import v1

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.contracts import REGISTRY
+from protocol.builtins import REGISTRY
 from protocol.errors import CallFailed, Code
 from protocol.types import Height, Seconds
 from protocol.vm.context import Context, Environment, fail

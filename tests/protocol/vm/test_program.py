@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from protocol.builtins import REGISTRY as REAL
 from protocol.codec import Value
-from protocol.contracts import REGISTRY as REAL
 from protocol.errors import Code, Rejected
 from protocol.params import (
     ARGUMENT_BYTES_MAX,

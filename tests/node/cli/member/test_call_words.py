@@ -13,8 +13,8 @@ from node.cli.member.value_words import SPAN_SECONDS_MAX
 from node.cli.terminal import Terminal
 from node.rpc.values import camel, kind_json
 from protocol import codec
+from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.codec import Value
-from protocol.contracts import BUILTINS, LATER_VERSIONS
 from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
 from protocol.vm.program import literal
 from tests.node.cli.member.typing_member import Village

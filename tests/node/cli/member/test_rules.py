@@ -12,7 +12,7 @@ from node.cli.member.member_session import session
 from node.cli.terminal import Failure, Terminal
 from node.cluster import founding
 from node.rule_changes import UPGRADE, explain_upgrade, explain_version, list_newer, make_upgrade
-from protocol.contracts import LATER_VERSIONS
+from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.savings.contract import VERSION_2
 from protocol.params import UPGRADE_RETRY_SECONDS
 from tests.node.cli.member.in_process import open_session

@@ -18,8 +18,9 @@ from node.rpc.failure import DAY_RULES, MONEY_RULES
 from node.rpc.values import AMOUNT_NAMES
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY, ledger
+from protocol.contracts import ledger
 from protocol.vm.kinds import Field, Fields, Kind, Many, Maybe
 from protocol.vm.program import NO_ACTOR, parse_template
 

@@ -68,7 +68,7 @@ def guarantors(ctx: Context, loan: int) -> tuple[tuple[int, Guarantee], ...]:
 
 
 def is_in_ring(view: View, loan: int, guarantor: int) -> bool:
-    """Tell whether a guarantor and the borrower of a loan are of one ring of up to three."""
+    """Return whether a guarantor and the borrower of a loan are of one ring of up to three."""
     return find_ring(view, guarantor, get_case(view, loan).borrower) > 0
 
 
@@ -112,7 +112,7 @@ def mark_late(ctx: Context, loan: int, is_late: bool) -> None:
 
 
 def is_short(ctx: Context, loan: int) -> bool:
-    """Tell whether the last day to bring back the cover has gone by."""
+    """Return whether the last day to bring back the cover has gone by."""
     margin_day = get_case(ctx.view, loan).margin_day
     return 0 < margin_day < ctx.environment.day
 

@@ -8,7 +8,7 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts.lending.book import NOTICE_DAYS
 from protocol.contracts.lending.posting import open_books
-from protocol.contracts.lending.product import BY_VOTE, Product, get_product, list_bands, put_product
+from protocol.contracts.lending.product_records import BY_VOTE, Product, get_product, list_bands, put_product
 from protocol.contracts.lending.records import COUNTER, ID, PRODUCT, TERMS
 from protocol.contracts.lending.terms import compute_fee
 from protocol.contracts.treasury.records import get_fund

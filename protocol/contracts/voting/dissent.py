@@ -18,7 +18,7 @@ from typing import Final, TypeAlias
 from protocol import codec
 from protocol.codec import Value
 from protocol.contracts.members.records import MEMBER, get_by_account
-from protocol.contracts.members.standing import change, check_step, count_eligible
+from protocol.contracts.members.status import change, check_step, count_eligible
 from protocol.contracts.shares.queue import REDEEM_ALL_METHOD
 from protocol.contracts.shares.records import HOLDINGS, count_issued_at
 from protocol.contracts.shares.records import ID as SHARES_ID
@@ -150,7 +150,7 @@ def begin_leaving(ctx: Context, account: Address, number: int) -> tuple[int, byt
 
 
 def have_too_many_left(view: View, number: int, proposal: Proposal) -> bool:
-    """Tell whether more members, or shares of a class, have left over a proposal than its terms allow."""
+    """Return whether more members, or shares of a class, have left over a proposal than its terms allow."""
     row = LEAVING.get(view, LEAVING.key(number))
     assert row is not None, "somebody leaves"
     if row[2] * WHOLE_BP > row[1] * count_eligible(view, proposal.snapshot):

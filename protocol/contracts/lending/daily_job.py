@@ -13,10 +13,10 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
-from protocol.contracts.lending.enforcing import charge_off, enforce, enforce_all
-from protocol.contracts.lending.lapsing import has_offers, lapse, list_lapsed
+from protocol.contracts.lending.collection import charge_off, enforce, enforce_all
+from protocol.contracts.lending.expired_offers import has_offers, lapse, list_lapsed
 from protocol.contracts.lending.posting import load_book, read_total, save_book, settle_floor, settle_total
-from protocol.contracts.lending.product import get_product
+from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import (
     ACTIVE,
     BY_DAY,

@@ -9,10 +9,11 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
-from protocol.contracts.lending.ageing import wake
-from protocol.contracts.lending.applying import get_own
+from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, reset
 from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.notify import tell
 from protocol.contracts.lending.posting import (
     add_event,
     count_loan,
@@ -22,7 +23,7 @@ from protocol.contracts.lending.posting import (
     save_state,
     write_rows,
 )
-from protocol.contracts.lending.product import Product, get_terms, ledger_key
+from protocol.contracts.lending.product_records import Product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     ACTIVE,
     BACKDATE_DAYS_MAX,
@@ -57,11 +58,10 @@ from protocol.contracts.lending.records import (
     put_loan,
     put_state,
 )
-from protocol.contracts.lending.telling import tell
 from protocol.contracts.lending.terms import find_due_day
 from protocol.contracts.members.records import MEMBER, get_member
-from protocol.contracts.members.standing import bind
-from protocol.contracts.security import doors as security
+from protocol.contracts.members.status import bind
+from protocol.contracts.security import api as security
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import EventType

@@ -59,7 +59,7 @@ REFUSED: Final[Table[RefusedRow]] = Table(
 
 
 def is_thing(kind: Kind) -> bool:
-    """Tell whether arguments of a kind name a thing."""
+    """Return whether arguments of a kind name a thing."""
     return kind.name in THINGS
 
 

@@ -3,10 +3,10 @@
 *Source*: docs/internals/ledger.md#lending, #credit, #security.
 """
 
-from protocol.contracts.credit import doors as credit
+from protocol.contracts.credit import api as credit
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
 from protocol.contracts.lending.records import ACTIVE, CLOSED, State
-from protocol.contracts.security import doors as security
+from protocol.contracts.security import api as security
 from protocol.vm.context import Context
 
 LATE_DAYS = 30

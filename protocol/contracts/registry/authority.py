@@ -26,7 +26,7 @@ RETURN_METHODS: Final = (10, 11)
 
 
 def is_by_members(ctx: Context) -> bool:
-    """Tell whether a vote decides now; at the founding, the founders do in its place."""
+    """Return whether a vote decides now; at the founding, the founders do in its place."""
     return ctx.environment.system == GOV.name
 
 

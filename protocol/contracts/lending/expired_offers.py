@@ -22,7 +22,7 @@ from protocol.contracts.lending.records import (
     put_loan,
 )
 from protocol.contracts.members.records import MEMBER
-from protocol.contracts.security import doors as security
+from protocol.contracts.security import api as security
 from protocol.vm.context import Context
 from protocol.vm.contract import EventType
 from protocol.vm.kinds import Field
@@ -49,12 +49,12 @@ def end_application(ctx: Context, number: int, loan: Loan, status: int) -> int:
 
 
 def is_lapsed(loan: Loan, day: int) -> bool:
-    """Tell whether an approval has waited longer than an approval does."""
+    """Return whether an approval has waited longer than an approval does."""
     return day > loan.decided + OFFER_DAYS
 
 
 def has_offers(view: View, product: int) -> bool:
-    """Tell whether an approval of a product waits for its borrower."""
+    """Return whether an approval of a product waits for its borrower."""
     return any(True for _ in LOANS.scan_index(view, BY_OFFER, product))
 
 

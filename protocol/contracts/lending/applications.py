@@ -1,4 +1,4 @@
-"""Applications, and the disbursement of what a borrower has accepted. What decides is `deciding.py`.
+"""Applications, and the disbursement of what a borrower has accepted. What decides is `decisions.py`.
 
 *Source*: docs/internals/ledger.md#lending.
 """
@@ -9,12 +9,13 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.lending.ageing import wake
 from protocol.contracts.lending.book import empty_state
-from protocol.contracts.lending.deciding import check_decision, check_eligible, price
-from protocol.contracts.lending.lapsing import end_application, is_lapsed
+from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.decisions import check_decision, check_eligible, price
+from protocol.contracts.lending.expired_offers import end_application, is_lapsed
+from protocol.contracts.lending.notify import tell
 from protocol.contracts.lending.posting import begin_book, count_loan, post_change
-from protocol.contracts.lending.product import Product, find_product, get_terms, ledger_key
+from protocol.contracts.lending.product_records import Product, find_product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     ACTIVE,
     APPLIED,
@@ -44,13 +45,12 @@ from protocol.contracts.lending.records import (
     put_origin,
     put_state,
 )
-from protocol.contracts.lending.telling import tell
 from protocol.contracts.lending.terms import check_rate, compute_fee, compute_terms_hash, pay_rows
 from protocol.contracts.members.records import MEMBER, get_by_account, get_member
-from protocol.contracts.members.standing import bind
+from protocol.contracts.members.status import bind
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import compute_budget
-from protocol.contracts.security import doors as security
+from protocol.contracts.security import api as security
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail

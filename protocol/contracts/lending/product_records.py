@@ -1,7 +1,7 @@
 """What members can borrow: the record of a product, and the accounts that it has in the books.
 
-Knows no loan over time and no movement: who makes a product is `offering.py`, what it asks of a borrower
-`deciding.py`, what rows it gives a loan `terms.py`.
+Knows no loan over time and no movement: who makes a product is `products.py`, what it asks of a borrower
+`decisions.py`, what rows it gives a loan `terms.py`.
 """
 
 from dataclasses import dataclass, replace

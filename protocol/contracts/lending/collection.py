@@ -12,11 +12,12 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.credit import doors as credit
+from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.lending.notify import count_term
 from protocol.contracts.lending.posting import add_event, count_loan, load_book, post_change, save_book
-from protocol.contracts.lending.product import Product, clearing_key, get_product, ledger_key
+from protocol.contracts.lending.product_records import Product, clearing_key, get_product, ledger_key
 from protocol.contracts.lending.records import (
     ACTIVE,
     ADDRESS_OF,
@@ -37,13 +38,12 @@ from protocol.contracts.lending.records import (
     put_loan,
     put_state,
 )
-from protocol.contracts.lending.telling import count_term
 from protocol.contracts.members.records import MEMBER, get_member
-from protocol.contracts.members.standing import unbind
+from protocol.contracts.members.status import unbind
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.savings.methods import lock, seize
-from protocol.contracts.security import doors as security
+from protocol.contracts.security import api as security
 from protocol.contracts.treasury.funds import bear_loss, restore_loss
 from protocol.types import Address
 from protocol.vm.context import Context, fail

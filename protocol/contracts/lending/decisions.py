@@ -11,11 +11,11 @@ from dataclasses import dataclass, replace
 
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.credit import doors as credit
+from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.books import compute_equity, list_balances
-from protocol.contracts.lending.ageing import wake
-from protocol.contracts.lending.lapsing import DECIDED, end_application
-from protocol.contracts.lending.product import BY_VOTE, INSIDERS_BY_VOTE, Product, get_product
+from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.expired_offers import DECIDED, end_application
+from protocol.contracts.lending.product_records import BY_VOTE, INSIDERS_BY_VOTE, Product, get_product
 from protocol.contracts.lending.records import (
     APPLIED,
     APPROVALS,
@@ -36,7 +36,7 @@ from protocol.contracts.lending.terms import compute_service, pay_rows
 from protocol.contracts.members.records import ACTIVE as ACTIVE_MEMBER
 from protocol.contracts.members.records import BOARD, Member, get_member
 from protocol.contracts.savings import records as savings
-from protocol.contracts.security import doors as security
+from protocol.contracts.security import api as security
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import Reason
 from protocol.money import Rounding, check_amount, date_from_days, is_within_ratio, mul_div
@@ -140,7 +140,7 @@ def find_facts(ctx: Context, number: int, product: Product, loan: Loan, record: 
 
 
 def is_insider(view: View, product: Product, record: Member) -> bool:
-    """Tell whether a member is on the board or of the committee of a product."""
+    """Return whether a member is on the board or of the committee of a product."""
     roles = [role for role in (BOARD, product.committee) if role]
     return any(auth.holds_role(view, record.account, role) for role in roles)
 
@@ -205,7 +205,7 @@ def find_missing(product: Product, principal: int, cover: int, guarantors: int) 
 
 
 def is_secured(product: Product, principal: int, cover: int, guarantors: int) -> bool:
-    """Tell whether a product asks for security and all that it asks for stands for a loan."""
+    """Return whether a product asks for security and all that it asks for stands for a loan."""
     asks = product.guarantors_min or product.coverage_bp
     return bool(asks) and find_missing(product, principal, cover, guarantors) is None
 

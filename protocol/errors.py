@@ -105,7 +105,7 @@ class CallFailed(Exception):
 
     def __init__(self, code: int, reason: Reason) -> None:
         super().__init__(f"{_name_of(code)}: {reason.rule}")
-        self.code = code
+        self.code = int(code)
         self.reason = Reason(reason.rule, _carried(reason.limit), _carried(reason.actual))
 
 

@@ -16,6 +16,7 @@ from protocol.money import compute_day
 from protocol.params import CALL_DEPTH_MAX, PENDING_DELAY_SECONDS_MAX
 from protocol.types import Address, Hash32, Height, Seconds
 from protocol.vm.contract import Contract, EventType, Method, Owner, Registry, Role, Signed, System
+from protocol.vm.events import EventRecord
 from protocol.vm.view import JournalRow, View
 
 
@@ -264,8 +265,10 @@ class Context:
             view.gas_limit = outer
         return None
 
-    def emit(self, event: EventType, *fields: Value) -> None:
-        """Say an event of this or a lower contract."""
+    def emit(self, event: EventRecord | EventType, *fields: Value) -> None:
+        """Emit an event of this or a lower contract."""
+        if isinstance(event, EventRecord):  # TRANSITION
+            fields, event = event.SHAPE.write(event), event.TYPE
         view = self.view
         view.charge(event.gas)
         view.emit(Event(event.contract, event.id, fields))

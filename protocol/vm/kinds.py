@@ -50,6 +50,30 @@ class Integer:
         return isinstance(other, Integer) and self.low <= other.low and other.high <= self.high
 
 
+class Choice:
+    """A set of named numbers: `PAID_OFF: Final = 5` is shown and typed as `paid off`.
+
+    No `IntEnum`: what the chain stores and compares is a plain `int`.
+    """
+
+    @classmethod
+    def words(cls) -> dict[int, str]:
+        """Return the word of each number."""
+        return {n: name.lower().replace("_", " ") for name, n in vars(cls).items() if name.isupper()}
+
+    @classmethod
+    def describe(cls) -> str:
+        """Return all of them as the reference lists them: `1 yes, 2 no`."""
+        return ", ".join([f"{number} {word}" for number, word in cls.words().items()])
+
+
+@dataclass(frozen=True, slots=True)
+class Named(Integer):
+    """An integer some of whose values have names; the bounds alone say which values it holds."""
+
+    choice: type[Choice]
+
+
 @dataclass(frozen=True, slots=True)
 class Data:
     """Bytes of a length of [low, high]."""

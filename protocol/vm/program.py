@@ -193,6 +193,12 @@ def literal(value: Value) -> Value:
     return (TAG_LIST, *[literal(item) for item in value]) if type(value) is tuple else value
 
 
+def acted_by(actor: int | tuple[int, int], instruction: tuple[Value, ...]) -> tuple[Value, ...]:
+    """Return a call with another actor: its index, `NO_ACTOR`, or (index, grant)."""
+    contract, method, _, arguments = instruction
+    return (contract, method, actor, arguments)
+
+
 def parse_program(
     value: Value, registry: Registry, actors: int, instructions_max: int = PROGRAM_INSTRUCTIONS_MAX
 ) -> Program:

@@ -1,14 +1,13 @@
 """Typed tables over the view: records by key, and indexes that only this file writes.
 
-A table is schema: its number, the layout of its key, its fields and its indexes. Reading and writing a record
-counts its gas and keeps every index row in the same undo log, so an index cannot drift from its records. It
-does not know what a record means; a contract names its tables and its row type.
+A table is schema: its number, the layout of its key, its record and its indexes. Reading and writing a record
+counts its gas and keeps every index row in the same undo log, so an index cannot drift from its records.
 
-A row is a plain tuple `(schema version, field...)`, because that is what is cheap to make, compare and pack.
+The view holds rows, plain tuples `(schema version, field...)`; a table turns them into records and back.
 """
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, fields
 from itertools import islice
 from typing import Any, Final, Generic, TypeVar, cast
 
@@ -18,9 +17,10 @@ from protocol.params import QUERY_ITEMS_MAX, STATE_VALUE_BYTES_MAX
 from protocol.vm import gas
 from protocol.vm.keys import KeyField, KeyPart, check_layout, pack_key, table_prefix, unpack_key
 from protocol.vm.kinds import Field
+from protocol.vm.records import shape_of, summary_of
 from protocol.vm.view import Row, View
 
-R = TypeVar("R", bound=Row)
+R = TypeVar("R")
 T = TypeVar("T")
 
 SCHEMA: Final = 1
@@ -45,7 +45,7 @@ class Index:
 
     Args:
         number: table number of the index rows, unique in the contract.
-        select: (key parts, row) -> the first parts of the index key, or None when the row is not indexed. The
+        select: (key parts, record) -> the first parts of the index key, or None when it is not indexed. The
             record's own key parts follow, so that index rows are unique.
         fields: layout of the selected parts.
     """
@@ -53,34 +53,53 @@ class Index:
     number: int
     name: str
     fields: tuple[KeyField, ...]
-    select: Callable[[tuple[KeyPart, ...], Row], tuple[KeyPart, ...] | None]
+    select: Callable[[tuple[KeyPart, ...], Any], tuple[KeyPart, ...] | None]
 
 
-@dataclass(frozen=True, slots=True)
 class Table(Generic[R]):
-    """A table of one contract; `R` is the tuple type of its rows, schema version first."""
+    """A table of one contract.
 
-    contract: int
-    number: int
-    name: str
-    key_fields: tuple[KeyField, ...]
-    fields: tuple[Field, ...]
-    indexes: tuple[Index, ...] = ()
-    doc: str = ""
-    prefix: bytes = field(init=False)
-    read_gas: int = field(init=False)
-    write_gas: int = field(init=False)
+    Args:
+        record: the class of its records, whose docstring describes the table unless `doc` does.
+    """
 
-    def __post_init__(self) -> None:
+    def __init__(
+        self,
+        contract: int,
+        number: int,
+        name: str,
+        key_fields: tuple[KeyField, ...],
+        record: type[R] | tuple[Field, ...],
+        indexes: tuple[Index, ...] = (),
+        doc: str = "",
+    ) -> None:
+        self._shape = None if isinstance(record, tuple) else shape_of(record)  # TRANSITION
+        self.contract: Final = contract
+        self.number: Final = number
+        self.name: Final = name
+        self.key_fields: Final = key_fields
+        self.fields: Final = record if isinstance(record, tuple) else shape_of(record).fields
+        self.indexes: Final = indexes
+        self.doc: Final = doc if doc or isinstance(record, tuple) else summary_of(record)
         size = 4 + sum([f.kind.size_bytes_max for f in self.fields])
         if size > STATE_VALUE_BYTES_MAX:
-            raise ValueError(f"table {self.name}: records of {size} bytes, limit {STATE_VALUE_BYTES_MAX}")
-        key_bytes = check_layout(self.key_fields)
-        for index in self.indexes:
-            check_layout((*index.fields, *self.key_fields))
-        object.__setattr__(self, "prefix", table_prefix(self.contract, self.number))
-        object.__setattr__(self, "read_gas", gas.compute_read_gas(size))
-        object.__setattr__(self, "write_gas", gas.compute_write_gas(key_bytes + size))
+            raise ValueError(f"table {name}: records of {size} bytes, limit {STATE_VALUE_BYTES_MAX}")
+        key_bytes = check_layout(key_fields)
+        for index in indexes:
+            check_layout((*index.fields, *key_fields))
+        self.prefix: Final = table_prefix(contract, number)
+        self.read_gas: Final = gas.compute_read_gas(size)
+        self.write_gas: Final = gas.compute_write_gas(key_bytes + size)
+
+    def read(self, row: Row) -> R:
+        """Return the record of a row."""
+        return row if self._shape is None else self._shape.read(row[1:])  # type: ignore[return-value]
+
+    def write(self, record: R) -> Row:
+        """Return the row of a record."""
+        if self._shape is None or isinstance(record, tuple):  # TRANSITION
+            return cast(Row, record)
+        return (SCHEMA, *self._shape.write(record))
 
     def key(self, *parts: KeyPart) -> bytes:
         """Return the state key of a record, or the prefix of a scan when parts are left out."""
@@ -93,7 +112,8 @@ class Table(Generic[R]):
     def get(self, view: View, key: bytes) -> R | None:
         """Return a record by its state key, or None."""
         view.charge(self.read_gas)
-        return view.get(key)  # type: ignore[return-value]
+        row = view.get(key)
+        return None if row is None else self.read(row)
 
     def need(self, view: View, key: bytes, code: int, rule: str, actual: int | str | bytes) -> R:
         """Return a record that a program names.
@@ -105,24 +125,25 @@ class Table(Generic[R]):
         row = view.get(key)
         if row is None:
             raise CallFailed(code, Reason(rule, None, actual))
-        return row  # type: ignore[return-value]
+        return self.read(row)
 
     def peek(self, view: View, key: bytes) -> R | None:
         """Return a record without counting gas: for the kernel's own checks, whose price is elsewhere."""
-        return view.get(key)  # type: ignore[return-value]
+        row = view.get(key)
+        return None if row is None else self.read(row)
 
-    def put(self, view: View, key: bytes, row: R) -> None:
+    def put(self, view: View, key: bytes, record: R) -> None:
         """Add or replace a record, and its index rows."""
         view.charge(self.write_gas)
         if self.indexes:
-            self._reindex(view, key, view.get(key), row)
-        view.put(key, row)
+            self._reindex(view, key, self.peek(view, key), record)
+        view.put(key, self.write(record))
 
     def delete(self, view: View, key: bytes) -> None:
         """Delete a record, and its index rows; deleting what is not there does nothing."""
         view.charge(gas.DELETE)
         if self.indexes:
-            self._reindex(view, key, view.get(key), None)
+            self._reindex(view, key, self.peek(view, key), None)
         view.put(key, None)
 
     def scan(self, view: View, *parts: KeyPart, start: bytes | None = None) -> Iterator[tuple[bytes, R]]:
@@ -130,7 +151,7 @@ class Table(Generic[R]):
         view.charge(gas.SEEK)
         for key, row in view.scan(self.key(*parts), start):
             view.charge(gas.SCAN_ITEM)
-            yield key, cast(R, row)
+            yield key, self.read(row)
 
     def scan_index(
         self, view: View, index: Index, *parts: KeyPart, after: tuple[KeyPart, ...] = ()
@@ -192,7 +213,7 @@ class Table(Generic[R]):
         walk = islice(self.scan(view, *parts, start=start), QUERY_ITEMS_MAX)
         return tuple([(self.parts(key), row) for key, row in walk])
 
-    def _reindex(self, view: View, key: bytes, old: Row | None, new: Row | None) -> None:
+    def _reindex(self, view: View, key: bytes, old: R | None, new: R | None) -> None:
         parts = self.parts(key)
         for index in self.indexes:
             before = None if old is None else index.select(parts, old)

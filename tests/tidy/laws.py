@@ -36,7 +36,7 @@ CORE_STDLIB = {
     "typing",
     "unicodedata",
 }
-CORE_FOREIGN = {"coincurve", "cryptography", "msgpack", "protocol"}
+CORE_FOREIGN = {"coincurve", "cryptography", "msgpack", "msgspec", "protocol"}
 NONDETERMINISTIC_CALLS = {
     "__import__": "import at the top of the file, where import-linter sees it",
     "eval": "write a table or a match",

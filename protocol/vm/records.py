@@ -1,0 +1,232 @@
+"""Records: values with named fields, whose annotations are their schema.
+
+    class Line(Record):
+        fund: Annotated[int, FUND]
+        spent: Annotated[Amount, "paid out so far"]
+        state: Annotated[int, U8, LineState]
+        owner: Address | None
+        approvals: Annotated[tuple[Address, ...], AtMost(3)]
+
+An annotation gives the type for mypy, the kind for the chain and a sentence for the reference. The chain
+stores and sends plain tuples; a `Shape` converts between the two. A record is no tuple, so it cannot be read
+by position. A name that Python reserves ends in an underscore, which the schema drops: `from_`.
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from functools import cache
+from types import NoneType, UnionType
+from typing import (
+    TYPE_CHECKING,
+    Annotated,
+    Any,
+    Final,
+    TypeAlias,
+    TypeVar,
+    Union,
+    dataclass_transform,
+    get_args,
+    get_origin,
+)
+
+from msgspec import Struct
+from msgspec.structs import astuple
+
+from protocol.codec import Value
+from protocol.types import Address, Hash32, PublicKey
+from protocol.vm.kinds import (
+    ADDRESS,
+    BOOL,
+    HASH,
+    PUBLIC_KEY,
+    Choice,
+    Field,
+    Fields,
+    Integer,
+    Kind,
+    Many,
+    Maybe,
+    Named,
+)
+
+if TYPE_CHECKING:  # mypy checks the names of fields for this one alone
+    from dataclasses import replace
+else:
+    from msgspec.structs import replace
+
+__all__ = [
+    "AtMost",
+    "Inline",
+    "Record",
+    "Shape",
+    "from_value",
+    "replace",
+    "shape_of",
+    "shape_of_fields",
+    "summary_of",
+    "to_value",
+]
+
+T = TypeVar("T")
+
+_INLINE: Final = object()
+
+Inline: TypeAlias = Annotated[T, _INLINE]
+"""`terms: Inline[Terms]`: in the schema, the fields of `Terms` stand in the place of this one."""
+
+_KIND_OF_TYPE: Final[dict[Any, Kind]] = {bool: BOOL, Address: ADDRESS, Hash32: HASH, PublicKey: PUBLIC_KEY}
+
+
+@dataclass_transform(frozen_default=True)
+class Record(Struct, frozen=True):
+    """A row of a table, an answer, an event or a part of one; `replace` makes a changed copy."""
+
+    def __getitem__(self, at: Any) -> Any:  # TRANSITION
+        return (1, *to_value(self))[at]
+
+    def __iter__(self) -> Any:  # TRANSITION
+        return iter((1, *to_value(self)))
+
+
+@dataclass(frozen=True, slots=True)
+class AtMost:
+    """The bounds of a list, in items."""
+
+    high: int
+    low: int = 0
+
+
+def _same(value: Any) -> Any:
+    return value
+
+
+@dataclass(frozen=True, slots=True)
+class Shape:
+    """What an annotation says.
+
+    Args:
+        read: turns a plain value of the kind into the annotated type.
+        write: turns it back.
+    """
+
+    kind: Kind
+    doc: str = ""
+    read: Callable[[Any], Any] = _same
+    write: Callable[[Any], Any] = _same
+    is_inline: bool = False
+
+    @property
+    def is_plain(self) -> bool:
+        """Return whether there is no record in it, so that nothing is converted."""
+        return self.read is _same
+
+    @property
+    def fields(self) -> tuple[Field, ...]:
+        """Return the fields of a record."""
+        assert isinstance(self.kind, Fields), f"{self.kind.name} is no record"
+        return self.kind.fields
+
+
+def to_value(record: Record) -> tuple[Value, ...]:
+    """Return a record as the chain stores and sends it."""
+    value: tuple[Value, ...] = shape_of(type(record)).write(record)
+    return value
+
+
+def from_value(record: type[T], value: Value) -> T:
+    """Return the record of a plain value that is known to be of its kind."""
+    named: T = shape_of(record).read(value)
+    return named
+
+
+def summary_of(declared: object) -> str:
+    """Return the first paragraph of a docstring: what the reference and the commands say of it."""
+    return " ".join((declared.__doc__ or "").split("\n\n")[0].split())
+
+
+def shape_of(annotation: Any) -> Shape:
+    """Return what an annotation says; of several kinds or sentences the last one counts.
+
+    Raises:
+        TypeError: it names no kind.
+    """
+    if isinstance(annotation, type) and issubclass(annotation, Record):
+        return _shape_of_record(annotation)
+    base, *notes = get_args(annotation) if get_origin(annotation) is Annotated else (annotation,)
+    shape, choice, doc = None, None, ""
+    for note in notes:
+        if isinstance(note, str):
+            doc = note
+        elif isinstance(note, AtMost):
+            shape = _shape_of_list(shape_of(get_args(base)[0]), note)
+        elif isinstance(note, type) and issubclass(note, Choice):
+            choice = note
+        elif note is not _INLINE:
+            shape = Shape(note)
+    shape = shape or _shape_of_type(base)
+    kind = shape.kind
+    if choice is not None:
+        assert isinstance(kind, Integer), "only numbers have names"
+        kind = Named(kind.name, kind.low, kind.high, choice)
+        doc = f"{choice.describe()}; {doc}" if doc else choice.describe()
+    return Shape(kind, doc or shape.doc, shape.read, shape.write, _INLINE in notes)
+
+
+def shape_of_fields(annotations: Iterable[tuple[str, Any]]) -> Shape:
+    """Return the shape of a tuple with one item for each annotation: fields, or arguments."""
+    fields: list[Field] = []
+    places: list[tuple[int | slice, Shape]] = []
+    for name, annotation in annotations:
+        shape, at = shape_of(annotation), len(fields)
+        fields += shape.fields if shape.is_inline else [Field(name.rstrip("_"), shape.kind, shape.doc)]
+        places.append((slice(at, len(fields)) if shape.is_inline else at, shape))
+    kind = Fields(tuple(fields))
+    if all(shape.is_plain for _, shape in places):
+        return Shape(kind)
+
+    def write(items: tuple[Any, ...]) -> tuple[Value, ...]:
+        values: list[Value] = []
+        for item, (_, shape) in zip(items, places, strict=True):
+            values += shape.write(item) if shape.is_inline else [shape.write(item)]
+        return tuple(values)
+
+    return Shape(kind, "", lambda value: tuple([shape.read(value[at]) for at, shape in places]), write)
+
+
+@cache
+def _shape_of_record(record: Any) -> Shape:
+    annotations: dict[str, Any] = {}
+    for ancestor in reversed(record.__mro__):
+        annotations.update(getattr(ancestor, "__annotations__", {}))
+    items = shape_of_fields([(name, annotations[name]) for name in record.__struct_fields__])
+    if items.is_plain:
+        return Shape(items.kind, "", lambda value: record(*value), astuple)
+    return Shape(
+        items.kind, "", lambda value: record(*items.read(value)), lambda it: items.write(astuple(it))
+    )
+
+
+def _shape_of_type(base: Any) -> Shape:
+    if base in _KIND_OF_TYPE:
+        return Shape(_KIND_OF_TYPE[base])
+    if isinstance(base, type) and issubclass(base, Record):
+        return _shape_of_record(base)
+    if get_origin(base) in (Union, UnionType) and get_args(base)[1:] == (NoneType,):
+        return _shape_of_maybe(shape_of(get_args(base)[0]))
+    raise TypeError(f"{base} names no kind: write it as in Annotated[int, U32]")
+
+
+def _shape_of_maybe(some: Shape) -> Shape:
+    return _around(Maybe(some.kind), some, lambda turn: lambda it: None if it is None else turn(it))
+
+
+def _shape_of_list(item: Shape, bounds: AtMost) -> Shape:
+    return _around(
+        Many(item.kind, bounds.high, bounds.low), item, lambda turn: lambda it: tuple(map(turn, it))
+    )
+
+
+def _around(kind: Kind, inner: Shape, lift: Callable[[Any], Callable[[Any], Any]]) -> Shape:
+    if inner.is_plain:
+        return Shape(kind, inner.doc)
+    return Shape(kind, inner.doc, lift(inner.read), lift(inner.write))

@@ -6,16 +6,16 @@ parameters of the error. This file does not know who shows a message, nor when a
 
 Ranges: negative as JSON-RPC 2.0 says; 100 our machine (`node.errors.OperationError`); 1000 chain and queries;
 1100 transactions; 1200 accounts and money; 1600 a contract without words; 1800 registry; 1900 what is not
-allowed here; all other contracts by their own codes (`catalog_contracts.py`).
+allowed here; all other contracts by their own codes (`contract_errors.py`).
 """
 
 from dataclasses import dataclass
 from enum import Enum
 from typing import Final
 
-from node.catalog_contracts import CONTRACT_TEXTS
-from node.catalog_shell import is_english, say_in_chinese
-from node.vocabulary import reword
+from node.messages.contract_errors import CONTRACT_TEXTS
+from node.messages.vocabulary import reword
+from node.messages.zh_shell import is_english, say_in_chinese
 from protocol.errors import USER_ASSERT_BASE, Code
 from protocol.vm.program import ASSERT_CODE_MAX
 
@@ -569,7 +569,7 @@ OPERATION_NUMBERS: Final = {
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; the lines stand where they are raised, their Chinese is
-`catalog_shell.py`."""
+`zh_shell.py`."""
 # fmt: on
 
 _SLUG_OF_CODE: Final[dict[int, str]] = {

@@ -16,8 +16,8 @@ from types import MappingProxyType
 from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
+from node.messages.vocabulary import LICENSED, VOCABULARIES
 from node.typed_input import BadInput, read_text_file
-from node.vocabulary import LICENSED, VOCABULARIES
 from protocol.crypto import is_public_key
 from protocol.params import BATCH_WINDOW_MS
 from protocol.types import Hash32, PublicKey

@@ -8,7 +8,7 @@
 
 All else in a database follows from the blocks, so a backup serves every later version of it. A file of blocks
 never changes once it is there: a copy to another town carries each block once. What is read here is proved by
-certificates and hashes (`reading.py`), so nothing needs a checksum of its own.
+certificates and hashes (`restore.py`), so nothing needs a checksum of its own.
 
 A file of blocks is compressed by gzip. For each block it has block, certificate and, where an epoch begins,
 its record, each as length u32 and bytes.
@@ -24,7 +24,7 @@ from typing import Final, NamedTuple
 
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
-from node.snapshot.folder import SnapshotFolder
+from node.sync.snapshot_files import SnapshotFolder
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX
 from protocol.chain.validators import EPOCH_BYTES_MAX
 from protocol.params import BLOCK_BYTES_MAX

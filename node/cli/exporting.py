@@ -4,8 +4,8 @@ import datetime
 from collections.abc import Collection
 from pathlib import Path
 
-from node.books.export import Days
 from node.errors import disk_errors
+from node.exports.model import Days
 from node.typed_input import BadInput, fold_name, read_date
 
 

@@ -24,15 +24,15 @@ from node.cli.operator.proxy import proxy
 from node.cli.operator.rejoin import rejoin
 from node.cli.operator.restart import restart_app
 from node.cli.operator.rotation import validator_ls, validator_rotate
-from node.cli.operator.service import service
 from node.cli.operator.snapshot import snapshot_app
 from node.cli.operator.status import health, status
+from node.cli.operator.systemd_unit import service
 from node.cli.operator.top import top
 from node.cli.operator.validator import validator_app
 from node.cli.session import session
 from node.cli.terminal import QUIET, Exit, Terminal, default_language, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render
-from node.vocabulary import choose_vocabulary
+from node.messages.vocabulary import choose_vocabulary
 
 app = App(name="coopd", help="A node of a financial co-operative's ledger.", version=VERSION)
 keys_app = App(name="keys", help="Keys of this node.")
@@ -108,7 +108,7 @@ def run(
         import trio
 
         from node.daemon import run_node
-        from node.settings import Settings
+        from node.process.settings_reload import Settings
 
         renew, beside = (None, None) if child is None else (child.renew, child.keep)
         settings = Settings(config, partial(load, session.home, flags), renew)
@@ -151,7 +151,7 @@ def keys_adopt(*, after: int) -> None:
     Args:
         after: Last height of the network; nothing at or below it will be signed.
     """
-    from node.signer import Signer
+    from node.consensus.signer import Signer
     from node.wallet.keyring import Keyring
 
     config = load(session.home)
@@ -168,7 +168,7 @@ def db_check(*, books: bool = False) -> None:
         books: Add up the whole journal again, too: each account's rows, and the trial balance from them.
     """
     from node.cli.operator.money_check import find_money_faults
-    from node.store.check import check_store
+    from node.store.integrity import check_store
     from node.store.store import Store
 
     store = Store.open(load(session.home).store_path, readonly=True)

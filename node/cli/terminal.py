@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn
 import msgspec
 
 from node.catalog import Outcome, by_code, by_slug, fill, label_of
-from node.catalog_shell import say_in_chinese
-from node.catalog_terms import TERMS_WORDS
 from node.errors import OperationError
+from node.messages.vocabulary import reword
+from node.messages.zh_shell import say_in_chinese
+from node.messages.zh_terms import TERMS_WORDS
 from node.typed_input import BadInput, straighten
-from node.vocabulary import reword
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from node.founding.faults import Fault, FoundingRefused
+from node.founding.problems import Fault, FoundingRefused
 from node.terms.toml_file import TomlFile
 from protocol import codec, crypto
 from protocol.chain.validators import OPERATOR_BYTES_MAX

@@ -12,9 +12,9 @@ from typing import Final
 from node.errors import disk_errors
 from node.files import write_whole
 from node.founding.cards import FORM, OPERATOR, Card
-from node.founding.faults import Fault, FoundingRefused
-from node.founding.making import GENESIS_FILE, Founding, make_founding
+from node.founding.genesis import GENESIS_FILE, Founding, make_founding
 from node.founding.number import is_same_number
+from node.founding.problems import Fault, FoundingRefused
 from protocol import codec, crypto
 from protocol.crypto import Domain, SecretKey
 from protocol.types import PublicKey

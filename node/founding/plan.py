@@ -9,9 +9,9 @@ from datetime import datetime
 from typing import Any, Final
 
 from node.founding import sections
-from node.founding.faults import Fault
-from node.founding.notation import Names, read_keys
-from node.terms.coop import KINDS, Coop, Currency
+from node.founding.problems import Fault
+from node.founding.value_formats import Names, read_keys
+from node.terms.context import KINDS, Coop, Currency
 from node.terms.form import Form, Key
 from node.terms.notation import Money, Unreadable
 from node.terms.toml_file import TomlFile

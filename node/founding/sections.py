@@ -6,12 +6,12 @@ only a founding has are declared here.
 
 from typing import Final
 
-from node.founding.notation import Days, Moment, Names, Number, OneOf, Shaped
-from node.terms.coop import KINDS
+from node.founding.value_formats import Days, Moment, Names, Number, OneOf, Shaped
+from node.terms.context import KINDS
 from node.terms.form import Form, Key
+from node.terms.governance import ADMISSION, CASHIER, FUND, SECURITY, TIERS
 from node.terms.notation import Notation, Words, YesNo
 from node.terms.products import LOAN, SAVINGS, SHARES
-from node.terms.rules import ADMISSION, CASHIER, FUND, SECURITY, TIERS
 from protocol.builtins import REGISTRY
 from protocol.chain.validators import EngineKind
 from protocol.contracts.parameters import BY_NAME

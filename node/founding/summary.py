@@ -3,11 +3,11 @@
 from typing import Any
 
 from node.founding import sections
-from node.founding.making import Founding
+from node.founding.genesis import Founding
 from node.founding.plan import Plan
+from node.founding.plan_writer import write_founding
 from node.founding.sections import VERSIONS
 from node.founding.words import KINDS, say
-from node.founding.writing import write_founding
 from node.rpc.amounts import format_amount
 from node.terms.form import Terms, write_terms
 from node.terms.notation import Money

@@ -1,6 +1,6 @@
 """What founding says to people, in English and Chinese: questions, the summary, and what comes next.
 
-Refusals are not here: they have their codes, and their Chinese stands in `catalog_founding.py`.
+Refusals are not here: they have their codes, and their Chinese stands in `zh_founding.py`.
 """
 
 from typing import Final

@@ -4,7 +4,7 @@ import socket
 from pathlib import Path
 
 from node.errors import OperationError
-from node.ipc.frames import FrameReader
+from node.ipc.framing import FrameReader
 from node.ipc.messages import Answer, Committed, Refused, Request, decode_message, encode_message
 from protocol.errors import Rejected
 

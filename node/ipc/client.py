@@ -11,7 +11,7 @@ from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Final
 
-from node.ipc.frames import FrameReader
+from node.ipc.framing import FrameReader
 from node.ipc.messages import (
     SUBMIT_TXS_MAX,
     Answer,

@@ -14,7 +14,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final, TypeAlias, cast
 
-from node.ipc.frames import FRAME_BYTES_MAX, frame
+from node.ipc.framing import FRAME_BYTES_MAX, frame
 from protocol import codec
 from protocol.chain.evidence import EVIDENCE_BYTES_MAX
 from protocol.codec import Reader, Value

@@ -10,7 +10,7 @@ Rules:
     2. `check` sees every message before it is passed on, cheaply. What it refuses goes nowhere.
     3. Both directions are bounded: publishing refuses when too much waits, receiving drops the oldest.
     4. GossipSub's own death is counted, and it is started anew; it never ends the node.
-    5. A neighbour's messages are read one by one, within its share of the time (`turns.py`).
+    5. A neighbour's messages are read one by one, within its share of the time (`peer_scheduler.py`).
 
 Departs from libp2p's defaults, each measured: its spam guard silences a node at 10 messages a second, its
 adaptive mode turns a heartbeat of 1 s into 30 s, its ids repeat after a restart, its message cache and its
@@ -45,8 +45,8 @@ from node.net.host import (
     pipe_of,
     read_varint_prefixed_bytes_limited,
 )
+from node.net.peer_scheduler import Share
 from node.net.transport import PeerId
-from node.net.turns import Share
 
 PROTOCOL = "/meshsub/1.1.0"
 """1.2 would nearly double the cost of small messages: it announces every one to every peer."""

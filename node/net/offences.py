@@ -7,10 +7,11 @@ Rules:
     1. Of each peer and kind so many frames a second are read, and a burst above that; the rest is dropped
        unread and counts `OVER_RATE_POINTS` each. Rates are far above what a correct node sends.
     2. A wrong frame counts `WRONG_POINTS`, its size and the CPU time that it cost. Points are forgiven with
-       time, `FORGIVEN_A_SECOND`. What is right counts nothing, however dear: its sender rests (`turns.py`).
-    3. Who has `POINTS_MAX` or more is to be cut off, and is not heard for `BAN_SECONDS`: short, because every
-       validator counts. Each further ban lasts twice as long, until he has behaved for `BAN_SECONDS_MAX`.
-    4. Nobody waits for the proposal of a suspect, who has `SUSPECT_POINTS`. A ban leaves `PARDONED_POINTS`.
+       time, `FORGIVEN_A_SECOND`. What is right counts nothing, however dear: its sender rests
+       (`peer_scheduler.py`). 3. Who has `POINTS_MAX` or more is to be cut off, and is not heard for
+       `BAN_SECONDS`: short, because every validator counts. Each further ban lasts twice as long, until he
+       has behaved for `BAN_SECONDS_MAX`. 4. Nobody waits for the proposal of a suspect, who has
+       `SUSPECT_POINTS`. A ban leaves `PARDONED_POINTS`.
 
 *Source*: docs/internals/network-and-storage.md#peers.
 """

@@ -17,7 +17,7 @@ import msgspec
 
 from node.rpc.failure import RpcFailure, error_object, failure_of
 from node.rpc.json_text import BadJson, count_values, parse_json, write_json
-from node.rpc.visits import Work
+from node.rpc.request_resources import Work
 from protocol.errors import Rejected, VersionsMissing
 
 ID_CHARS_MAX: Final = 128

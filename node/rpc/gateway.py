@@ -17,24 +17,24 @@ from typing import Any, Final
 import uvicorn
 import uvloop
 
-from node.collector import calm_collector
 from node.config import Config, is_loopback, read_token
 from node.errors import OperationError
 from node.ipc.client import DaemonClient
 from node.log import get_logger, set_up
-from node.plugin.loading import install_plugins
+from node.messages.vocabulary import choose_vocabulary
+from node.plugins.loading import install_plugins
+from node.process.garbage_collection import calm_collector
+from node.process.settings_reload import check_certificate
 from node.rpc.access import LOCAL_NAMES, Door, name_of, read_origin
 from node.rpc.dispatch import TRUSTED_LIMITS
-from node.rpc.exposition import Exposition
 from node.rpc.http_protocol import CONNECTIONS_MAX, BoundedHttp, BoundedSocket
 from node.rpc.methods.table import build_methods
+from node.rpc.metrics_page import Exposition
 from node.rpc.page_files import Site
 from node.rpc.server import KEEP_ALIVE_SECONDS, Web
 from node.rpc.service import News, Service, facts_of
 from node.rpc.subscriptions import QUIET_SECONDS
-from node.settings import check_certificate
 from node.store.store import Store
-from node.vocabulary import choose_vocabulary
 from protocol.builtins import REGISTRY
 
 STORE_WAIT_SECONDS: Final = 120

@@ -15,7 +15,7 @@ from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol, RequestResp
 from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 
 from node.rpc.access import find_address
-from node.rpc.places import Places
+from node.rpc.quotas import Places
 
 HEAD_TIMEOUT_SECONDS: Final = 5.0
 HEAD_BYTES_MAX: Final = 16 * 1024

@@ -9,8 +9,8 @@ from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from node.messages.vocabulary import LICENSED
 from node.rpc.page_script import join_modules, strip_layout
-from node.vocabulary import LICENSED
 
 FOLDER: Final = Path(__file__).parents[1] / "web"
 MEDIA_TYPES: Final = {

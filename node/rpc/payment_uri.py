@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 from urllib.parse import unquote
 
-from node.books.memo_text import show_line
+from node.exports.memo_text import show_line
 from protocol.addresses import parse_address
 from protocol.codec import is_text
 from protocol.errors import Rejected

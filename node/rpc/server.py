@@ -1,7 +1,7 @@
 """HTTP: routes, limits and access in front of the dispatcher. An ASGI application on Starlette.
 
 It knows bodies and sockets, not methods. Every request is judged by its head first (`access.py`); a body is
-read only as far as its limit. What a caller may hold meanwhile is in `visits.py`.
+read only as far as its limit. What a caller may hold meanwhile is in `request_resources.py`.
 """
 
 import asyncio
@@ -41,19 +41,19 @@ from node.rpc.access import (
 )
 from node.rpc.dispatch import ANONYMOUS_LIMITS, TRUSTED_LIMITS, Dispatcher, Limits, Method, check_size
 from node.rpc.events import Cursor, EventFilter, Topic, parse_cursor, parse_topic
-from node.rpc.exposition import Exposition
 from node.rpc.failure import RpcFailure, error_object, failure_of
+from node.rpc.fair_queue import TURN_SECONDS, Turns
 from node.rpc.http_protocol import line_of
+from node.rpc.metrics_page import Exposition
 from node.rpc.openrpc import describe_for_generators
 from node.rpc.page_files import load_page
 from node.rpc.pages import PATHS, Pages, takes
-from node.rpc.places import Places
-from node.rpc.readers import check_topic
+from node.rpc.quotas import Places
+from node.rpc.read_permissions import check_topic
+from node.rpc.request_resources import Visit, Work
 from node.rpc.service import Call, Service
 from node.rpc.sign_in import SCHEME, check_now, check_place, read_proof
 from node.rpc.subscriptions import QUIET_SECONDS, Session, encode_text, follow
-from node.rpc.turns import TURN_SECONDS, Turns
-from node.rpc.visits import Visit, Work
 from protocol.addresses import format_tx_id
 from protocol.contracts.auth import is_open
 from protocol.errors import Rejected

@@ -18,11 +18,11 @@ from node.ipc.messages import Admin, Answer, Request, Verdict
 from node.rpc.access import Caller
 from node.rpc.failure import RpcFailure, failure_of_rejection
 from node.rpc.page_files import Site
+from node.rpc.pending_items import WaitingRoom
+from node.rpc.request_resources import Work
 from node.rpc.values import read_address, to_hex
-from node.rpc.visits import Work
-from node.rpc.waiting_room import WaitingRoom
-from node.store.sound import RowDamaged, SoundReader
 from node.store.store import Store
+from node.store.verified_reads import RowDamaged, SoundReader
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
 from protocol.contracts.members.records import find_by_account

@@ -28,10 +28,10 @@ from node.rpc.events import (
     parse_topic,
 )
 from node.rpc.failure import RpcFailure
-from node.rpc.methods.following import SOCKET_METHODS, SignInParams, SubscribeParams, UnsubscribeParams
-from node.rpc.readers import check_topic, guard
+from node.rpc.methods.subscribe import SOCKET_METHODS, SignInParams, SubscribeParams, UnsubscribeParams
+from node.rpc.read_permissions import check_topic, guard
+from node.rpc.request_resources import Visit, Work
 from node.rpc.service import Call, Service
-from node.rpc.visits import Visit, Work
 
 CALLS_RUNNING_MAX: Final = 64
 """Calls of one socket that are answered at once; further ones wait in the socket."""

@@ -2,7 +2,7 @@
 
 A step leads from one version of the schema to the next. All steps run in a copy, which takes the place of the
 old database when it is whole: a stop at any moment leaves one that opens. The old one is kept until the node
-has gone on with the new one (`former.py`).
+has gone on with the new one (`previous_database.py`).
 """
 
 import shutil
@@ -16,7 +16,7 @@ from node.files import sync
 from node.log import get_logger
 from node.store.blocks import load_head
 from node.store.environment import DATA_FILE, DISK_FREE_BYTES_MIN, Environment, free_disk_bytes, locked
-from node.store.former import Former, finish_replacing, replace_store
+from node.store.previous_database import Former, finish_replacing, replace_store
 from node.store.tables import Schema
 
 COPIED_BYTES: Final = 64 << 20

@@ -5,7 +5,7 @@ rows carry a digest of their own, which tells a flipped bit where it stands; und
 lead from the root of the head back to the roots of the headers below.
 
 It repairs nothing: who finds damage here takes the chain from peers again. Blocks, receipts and the state
-themselves are `check.py`; whether a journal rolls up to the hash that its account names is `journal.py`.
+themselves are `integrity.py`; whether a journal rolls up to the hash that its account names is `journal.py`.
 """
 
 from collections.abc import Iterator

@@ -13,7 +13,15 @@ from itertools import groupby
 from operator import attrgetter
 from struct import iter_unpack
 
-from node.books.postings import NO_ROWS, AccountRecord, Posting, decode_posting, format_day, read_record, roll
+from node.exports.postings import (
+    NO_ROWS,
+    AccountRecord,
+    Posting,
+    decode_posting,
+    format_day,
+    read_record,
+    roll,
+)
 from node.store.environment import Peek
 from node.store.history import JOURNAL_ACCOUNT_BYTES, JOURNAL_ENTRY_BYTES, JOURNAL_KEY_BYTES, load_receipt
 from node.store.packing import unpack_item

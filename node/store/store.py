@@ -19,11 +19,11 @@ from pathlib import Path
 from node.store import blocks, history, jobs, state
 from node.store.environment import Environment, Peek, Txn
 from node.store.packing import Changes
-from node.store.past import PastState
+from node.store.past_state import PastState
 from node.store.records import BlockCommit, Head, JournalRow, TxPlace
-from node.store.sound import KnownRows, SoundReader
 from node.store.state import StateView
 from node.store.tables import BLOCKS, CERTIFICATES, HEADERS, META, SCHEMA, STATE, UNDO
+from node.store.verified_reads import KnownRows, SoundReader
 from protocol.chain.block import Header
 from protocol.chain.certificate import Certificate
 from protocol.chain.evidence import Evidence

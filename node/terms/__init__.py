@@ -7,6 +7,6 @@
     table = write_terms(LOAN, terms.arguments, coop)        # every value by name
     format_table(LOAN, table, "[[loans]]")                  # as text, with comments
 
-`read_terms` raises `BadTerms` with all problems of a table at once. `forms.py` has the keys of each table,
-`templates.toml` the usual values of each kind of co-op.
+`read_terms` raises `BadTerms` with all problems of a table at once. `all_forms.py` has the keys of each
+table, `templates.toml` the usual values of each kind of co-op.
 """

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
-from node.terms.coop import Coop, Existing
+from node.terms.context import Coop, Existing
 from node.terms.form import (
     CHANGES,
     CURRENCY,

@@ -1,7 +1,7 @@
 """A form: the keys of a table, each with its fields of a contract's method, its notation and what it means.
 
 `read_terms` makes the arguments of the method out of a table and the template that it is like; `write_terms`
-makes a whole table out of arguments. Which forms there are is `forms.py`.
+makes a whole table out of arguments. Which forms there are is `all_forms.py`.
 """
 
 import unicodedata
@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from typing import Any, Final, NamedTuple
 
-from node.terms.coop import Coop
+from node.terms.context import Coop
 from node.terms.notation import Notation, Unreadable, Values
 from node.terms.templates import find_template, list_templates, list_usual
 from protocol.codec import Value

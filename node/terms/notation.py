@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any, Final, Protocol, TypeAlias
 
 from node.rpc.amounts import format_amount
-from node.terms.coop import Coop
+from node.terms.context import Coop
 from node.typed_input import BadInput, fold_name, read_amount, respell_amount, straighten
 from protocol.codec import Value
 from protocol.elections.decision import DENOMINATOR_MAX, WHOLE_BP, Part

@@ -19,8 +19,8 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.keywrap import InvalidUnwrap, aes_key_unwrap, aes_key_wrap
 
-from node.books.memo_text import SEALED_PREFIX
 from node.errors import OperationError
+from node.exports.memo_text import SEALED_PREFIX
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
 from protocol.errors import Rejected

@@ -1,7 +1,7 @@
 """Which two signed statements of one validator must not both exist, and whether a piece of evidence holds.
 
 A block carries evidence, so this stands with the chain's records: it reads what was signed out of its bytes
-and knows nothing of messages, of rounds or of who is right. Who notices is `consensus/conviction.py`; what
+and knows nothing of messages, of rounds or of who is right. Who notices is `consensus/equivocation.py`; what
 follows is the contract `registry`.
 
 Never accuse on statements of two different signers: two leaders of one term are no equivocation by either.

@@ -8,9 +8,9 @@ only if it comes with a polka that is not older than the lock.
 What is here beyond the paper, because the paper leaves it to a gossip that delivers everything:
     B1  A re-proposal carries its polka; without a valid one for exactly that block and view it is absent.
     B2  From round 1 on, a precommit for a block travels with its polka, so no lock is hidden.
-    B3  Polkas and certificates are taken as a whole, whatever a signer said to us before (`rounds.py`).
+    B3  Polkas and certificates are taken as a whole, whatever a signer said to us before (`bft_rounds.py`).
     B4  Of a round two blocks are kept: the first proposed and one that a polka or certificate stands behind.
-    B5  Rounds near ours are kept, one vote of each validator, round and kind (`rounds.py`).
+    B5  Rounds near ours are kept, one vote of each validator, round and kind (`bft_rounds.py`).
     B6  Who signed a proposal in a round never signs another there, also over a crash.
     M3  Who proposes first at the height above does so early, on the block that it has just precommitted;
         votes are never early, and nothing is early across a seal. Others keep the proposal until they get
@@ -18,14 +18,14 @@ What is here beyond the paper, because the paper leaves it to a gossip that deli
     B7  A block that was built late is proposed even when we have prevoted nil: others may still wait for it.
     B8  When no block can get a polka any more, nil is precommitted at once. The wait for precommits is not
         shortened while a decision may be on its way.
-    B9  f + 1 validators in later rounds take us to the least of these, however far it is (`rounds.py`).
+    B9  f + 1 validators in later rounds take us to the least of these, however far it is (`bft_rounds.py`).
     Status: everybody says regularly where it is and what it has; others send what it lacks, the newest polka
     above all. After it the next proposer who is correct knows every lock of a correct node.
 
 Departures from the paper:
     - A prevote signs the view of the polka that its proposal stood on, and who is locked on a block prevotes
       even that block again only with a polka not older than the lock (28 without "or lockedValue = v"). So
-      two statements convict whoever forgets a lock, and nobody else (`conviction.py`).
+      two statements convict whoever forgets a lock, and nobody else (`equivocation.py`).
     - A block is executed before it is prevoted or precommitted; a proposal or polka waits for that.
     - On an idle chain the first round does not time out: the wait begins when something waits to be put into
       a block, when a proposal is there, or when f + 1 others vote.
@@ -45,9 +45,10 @@ from typing import Final, assert_never
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate, Vote, VoteKind
 from protocol.chain.validators import EpochRecord
-from protocol.consensus.arrivals import Arrivals
-from protocol.consensus.conviction import Witness
-from protocol.consensus.course import Course
+from protocol.consensus.bft_height import Heard
+from protocol.consensus.bft_requests import Exchange
+from protocol.consensus.bft_rounds import is_near
+from protocol.consensus.bft_state import FIRST_VIEW, Promises
 from protocol.consensus.effects import (
     Alarm,
     Broadcast,
@@ -59,8 +60,8 @@ from protocol.consensus.effects import (
     Send,
     ServeDecided,
 )
-from protocol.consensus.exchange import Exchange
-from protocol.consensus.heard import Heard
+from protocol.consensus.epoch_rules import Course
+from protocol.consensus.equivocation import Witness
 from protocol.consensus.inputs import Verdict
 from protocol.consensus.messages import (
     Beat,
@@ -79,8 +80,7 @@ from protocol.consensus.messages import (
     signer_of,
 )
 from protocol.consensus.polka import Polka, list_votes
-from protocol.consensus.promises import FIRST_VIEW, Promises
-from protocol.consensus.rounds import is_near
+from protocol.consensus.proposal_delays import Arrivals
 from protocol.consensus.safety import BftSafety
 from protocol.consensus.timeouts import ROUND_MS_MAX, Timeouts, TimerKey, TimerKind, compute_round_ms
 from protocol.consensus.timers import Timers

@@ -2,7 +2,7 @@
 
 A prevote says on which earlier polka its proposal stood (`valid_view`), and votes form a polka only when they
 agree on that too. So a polka shows what its voters relied on, and who prevoted against an own precommit is
-convicted by two statements (`conviction.py`).
+convicted by two statements (`equivocation.py`).
 
 Proofs only: who may do what with one is `bft.py`. Signatures are verified before, as
 `messages.list_signature_checks` says.

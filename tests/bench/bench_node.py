@@ -12,14 +12,14 @@ from functools import partial
 from pathlib import Path
 from statistics import median
 
-from node.cli.member.typed import make_call
+from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction
-from node.collector import calm_collector
-from node.executor import Executor
-from node.founding.making import choose_tree_bits
-from node.mempool import Mempool
+from node.founding.genesis import choose_tree_bits
+from node.net.wire import decode_batch, encode_batch, split
+from node.process.garbage_collection import calm_collector
 from node.store.store import Store
-from node.wire import decode_batch, encode_batch, split
+from node.transactions.executor import Executor
+from node.transactions.mempool import Mempool
 from protocol import crypto
 from protocol.builtins import REGISTRY
 from protocol.chain.block import decode_block

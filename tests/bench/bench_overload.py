@@ -20,9 +20,9 @@ import websockets
 
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.cluster.founding import load_key
-from node.load.connection import Connection
-from node.load.transfers import Transfers
+from node.localnet.demo_genesis import load_key
+from node.localnet.load.http_client import Connection
+from node.localnet.load.transfers import Transfers
 from node.rpc.gateway import allow_open_files
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.policies import address_of_key

@@ -6,7 +6,7 @@
 from functools import partial
 from statistics import median
 
-from node.load.run import run_load
+from node.localnet.load.run import run_load
 from tests.bench import peer_etcd, peer_postgres
 from tests.bench.measure import LOW_RATE, SECONDS, Result, local_cluster
 

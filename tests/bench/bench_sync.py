@@ -13,21 +13,21 @@ from pathlib import Path
 
 import trio
 
-from node.builder import Builder, Pace
 from node.cli.payments import build_transfer, sign_transaction
 from node.clock import SystemClock
-from node.cluster.founding import CURRENCY_NUMBER, load_key
-from node.driver import Driver
-from node.evidence import EvidencePool
-from node.executor import Executor
-from node.intake import Intake
-from node.keychain import Keychain
-from node.mempool import Mempool
+from node.consensus.block_builder import Builder, Pace
+from node.consensus.consensus_keys import Keychain
+from node.consensus.driver import Driver
+from node.consensus.evidence_pool import EvidencePool
+from node.consensus.signer import Signer
+from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from node.net.transport import Channel, PeerId
-from node.signer import Signer
+from node.net.wire import split
 from node.store.store import Store
-from node.sync import BlockSync
-from node.wire import split
+from node.sync.block_sync import BlockSync
+from node.transactions.executor import Executor
+from node.transactions.intake import Intake
+from node.transactions.mempool import Mempool
 from protocol.chain.block import Block
 from protocol.chain.transaction import SignedTransaction
 from protocol.consensus.engine import Consensus

@@ -22,16 +22,16 @@ from typing import Final
 import trio
 
 from node import daemon
-from node.cluster import faults
-from node.cluster.local import LocalNet
-from node.cluster.processes import Started, _began
 from node.config import load
-from node.driver import Driver
+from node.consensus.driver import Driver
+from node.localnet import faults
+from node.localnet.cluster import LocalNet
+from node.localnet.processes import Started, _began
 from node.log import set_up
-from node.net.cuts import CuttableTransport
+from node.net.partitions import CuttableTransport
 from node.net.transport import Channel, PeerId
-from node.snapshot import joining
-from node.wire import FrameKind, frame
+from node.net.wire import FrameKind, frame
+from node.sync import snapshot_sync
 from protocol import crypto
 from protocol.chain.block import assemble_block
 from protocol.chain.certificate import COMMIT_KIND, Certificate, Vote
@@ -148,7 +148,7 @@ class _Mute(CuttableTransport):
         return 0
 
 
-class _Spoiler(joining.SnapshotServer):
+class _Spoiler(snapshot_sync.SnapshotServer):
     """Offer snapshots with a chunk that is almost right."""
 
     def _find(self, ask: GetOffer | GetEpochs | GetChunk) -> SnapshotMessage:
@@ -213,7 +213,7 @@ def main(mode: str, home: str) -> None:
     elif mode == "junk":
         vars(daemon)["Daemon"] = _Flooder
     elif mode == "snapshot":
-        vars(joining)["SnapshotServer"] = _Spoiler
+        vars(snapshot_sync)["SnapshotServer"] = _Spoiler
     else:
         vars(daemon)["Driver"] = {"equivocate": _Equivocator, "lie": _Forger}[mode]
     trio.run(daemon.run_node, config)

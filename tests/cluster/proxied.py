@@ -24,8 +24,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from node.cluster.founding import demo_address, demo_key
-from node.cluster.local import LocalNet
+from node.localnet.cluster import LocalNet
+from node.localnet.demo_genesis import demo_address, demo_key
 from node.rpc.sign_in import sign_proof
 from protocol.chain.genesis import Genesis
 from tests.netns.namespaces import Namespaces

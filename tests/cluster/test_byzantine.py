@@ -9,9 +9,9 @@ import pytest
 
 from node.cli.member.member_home import MemberHome
 from node.cli.rpc_client import RpcClient
-from node.cluster import faults
-from node.cluster.local import LocalNet
 from node.config import CONSENSUS_KEY, load
+from node.localnet import faults
+from node.localnet.cluster import LocalNet
 from node.wallet.keyring import Keyring
 from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import (

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from node.cli.terminal import Exit
-from node.cluster.local import LocalNet
-from node.cluster.village import BOARD, BOARD_THRESHOLD
+from node.localnet.cluster import LocalNet
+from node.localnet.demo_coop import BOARD, BOARD_THRESHOLD
 from tests.cluster.real_cluster import coop, coopd
 
 pytestmark = pytest.mark.cluster

@@ -11,8 +11,8 @@ import pytest
 
 from node.cli.payments import build_transaction, send, sign_transaction
 from node.cli.rpc_client import RpcClient
-from node.cluster.founding import CURRENCY_NUMBER, load_key
-from node.cluster.local import LocalNet
+from node.localnet.cluster import LocalNet
+from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound, coopd, own_port, wait_until

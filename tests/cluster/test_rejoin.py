@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 
 from node.cli.rpc_client import RpcClient
-from node.cluster import faults
-from node.cluster.local import LocalNet, LocalNode
-from node.cluster.processes import spawn
+from node.localnet import faults
+from node.localnet.cluster import LocalNet, LocalNode
+from node.localnet.processes import spawn
 from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import (
     Payers,

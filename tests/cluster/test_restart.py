@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster import faults
-from node.cluster.local import LocalNet, LocalNode, is_free
-from node.cluster.processes import spawn, stop_all
 from node.config import CONFIG_FILE
+from node.localnet import faults
+from node.localnet.cluster import LocalNet, LocalNode, is_free
+from node.localnet.processes import spawn, stop_all
 from tests.cluster.real_cluster import (
     assert_same_chain,
     assert_sound,

@@ -6,7 +6,7 @@ import ssl
 import httpx
 import pytest
 
-from node.cluster.local import find_ports
+from node.localnet.cluster import find_ports
 from node.rpc.page_files import load_page
 from tests.cluster.proxied import NAME, make_certificate
 from tests.cluster.real_cluster import coopd, own_port, wait_until

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.local import LocalNet
+from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound
 from tests.cluster.walkthrough import (
     ROOT,

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.local import LocalNet
+from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import assert_same_chain, assert_sound
 from tests.cluster.walkthrough import HOME, ROOT, make_programs, start_village, walk
 

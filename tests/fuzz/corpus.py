@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass, replace
 
-from node import wire
 from node.ipc.messages import AskStatus, Prove, Submit, encode_message
+from node.net import wire
 from node.net.frames import LENGTH
 from protocol import codec, crypto
 from protocol.chain.block import Block, Header, assemble_block, compute_tx_root

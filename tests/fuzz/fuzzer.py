@@ -14,14 +14,12 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from node.ipc.frames import FrameReader
+from node.ipc.framing import FrameReader
 from node.ipc.messages import decode_message as decode_ipc
 from node.net.frames import FRAME_BYTES_MAX, FrameSplitter
 from node.net.mux import Mux, MuxLimits
 from node.net.transport import Channel, PeerFault
-from node.rpc.dispatch import ANONYMOUS_LIMITS, Dispatcher, Method
-from node.rpc.methods.table import build_methods
-from node.wire import (
+from node.net.wire import (
     FrameKind,
     decode_batch,
     decode_get_txs,
@@ -30,6 +28,8 @@ from node.wire import (
     decode_txs,
     split,
 )
+from node.rpc.dispatch import ANONYMOUS_LIMITS, Dispatcher, Method
+from node.rpc.methods.table import build_methods
 from protocol import codec, crypto
 from protocol.admission import ChainRules
 from protocol.builtins import REGISTRY

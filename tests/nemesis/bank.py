@@ -17,7 +17,7 @@ from typing import Final
 from node.cli.payments import build_transfer, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.cluster.founding import CURRENCY_NUMBER, LOAD_OPENING_MINOR, load_key
+from node.localnet.demo_genesis import CURRENCY_NUMBER, LOAD_OPENING_MINOR, load_key
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.policies import address_of_key

@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Final
 
 from node.config import load
+from node.consensus.signer import Place, Signer, SignKind
 from node.log import set_up
-from node.signer import Place, Signer, SignKind
 from protocol.types import EpochNumber, Hash32, Height, Signature, View
 
 _CONTEXT: Final = get_context("forkserver")
@@ -154,12 +154,13 @@ def _enter(run: Callable[..., None], seat: Seat, *arguments: Path) -> None:
 def _run_daemon(seat: Seat, clock: Path, signed: Path) -> None:
     import trio
 
-    from node import daemon, keychain
+    from node import daemon
+    from node.consensus import consensus_keys
 
     config = load(seat.home, environ={})
     set_up(config.log_level, config.log_format)
     _RecordingSigner.record = os.open(signed, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
-    vars(keychain)["Signer"] = _RecordingSigner
+    vars(consensus_keys)["Signer"] = _RecordingSigner
     trio.run(daemon.run_node, config, ClockFile(clock))
 
 

@@ -23,7 +23,7 @@ from typing import Final
 from node.cli.payments import build_transfer, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.cluster.founding import CURRENCY_NUMBER, load_key
+from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.chain.validators import EngineKind
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import public_key_of

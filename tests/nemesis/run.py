@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from node.cluster.founding import LOAD_OPENING_MINOR
-from node.intake import REPEAT_SECONDS
+from node.localnet.demo_genesis import LOAD_OPENING_MINOR
+from node.transactions.intake import REPEAT_SECONDS
 from protocol.chain.validators import EngineKind
 from protocol.params import BFT_VALIDATORS_MIN
 from tests.nemesis.bank import Bank

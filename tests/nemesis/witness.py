@@ -19,8 +19,8 @@ from node.cli.member.epoch_chain import EpochChain
 from node.cli.member.receipts import Bundle, Proven, make_bundle, verify_bundle
 from node.cli.operator.money_check import find_money_faults
 from node.cli.terminal import Failure
-from node.cluster.founding import CURRENCY_NUMBER
-from node.store.check import check_store
+from node.localnet.demo_genesis import CURRENCY_NUMBER
+from node.store.integrity import check_store
 from protocol.addresses import HRP_TEST, format_address
 from protocol.chain.transaction import decode_signed
 from protocol.contracts.registry import contract as registry

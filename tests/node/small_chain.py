@@ -5,7 +5,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from node.cli.payments import build_transaction, build_transfer, sign_transaction
-from node.cluster.founding import (
+from node.localnet.demo_coop import make_village
+from node.localnet.demo_genesis import (
     BOARD,
     BOARD_THRESHOLD,
     CURRENCY_NUMBER,
@@ -15,10 +16,9 @@ from node.cluster.founding import (
     make_genesis,
     make_operators,
 )
-from node.cluster.village import make_village
-from node.executor import Executor
 from node.store.opening import found_store
 from node.store.store import Store
+from node.transactions.executor import Executor
 from protocol import crypto
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate, Vote, VoteKind, certify

@@ -74,7 +74,11 @@ def test_every_entry_is_raised_somewhere() -> None:
     codes = [int(code) for code in Code if code is not Code.OK]
     codes += [error.code for contract in (*BUILTINS, *LATER_VERSIONS) for error in contract.errors]
     from_codes = {by_code(code).slug for code in (*codes, NOBODYS_CODE)}
-    source = "".join(path.read_text() for path in NODE.rglob("*.py") if not path.name.startswith("catalog"))
+    source = "".join(
+        path.read_text()
+        for path in NODE.rglob("*.py")
+        if path.stem != "catalog" and path.parent.name != "messages"
+    )
     unused = [e.slug for e in ENTRIES if e.slug not in from_codes and f'"{e.slug}"' not in source]
     assert unused == []
 

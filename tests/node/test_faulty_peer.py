@@ -8,19 +8,19 @@ import trio
 
 from node.clock import SystemClock
 from node.config import NODE_KEY
+from node.consensus.consensus_keys import OwnKeys
 from node.daemon import FRAME_RATES, REPEAT_BYTES, REPEAT_SECONDS, REPEATED, Daemon, _weigh
-from node.keychain import OwnKeys
 from node.net.offences import POINTS_MAX
 from node.net.transport import Channel, Frame
+from node.net.wire import FrameKind, encode_batch, frame
 from node.store.opening import open_store
 from node.wallet.keyring import Keyring
-from node.wire import FrameKind, encode_batch, frame
 from protocol.chain.validators import EngineKind
 from protocol.errors import Code, Rejected
 from protocol.params import BLOCK_BYTES_MAX
+from tests.node.consensus.test_driver import make_stage
 from tests.node.junk import make_arrays, make_forgeries, make_repeats
 from tests.node.test_daemon import ADA, ASSET, ASSETS, CASHIER, address_of, call, cluster, lone_node
-from tests.node.test_driver import make_stage
 from tests.protocol.consensus.play import Play
 
 

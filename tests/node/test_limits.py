@@ -6,9 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.member.receipts import BUNDLE_BYTES_MAX, load_bundle
-from node.job_proof import PROOF_BYTES_MAX, decode_job_proof
-from node.store.records import HEAD_BYTES_MAX, decode_head
-from node.wire import (
+from node.net.wire import (
     BATCH_BYTES_MAX,
     BITMAP_BYTES_MAX,
     DIGEST_BYTES,
@@ -22,6 +20,8 @@ from node.wire import (
     decode_starve,
     encode_get_txs,
 )
+from node.store.job_proof import PROOF_BYTES_MAX, decode_job_proof
+from node.store.records import HEAD_BYTES_MAX, decode_head
 from protocol import codec
 from protocol.errors import Code
 from protocol.params import BLOCK_TXS_MAX

@@ -5,11 +5,11 @@ from pathlib import Path
 import pytest
 from trio.testing import MockClock
 
-from node.driver import FRESH_SECONDS, SERVING_SHARE
+from node.consensus.driver import FRESH_SECONDS, SERVING_SHARE
 from node.store.store import Store
 from protocol.consensus.messages import Decided
 from protocol.types import Height
-from tests.node.test_driver import make_stage, running
+from tests.node.consensus.test_driver import make_stage, running
 
 
 async def test_a_laggard_gets_its_share_of_our_time_and_no_more(

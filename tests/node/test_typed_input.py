@@ -10,12 +10,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node import keychain
-from node.backup import keys
+from node.backup import key_backup
 from node.cli.operator import found_alone
 from node.cli.operator.init import init
 from node.cli.session import session
 from node.cli.terminal import Exit, failure_of_error, in_language
+from node.consensus import consensus_keys
 from node.typed_input import (
     FILE_BYTES_MAX,
     BadInput,
@@ -176,7 +176,11 @@ def test_files_that_are_missing_too_large_or_too_deep(tmp_path: Path) -> None:
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_all_commands_read_the_same_passphrase_from_a_file(encoding: str, tmp_path: Path) -> None:
     (tmp_path / "word").write_bytes("密码 １ \r\n".encode(encoding))
-    for read in (found_alone._read_passphrase, keychain.read_passphrase_file, keys.read_passphrase_file):
+    for read in (
+        found_alone._read_passphrase,
+        consensus_keys.read_passphrase_file,
+        key_backup.read_passphrase_file,
+    ):
         assert read(tmp_path / "word") == "密码 １ "
 
 

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 import trio
 
-from node import wire
+from node.net import wire
 from node.net.hello import OURS, Hello
 from node.net.offences import POINTS_MAX, WRONG_POINTS
 from node.net.transport import Channel
-from node.wire import UNKNOWN_KIND, FrameKind, kind_of, split
+from node.net.wire import UNKNOWN_KIND, FrameKind, kind_of, split
 from protocol.chain.block import decode_block
 from protocol.chain.evidence import decode_evidence
 from protocol.chain.transaction import decode_signed

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member.typed import make_call
-from node.cluster import founding
-from node.cluster.founding import demo_address
+from node.cli.member.arguments import make_call
+from node.localnet import demo_genesis
+from node.localnet.demo_genesis import demo_address
 from protocol import crypto
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import Transaction, TxSignature, assemble, decode_signed
@@ -120,7 +120,7 @@ def test_a_new_chain_takes_them_at_their_price(tmp_path, key):
 
 
 def test_under_version_1_a_block_with_a_passkey_is_invalid(tmp_path, monkeypatch):
-    monkeypatch.setattr(founding, "NEWEST", ())
+    monkeypatch.setattr(demo_genesis, "NEWEST", ())
     chain = SmallChain(tmp_path / "store", int(time.time() * 1_000))
     assert rotate(chain, "bo", bytes([0x32]) + bytes(32)).is_ok, "history with such a key replays"
     assert rotate(chain, "ada", PASSKEY.public_key).is_ok
@@ -136,9 +136,9 @@ def test_under_version_1_a_block_with_a_passkey_is_invalid(tmp_path, monkeypatch
 
 
 def test_no_chain_is_founded_on_a_version_that_is_not_here(tmp_path, monkeypatch):
-    monkeypatch.setattr(founding, "NEWEST", ((2, 99),))
+    monkeypatch.setattr(demo_genesis, "NEWEST", ((2, 99),))
     with pytest.raises(Rejected, match="founding program 0"):
-        apply_genesis(founding.make_genesis(make_operators(1), 1_700_000_000_000))
+        apply_genesis(demo_genesis.make_genesis(make_operators(1), 1_700_000_000_000))
 
 
 def test_wycheproof_with_high_s_refused():

@@ -8,14 +8,14 @@ from typing import Any
 
 import pytest
 
-from node.cli.member.typed import make_call
+from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
-from node.cluster.founding import demo_address, demo_key
-from node.cluster.local import LocalNet
-from node.cluster.processes import stop_all
-from node.cluster.time_travel import tell_clock
-from node.cluster.village import NAMES, call
+from node.localnet.cluster import LocalNet
+from node.localnet.demo_coop import NAMES, call
+from node.localnet.demo_genesis import demo_address, demo_key
+from node.localnet.processes import stop_all
+from node.localnet.time_travel import tell_clock
 from node.store.opening import found_store
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address

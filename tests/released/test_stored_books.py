@@ -10,14 +10,14 @@ from node.cli.operator.money_check import find_money_faults
 from node.cli.payments import build_transfer, read_clock, send
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.cluster.founding import demo_address
-from node.cluster.local import LocalNet
-from node.cluster.time_travel import tell_clock
 from node.config import load
-from node.executor import Executor
-from node.store.check import check_store
+from node.localnet.cluster import LocalNet
+from node.localnet.demo_genesis import demo_address
+from node.localnet.time_travel import tell_clock
+from node.store.integrity import check_store
 from node.store.opening import found_store, open_store
 from node.store.store import Store
+from node.transactions.executor import Executor
 from protocol.chain.block import decode_block
 from protocol.chain.transaction import decode_signed
 from protocol.transition import answer_query

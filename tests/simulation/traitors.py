@@ -15,7 +15,7 @@ from protocol.chain.certificate import Certificate
 from protocol.chain.conviction import Testimony, check_evidence, convict
 from protocol.chain.evidence import Evidence, EvidenceKind
 from protocol.chain.validators import EngineKind
-from protocol.consensus import conviction
+from protocol.consensus import equivocation
 from protocol.consensus.engine import Consensus
 from protocol.consensus.messages import Signed
 from protocol.consensus.timeouts import LOCAL
@@ -67,7 +67,7 @@ class Recorder(Oracle):
         self.accused: set[bytes] = set()
 
     def on_signed(self, node: int, message: Signed) -> None:
-        testimony = conviction.testimony_of(message)
+        testimony = equivocation.testimony_of(message)
         self.said[testimony.height].append(testimony)
 
     def on_commit(self, node: int, block: Block, certificate: Certificate) -> None:

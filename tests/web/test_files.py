@@ -2,9 +2,9 @@
 
 import re
 
-from node.cli.member.typed import find_method
+from node.cli.member.arguments import find_method
 from node.rpc.methods.gov import STATES
-from node.rpc.methods.loan import SECURED, STATUSES
+from node.rpc.methods.loans import SECURED, STATUSES
 from node.rpc.page_files import FOLDER, load_page
 from node.rpc.pages import pack
 from node.rpc.values import camel

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from node.rpc.page_files import FOLDER
 from tests.system_tools import leave_out
 from tests.web.village import at

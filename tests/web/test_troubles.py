@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from node.cluster.processes import stop_all
+from node.localnet.processes import stop_all
 from node.rpc.page_files import FOLDER, load_page
 from tests.cluster.real_cluster import coop, wait_served, wait_until
 from tests.patience import PATIENCE_SECONDS

@@ -5,12 +5,12 @@ from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
-from node.cli.member.typed import make_call
+from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
-from node.cluster.founding import demo_address, demo_key
-from node.cluster.local import LocalNet
-from node.cluster.village import COOP, call
+from node.localnet.cluster import LocalNet
+from node.localnet.demo_coop import COOP, call
+from node.localnet.demo_genesis import demo_address, demo_key
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from tests.cluster.real_cluster import coop, coopd, own_port

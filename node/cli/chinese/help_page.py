@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from node.cli.chinese.sentences import load_table
-from node.vocabulary import reword
+from node.messages.vocabulary import reword
 
 if TYPE_CHECKING:  # They are slow to load, and most commands print no help.
     from cyclopts.help import HelpEntry, HelpPanel

@@ -7,7 +7,7 @@ from pathlib import Path
 from string import Formatter
 from typing import Any, Final
 
-from node.vocabulary import reword
+from node.messages.vocabulary import reword
 
 _SPACED: Final = r"[\u4e00-\u9fff][!-~]|[!-~][\u4e00-\u9fff]"
 

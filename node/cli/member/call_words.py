@@ -9,12 +9,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from node.books.memo_text import show_line
 from node.catalog import by_code, fill
 from node.cli.chinese.sentences import fill_gaps, join, list_gaps, load_table
+from node.cli.member.arguments import Words
 from node.cli.member.lookups import find_title, try_asking
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
-from node.cli.member.typed import Words
 from node.cli.member.value_words import (
     SPAN_SECONDS_MAX,
     bare,
@@ -27,8 +26,9 @@ from node.cli.member.value_words import (
     show_role,
     show_value,
 )
+from node.exports.memo_text import show_line
+from node.messages.vocabulary import reword
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
-from node.vocabulary import reword
 from protocol import codec
 from protocol.addresses import parse_address
 from protocol.codec import Value

@@ -7,8 +7,8 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.acting import act_and_show, open_words
 from node.cli.member.member_session import say, session
+from node.cli.member.submit import act_and_show, open_words
 from node.cli.member.value_words import show_percent
 from node.cli.terminal import Exit, Failure
 from node.typed_input import find_name

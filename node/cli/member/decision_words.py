@@ -2,17 +2,17 @@
 
 from typing import Any, Final
 
-from node.books.memo_text import show_line
+from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_call, list_calls, unwrap
-from node.cli.member.existing import open_coop
+from node.cli.member.current_terms import open_coop
 from node.cli.member.member_session import known_contracts, say, session
-from node.cli.member.typed import Words
 from node.cli.member.value_words import quote
-from node.rule_changes import explain_upgrade, format_changes
+from node.exports.memo_text import show_line
+from node.messages.rule_changes import explain_upgrade, format_changes
+from node.terms.all_forms import FORMS
 from node.terms.decision import Decision, recognise
 from node.terms.form import Form, Terms
-from node.terms.forms import FORMS
-from node.terms.writing import show_value
+from node.terms.toml_writer import show_value
 from protocol.codec import Value
 from protocol.vm.kinds import Fields
 

@@ -7,7 +7,14 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.acting import (
+from node.cli.member.arguments import NOTHING, make_call, split_call
+from node.cli.member.claiming import offer_file, open_letter
+from node.cli.member.devices import find_page
+from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.outbox import calls_of
+from node.cli.member.papers import find_entries, open_vault
+from node.cli.member.printed_letter import PrintedLetter
+from node.cli.member.submit import (
     Actor,
     act,
     act_and_show,
@@ -17,13 +24,6 @@ from node.cli.member.acting import (
     show_receipt,
     warn_of_equal,
 )
-from node.cli.member.claiming import offer_file, open_letter
-from node.cli.member.devices import find_page
-from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.outbox import calls_of
-from node.cli.member.papers import find_entries, open_vault
-from node.cli.member.printed_letter import PrintedLetter
-from node.cli.member.typed import NOTHING, make_call, split_call
 from node.cli.payments import read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole

@@ -5,10 +5,10 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.acting import Actor, act, open_actor, show_receipt
+from node.cli.member.arguments import make_call, read_plain
 from node.cli.member.member_session import say, session
 from node.cli.member.signers import not_opened
-from node.cli.member.typed import make_call, read_plain
+from node.cli.member.submit import Actor, act, open_actor, show_receipt
 from node.cli.terminal import Exit, Failure
 from node.rpc.values import from_hex, to_hex
 from node.typed_input import fold_name

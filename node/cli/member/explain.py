@@ -9,15 +9,15 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Final
 
-from node.books.memo_text import show_line
-from node.books.wording import CODES
 from node.catalog import by_code, fill
 from node.cli.columns import pad
-from node.cli.member.acting import open_words, show_bound
+from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_event, describe_told_call
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.typed import Words
+from node.cli.member.submit import open_words, show_bound
 from node.cli.member.value_words import name_of, show_role
+from node.exports.memo_text import show_line
+from node.exports.wording import CODES
 from node.rpc.failure import room_left
 from node.rpc.values import from_hex
 from node.typed_input import straighten

@@ -7,7 +7,7 @@ from typing import Final
 from node.cli.member.lookups import try_asking
 from node.cli.member.member_home import MemberHome
 from node.cli.rpc_client import RpcClient
-from node.vocabulary import LICENSED, MUTUAL, choose_vocabulary
+from node.messages.vocabulary import LICENSED, MUTUAL, choose_vocabulary
 
 _MARK: Final = "mutual-fund"
 """An empty file in the member's folder."""

@@ -10,10 +10,12 @@ from typing import Any, Literal
 
 from cyclopts import App
 
-from node.books.schedule_form import Schedule, parse_rows, write_csv, write_icalendar
 from node.cli.exporting import save_export
 from node.cli.member import loan_words as told
-from node.cli.member.acting import (
+from node.cli.member.arguments import NoMember, Words, find_method
+from node.cli.member.cash import EACH_DAY, place_order
+from node.cli.member.member_session import say, session
+from node.cli.member.submit import (
     act,
     act_and_show,
     ask,
@@ -23,12 +25,10 @@ from node.cli.member.acting import (
     show_bound,
     show_receipt,
 )
-from node.cli.member.cash import EACH_DAY, place_order
-from node.cli.member.member_session import say, session
-from node.cli.member.typed import NoMember, Words, find_method
 from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, in_language
+from node.exports.schedule_form import Schedule, parse_rows, write_csv, write_icalendar
 from node.typed_input import read_amount, read_date, read_number
 from protocol.codec import Value
 from protocol.contracts.lending.records import ACTIVE, BACKDATE_METHOD, CHARGED_OFF, ID, LOAN, PRODUCT

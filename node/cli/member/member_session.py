@@ -12,8 +12,8 @@ from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.own_node import find_own_token
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
+from node.messages.vocabulary import reword
 from node.rpc.sign_in import sign_proof
-from node.vocabulary import reword
 from protocol.builtins import NEWEST, REGISTRY
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
@@ -115,7 +115,7 @@ class Session:
         Raises:
             OperationError: plugin.*.
         """
-        from node.plugin.loading import install_plugins
+        from node.plugins.loading import install_plugins
 
         install_plugins(names)
         self.has_plugins = True

@@ -7,13 +7,13 @@ from typing import Literal
 
 from cyclopts import App
 
-from node.books.memo_text import show_line
-from node.cli.member.acting import act_and_show, ask, ask_all, number_of_member, open_actor, open_words
+from node.cli.member.arguments import NOTHING
 from node.cli.member.member_session import say, session
 from node.cli.member.national_number import ask_national_number
 from node.cli.member.papers import open_vault
-from node.cli.member.typed import NOTHING
+from node.cli.member.submit import act_and_show, ask, ask_all, number_of_member, open_actor, open_words
 from node.cli.member.value_words import show_role
+from node.exports.memo_text import show_line
 from node.files import write_whole
 from node.typed_input import digest_file
 from protocol import crypto

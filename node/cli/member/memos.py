@@ -4,11 +4,11 @@ from itertools import chain
 
 from cyclopts import App
 
-from node.books.memo_text import show_line, show_memo
-from node.cli.member.acting import act, describe_receipt, open_actor
 from node.cli.member.member_session import session
+from node.cli.member.submit import act, describe_receipt, open_actor
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.exports.memo_text import show_line, show_memo
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
 from protocol.chain.receipt import Event, decode_receipt

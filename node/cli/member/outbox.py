@@ -3,7 +3,7 @@
 A transaction leaves the folder when its receipt is saved, when it was refused or has failed, or when a block
 is later than its expiry. No silence of a node ends it.
 
-It says nothing to people; sending is in `acting.py`.
+It says nothing to people; sending is in `submit.py`.
 """
 
 from dataclasses import dataclass

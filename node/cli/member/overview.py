@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from node.books.memo_text import show_line
-from node.books.schedule_form import parse_rows, show_date
-from node.cli.member.acting import Actor, ask_all, ask_all_at, open_actor
 from node.cli.member.member_session import say, session
 from node.cli.member.outbox import Outbox
 from node.cli.member.signers import is_signer, say_how_to_use
+from node.cli.member.submit import Actor, ask_all, ask_all_at, open_actor
+from node.exports.memo_text import show_line
+from node.exports.schedule_form import parse_rows, show_date
 from protocol.contracts.members.records import APPLICANT
 from protocol.contracts.voting.records import OPEN
 

@@ -3,21 +3,13 @@
 import time
 from urllib.parse import quote, urlencode
 
-from node.books.memo_text import show_line
-from node.cli.member.acting import (
-    Actor,
-    find_gas_terms,
-    open_actor,
-    send_once,
-    sign,
-    try_out,
-    warn_of_equal,
-)
+from node.cli.member.arguments import make_call, read_memo
 from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.memos import seal_for
-from node.cli.member.typed import make_call, read_memo
+from node.cli.member.submit import Actor, find_gas_terms, open_actor, send_once, sign, try_out, warn_of_equal
 from node.cli.payments import GAS_LIMIT, Asset, read_typed_amount
 from node.cli.terminal import Exit, Failure
+from node.exports.memo_text import show_line
 from node.rpc.amounts import format_amount
 from node.rpc.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
 from protocol.addresses import format_tx_id

@@ -7,17 +7,17 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.books.memo_text import show_line
 from node.cli.columns import pad
-from node.cli.member.acting import open_words
-from node.cli.member.deciding import Values, failure_of_terms, find_form, find_named, read_options
-from node.cli.member.existing import LISTS, list_existing, open_coop
+from node.cli.member.arguments import Words
+from node.cli.member.current_terms import LISTS, list_existing, open_coop
+from node.cli.member.decisions import Values, failure_of_terms, find_form, find_named, read_options
 from node.cli.member.member_session import say, session
-from node.cli.member.typed import Words
+from node.cli.member.submit import open_words
+from node.exports.memo_text import show_line
+from node.terms.all_forms import SECTIONS, SINGLE
 from node.terms.form import CHANGES, LIKE, BadTerms, Form, choose_like, read_terms, write_terms
-from node.terms.forms import SECTIONS, SINGLE
 from node.terms.templates import list_templates
-from node.terms.writing import format_table, show_value
+from node.terms.toml_writer import format_table, show_value
 
 VALUE_COLUMNS: Final = 26
 """Width of the values that are shown."""

@@ -12,7 +12,7 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
-from node.job_proof import JobProof, verify_run
+from node.store.job_proof import JobProof, verify_run
 from node.typed_input import BadInput, decode_json, decode_text
 from protocol import crypto
 from protocol.chain.block import Header
@@ -121,7 +121,7 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
 
     *Rules*: 1. the bundle is of this chain. 2. every epoch since genesis was handed over by a final header,
     and none contradicts what is known (`EpochChain.check`). 3. header, certificate and receipt hold
-    (`protocol/light.py`; `node/job_proof.py` for the run of a job). 4. the receipt is that of the
+    (`protocol/light.py`; `node/store/job_proof.py` for the run of a job). 4. the receipt is that of the
     transaction, whose signatures hold.
 
     Raises:

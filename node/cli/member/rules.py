@@ -2,14 +2,14 @@
 
 from cyclopts import App
 
-from node.cli.member.acting import act, open_actor, show_receipt
-from node.cli.member.deciding import find_vote_for
+from node.cli.member.arguments import make_call, pin_program
 from node.cli.member.decision_words import describe_program
+from node.cli.member.decisions import find_vote_for
 from node.cli.member.member_session import say, session
-from node.cli.member.typed import make_call, pin_program
+from node.cli.member.submit import act, open_actor, show_receipt
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
+from node.messages.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 
 rules_app = App(name="rules", help="Newer rules that this software has: see them, put them to the vote.")

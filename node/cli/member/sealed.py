@@ -14,15 +14,15 @@ from typing import Any, Final
 
 import msgspec
 
-from node.books.schedule_form import write_appointment
-from node.cli.member.acting import Actor, act, describe_receipt, open_actor, open_words, show_receipt
+from node.cli.member.arguments import make_call
 from node.cli.member.member_home import REMINDERS
 from node.cli.member.member_session import say, session
-from node.cli.member.typed import make_call
+from node.cli.member.submit import Actor, act, describe_receipt, open_actor, open_words, show_receipt
 from node.cli.member.value_words import quote
 from node.cli.member.vote_words import CHOICES, compute_closing
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError, disk_errors
+from node.exports.schedule_form import write_appointment
 from node.files import write_whole
 from node.typed_input import fold_name, read_json_file, read_text_file
 from protocol.contracts.voting.ballots import compute_commitment

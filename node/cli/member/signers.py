@@ -3,8 +3,8 @@
 from typing import Any, Final
 
 from node.catalog import by_slug
+from node.cli.member.arguments import read_plain
 from node.cli.member.member_session import known_contracts, say, session
-from node.cli.member.typed import read_plain
 from node.cli.rpc_client import FIND_KEY, WRONG_KEY, RpcClient
 from node.cli.terminal import Failure, slug_of
 from node.rpc.values import to_hex

@@ -1,7 +1,7 @@
 """Statements that trust no node.
 
 Rows come from any node; one record of the state, under a header that a quorum signed, proves them all
-(`node/books/postings.py`). The record of the asset proves its symbol and where the point of its amounts
+(`node/exports/postings.py`). The record of the asset proves its symbol and where the point of its amounts
 stands. A receipt proves a memo: a node can keep one back, but neither change nor invent one.
 """
 
@@ -12,12 +12,12 @@ from typing import Any, Final
 
 import msgspec
 
-from node.books.export import Asset
-from node.books.postings import Posting, asset_of, check_statement, read_record
-from node.books.wording import SAVINGS_CLASSES
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
 from node.cli.member.receipts import make_bundle, verify_bundle
 from node.cli.rpc_client import RpcClient
+from node.exports.model import Asset
+from node.exports.postings import Posting, asset_of, check_statement, read_record
+from node.exports.wording import SAVINGS_CLASSES
 from protocol import codec
 from protocol.addresses import format_address
 from protocol.chain.block import Header
@@ -100,7 +100,7 @@ def fetch_remarks(
     Raises:
         Failure, Rejected: as `fetch_statement`.
     """
-    from node.books.remarks import add_remarks
+    from node.exports.remarks import add_remarks
 
     def find_receipt(height: int, index: int) -> Receipt | None:
         if (height, index) not in statement.receipt_ids:

@@ -8,13 +8,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from node.books.export import AccountExport, Asset, Days, Place
-from node.books.memo_text import SEALED_PREFIX
-from node.books.postings import Posting, asset_of, decode_posting, format_day, owner_of
-from node.books.wording import PAYMENT, describe, is_personal, name_party, tell_memo
 from node.cli.columns import line_up
 from node.cli.exporting import read_days, read_form, save_export
-from node.cli.member.acting import ask, open_words
 from node.cli.member.epoch_chain import read_hex
 from node.cli.member.member_session import say, session
 from node.cli.member.statement_proof import (
@@ -24,9 +19,14 @@ from node.cli.member.statement_proof import (
     fetch_statement,
     open_pages,
 )
+from node.cli.member.submit import ask, open_words
 from node.cli.member.value_words import name_of
 from node.cli.payments import find_asset
 from node.cli.terminal import Failure
+from node.exports.memo_text import SEALED_PREFIX
+from node.exports.model import AccountExport, Asset, Days, Place
+from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
+from node.exports.wording import PAYMENT, describe, is_personal, name_party, tell_memo
 from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
@@ -104,7 +104,7 @@ def export_statement(
         out: File to write; to the screen without it.
         savings: Number of a savings account, in place of your balance.
     """
-    from node.books.forms import FORMS
+    from node.exports.formats import FORMS
 
     write = FORMS[read_form(form, FORMS)]
     account, place = _open_account(currency, savings)

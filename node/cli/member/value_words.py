@@ -2,12 +2,12 @@
 
 from typing import Any, Final
 
-from node.books.memo_text import show_line, show_memo
 from node.cli.chinese.sentences import load_table
+from node.cli.member.arguments import Words, read_words, words_of
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
-from node.cli.member.typed import Words, read_words, words_of
+from node.exports.memo_text import show_line, show_memo
+from node.messages.vocabulary import reword
 from node.rpc.values import AMOUNT_NAMES, camel
-from node.vocabulary import reword
 from protocol.addresses import parse_address
 from protocol.codec import Value
 from protocol.money import date_from_days

@@ -7,11 +7,11 @@ yes; neither is called so here.
 from collections.abc import Iterator
 from typing import Any, Final
 
-from node.books.memo_text import show_line
+from node.cli.member.arguments import Words
 from node.cli.member.call_words import say_code
 from node.cli.member.decision_words import describe_program
 from node.cli.member.member_session import say
-from node.cli.member.typed import Words
+from node.exports.memo_text import show_line
 from node.rpc.values import from_hex
 
 STATES: Final = {

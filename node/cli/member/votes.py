@@ -8,8 +8,13 @@ from typing import Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
-from node.books.memo_text import show_line
-from node.cli.member.acting import (
+from node.cli.member.arguments import NOTHING, Words, explain_kind, find_method
+from node.cli.member.decision_words import title_of
+from node.cli.member.decisions import Asked, Values, find_vote, make_program, read_shown
+from node.cli.member.member_session import say, session
+from node.cli.member.sealed import open_ballot, read_choice, seal
+from node.cli.member.statement_proof import check_record_proof
+from node.cli.member.submit import (
     Actor,
     act,
     act_and_show,
@@ -19,21 +24,10 @@ from node.cli.member.acting import (
     open_words,
     show_receipt,
 )
-from node.cli.member.deciding import (
-    Asked,
-    Values,
-    find_vote,
-    make_program,
-    read_shown,
-)
-from node.cli.member.decision_words import title_of
-from node.cli.member.member_session import say, session
-from node.cli.member.sealed import open_ballot, read_choice, seal
-from node.cli.member.statement_proof import check_record_proof
-from node.cli.member.typed import NOTHING, Words, explain_kind, find_method
 from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection
+from node.exports.memo_text import show_line
 from node.files import write_whole
 from node.typed_input import digest_file, find_name, read_number
 from protocol import codec

@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 from cyclopts import App
 
-from node.cli.operator.place import read_passphrase
 from node.cli.operator.rejoin import find_own
+from node.cli.operator.target_node import read_passphrase
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
 
 if TYPE_CHECKING:
+    from node.backup.create import OnHeight
     from node.backup.folder import BackupFolder
-    from node.backup.writing import OnHeight
     from protocol.chain.genesis import Genesis
 
 backup_app = App(name="backup", help="Backups of the books, for a disk in another place.")
@@ -32,10 +32,10 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         folder: Where it lies: a disk in another place, or a folder that is copied there.
         keys_passphrase: Put the keys of this node into it, too, sealed with the passphrase in this file.
     """
+    from node.backup.create import write_backup
     from node.backup.folder import SETTINGS, BackupFolder
-    from node.backup.keys import read_passphrase_file, save_keys
-    from node.backup.last import LastBackup, save_last_backup
-    from node.backup.writing import write_backup
+    from node.backup.key_backup import read_passphrase_file, save_keys
+    from node.backup.last_backup import LastBackup, save_last_backup
     from node.errors import disk_errors
     from node.files import write_whole
     from node.store.store import Store
@@ -74,8 +74,8 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     from tempfile import TemporaryDirectory
 
     from node.backup.folder import BackupFolder
-    from node.backup.reading import make_store, open_backup, walk_blocks
-    from node.plugin.loading import install_plugins
+    from node.backup.restore import make_store, open_backup, walk_blocks
+    from node.plugins.loading import install_plugins
 
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
@@ -111,13 +111,13 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         keys_passphrase: Take the keys of the backup, too; the passphrase in this file opens them.
     """
     from node.backup.folder import GENESIS, SETTINGS, BackupFolder
-    from node.backup.keys import read_passphrase_file, restore_keys
-    from node.backup.reading import make_store, open_backup
+    from node.backup.key_backup import read_passphrase_file, restore_keys
+    from node.backup.restore import make_store, open_backup
+    from node.consensus.consensus_keys import read_kept_passphrase
     from node.files import write_whole
-    from node.keychain import read_kept_passphrase
-    from node.plugin.loading import install_plugins
+    from node.plugins.loading import install_plugins
     from node.store.environment import locked
-    from node.store.former import Former, replace_store
+    from node.store.previous_database import Former, replace_store
     from node.wallet.keyring import Keyring
 
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())

@@ -95,7 +95,7 @@ def check_program(config: Config) -> Iterator[Finding]:
             "install coopd again, with all that it needs",
         )
         return
-    from node.plugin.loading import install_plugins
+    from node.plugins.loading import install_plugins
 
     install_plugins(config.plugins)
     yield fine("program", f"The program is coopd {VERSION} on Python {platform.python_version()}.")
@@ -103,7 +103,7 @@ def check_program(config: Config) -> Iterator[Finding]:
 
 def check_keys(config: Config) -> Iterator[Finding]:
     """Look whether the keys can be opened as the start opens them, and who else could read them."""
-    from node.keychain import read_kept_passphrase
+    from node.consensus.consensus_keys import read_kept_passphrase
     from node.wallet.keyring import Keyring
 
     passphrase, ring = read_kept_passphrase(config), Keyring(config.keys_path)
@@ -131,7 +131,7 @@ def check_keys(config: Config) -> Iterator[Finding]:
 
 def check_record(config: Config) -> Iterator[Finding]:
     """Look at the record of what the consensus key has signed."""
-    from node.signer import SignKind, load_newest_height
+    from node.consensus.signer import SignKind, load_newest_height
 
     if not config.guard_path.exists():
         yield warn(

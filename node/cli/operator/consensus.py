@@ -24,7 +24,7 @@ from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 
 if TYPE_CHECKING:
-    from node.cli.operator.place import Place
+    from node.cli.operator.target_node import Place
     from node.cli.rpc_client import RpcClient
     from protocol.codec import Value
 
@@ -38,7 +38,7 @@ DELAY_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 @consensus_app.command(name="status")
 def consensus_status() -> None:
     """Show the epoch in force, a decided change, who is ready, and all epochs before."""
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getMigration")
     session.terminal.show(answer, lambda: "\n".join([*_epoch_lines(answer), *_change_lines(answer)]))
@@ -47,7 +47,7 @@ def consensus_status() -> None:
 @migrate_app.command(name="status")
 def migrate_status() -> None:
     """Show the decided change, and who is ready for one."""
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getMigration")
     shown = {name: answer[name] for name in ("height", "pending", "ready")}
@@ -75,7 +75,7 @@ def migrate_propose(
         at_height: Last block of the epoch that runs; without it the soonest one.
         board: Folder of the council's keys.
     """
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     place = find_place()
     client = place.client()
@@ -163,7 +163,7 @@ def migrate_program(
         add: As with propose.
         remove: As with propose.
     """
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getMigration")
     chosen = choose_validators(answer, engine, add, remove)
@@ -182,7 +182,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
         board: Folder of the council's keys.
     """
     from node.cli.council import load_council, send_as_council
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
     from protocol.contracts.registry import contract as registry
 
     place = find_place()
@@ -224,7 +224,7 @@ def migrate_dry_run(
         add: As with propose.
         remove: As with propose.
     """
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     client = find_place().client()
     answer = client.call("chain_getMigration")

@@ -26,7 +26,7 @@ def contract_check(
         programs: Random programs of each run.
         python: A further interpreter to try; may be given several times.
     """
-    from node.plugin.conformance import check
+    from node.plugins.conformance import check
 
     report = check(place, programs, python)
     lines = [*report.lines, *[f"FAIL  {problem}" for problem in report.problems]]
@@ -44,7 +44,7 @@ def contract_ls(*, builtin: bool = False) -> None:
     Args:
         builtin: List the later versions of builtin contracts that this release has, instead.
     """
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     rows = [
         {
@@ -67,8 +67,8 @@ def contract_ls(*, builtin: bool = False) -> None:
 @contract_app.command(name="newer")
 def contract_newer() -> None:
     """Show which newer rules this software has, and what they change."""
-    from node.cli.operator.place import find_place
-    from node.rule_changes import list_newer, report_newer
+    from node.cli.operator.target_node import find_place
+    from node.messages.rule_changes import list_newer, report_newer
 
     found, terminal = list_newer(find_place().client().call), session.terminal
     terminal.show(*report_newer(found, lambda en, zh: zh if terminal.language == "zh" else en))
@@ -85,7 +85,7 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
         board: Folder of the council's keys.
     """
     from node.cli.council import load_council, send_as_council
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
     from protocol.contracts.registry import contract as registry
 
     place = find_place()
@@ -113,7 +113,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
         board: Folder of the council's keys.
     """
     from node.cli.council import load_council, send_as_council
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
     from protocol.contracts.registry import contract as registry
 
     place = find_place()
@@ -134,7 +134,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
 def contract_installed(number: int, version: int, /) -> None:
     """Say, signed with the node key of each node here, that it has a version of a contract."""
     from node.cli.council import send_call
-    from node.cli.operator.place import client_of, find_place, read_passphrase
+    from node.cli.operator.target_node import client_of, find_place, read_passphrase
     from node.cli.payments import sign_transaction
     from node.config import NODE_KEY
     from node.wallet.keyring import Keyring
@@ -168,7 +168,7 @@ def contract_installed(number: int, version: int, /) -> None:
 
 def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:
     """List what a chain can decide to run, each with its package; empty: it comes with this program."""
-    from node.plugin.loading import find_installed, load
+    from node.plugins.loading import find_installed, load
     from protocol.builtins import LATER_VERSIONS
 
     of_plugins = [(one, source.package) for source in map(find_installed, plugins) for one in load(source)]

@@ -6,13 +6,13 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from node.books import beancount_form, csv_form
-from node.books.export import Asset, Place, speak
-from node.books.postings import Posting, format_day, owner_of, read_record
-from node.books.remarks import add_remarks
 from node.cli.exporting import read_days, read_form, save_export
 from node.cli.session import session
 from node.cli.terminal import Failure
+from node.exports import beancount_form, csv_form
+from node.exports.model import Asset, Place, speak
+from node.exports.postings import Posting, format_day, owner_of, read_record
+from node.exports.remarks import add_remarks
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
 from node.store.state import StateView
 from node.store.store import Store

@@ -3,8 +3,8 @@
 from enum import Enum
 from typing import Any, NamedTuple
 
-from node.catalog_shell import say_in_chinese
 from node.errors import OperationError
+from node.messages.zh_shell import say_in_chinese
 
 
 class Level(Enum):

@@ -128,7 +128,7 @@ def check(folder: Path, /) -> None:
     Args:
         folder: Of the founding, as it was sent to you.
     """
-    from node.cli.ceremony import check, show_checked
+    from node.cli.found_output import check, show_checked
     from node.cli.operator.found_several import own_public_keys
 
     checked = check(session.terminal, folder, own_public_keys(load(session.home)))

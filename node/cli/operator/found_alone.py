@@ -8,18 +8,18 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.cli.asking import Unclear, ask
-from node.cli.ceremony import failure_of_founding
+from node.cli.found_output import failure_of_founding
 from node.cli.operator.found_questions import Said, ask_co_op, ask_who
 from node.cli.operator.init import draw_node_keys, make_node_folder
-from node.cli.operator.place import BOARD_FILE, own_secrets
+from node.cli.operator.target_node import BOARD_FILE, own_secrets
+from node.cli.prompts import Unclear, ask
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import CONFIG_FILE, Config
 from node.errors import OperationError
 from node.files import write_whole
-from node.founding.faults import FoundingRefused
-from node.founding.sitting import Sitting, prepare, write_folder
+from node.founding.problems import FoundingRefused
+from node.founding.single_founder import Sitting, prepare, write_folder
 from node.founding.summary import describe_founding
 from node.founding.words import say
 from node.typed_input import read_passphrase_text

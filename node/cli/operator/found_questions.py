@@ -8,14 +8,14 @@ from datetime import datetime, timedelta
 from typing import Final, NamedTuple, TypeVar
 from zoneinfo import ZoneInfo
 
-from node.cli.asking import Unclear, ask
+from node.cli.prompts import Unclear, ask
 from node.cli.session import session
 from node.founding.answers import Answers, suggest_chain
 from node.founding.cards import is_name
-from node.founding.places import find_zone, guess_currency, guess_zone, list_offsets, usual_decimals
+from node.founding.locale_defaults import find_zone, guess_currency, guess_zone, list_offsets, usual_decimals
+from node.founding.plan_writer import find_usual
 from node.founding.words import say
-from node.founding.writing import find_usual
-from node.terms.coop import KINDS, Coop, Currency
+from node.terms.context import KINDS, Coop, Currency
 from node.terms.notation import Money, Unreadable
 from protocol.params import ASSET_DECIMALS_MAX
 

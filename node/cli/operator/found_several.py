@@ -7,9 +7,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from node.cli.ceremony import accept, check, failure_of_founding, show_founding
+from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_questions import Said, ask_co_op
-from node.cli.operator.place import own_secrets
+from node.cli.operator.target_node import own_secrets
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_loopback, render
@@ -17,11 +17,11 @@ from node.errors import disk_errors
 from node.files import write_whole
 from node.founding.cards import OPERATOR, Card, is_host, is_name, write_card
 from node.founding.ceremony import SUMMARY_FILE, Checked
-from node.founding.faults import Fault, FoundingRefused
-from node.founding.making import CARDS_FOLDER, FOUNDING_FILE, GENESIS_FILE, Founding, make_founding
+from node.founding.genesis import CARDS_FOLDER, FOUNDING_FILE, GENESIS_FILE, Founding, make_founding
+from node.founding.plan_writer import find_lost, write_founding
+from node.founding.problems import Fault, FoundingRefused
 from node.founding.summary import describe_founding
 from node.founding.words import say
-from node.founding.writing import find_lost, write_founding
 from node.terms.form import BadTerms
 from node.terms.toml_file import read_toml_file
 from node.typed_input import read_text_file
@@ -157,8 +157,8 @@ def refuse_demo_keys(founding: Founding) -> None:
     Raises:
         FoundingRefused: found.demo_key.
     """
-    from node.cluster.founding import demo_key
-    from node.cluster.village import NAMES, STAFF
+    from node.localnet.demo_coop import NAMES, STAFF
+    from node.localnet.demo_genesis import demo_key
 
     known = {demo_key(name).public_key for name in (*NAMES, *STAFF)}
     faults = [

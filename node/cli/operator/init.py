@@ -56,9 +56,9 @@ def make_node_folder(config: Config, drawn: "Mapping[str, SecretKey] | None" = N
     Args:
         drawn: the secret keys by name, when they are there already.
     """
+    from node.consensus.consensus_keys import read_kept_passphrase
+    from node.consensus.signer import Signer
     from node.files import write_whole
-    from node.keychain import read_kept_passphrase
-    from node.signer import Signer
     from node.wallet.keyring import Keyring
 
     passphrase = read_kept_passphrase(config)

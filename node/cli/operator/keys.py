@@ -44,8 +44,8 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
     Args:
         new_passphrase: File with the new passphrase, instead of typing it.
     """
-    from node.cli.operator.place import read_passphrase
-    from node.keychain import read_kept_passphrase, read_passphrase_file
+    from node.cli.operator.target_node import read_passphrase
+    from node.consensus.consensus_keys import read_kept_passphrase, read_passphrase_file
 
     config = load(session.home)
     old, kept = read_passphrase(config), read_kept_passphrase(config)
@@ -68,7 +68,7 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
 
 def keys_unseal() -> None:
     """Write the keys of this node without a passphrase: whoever reads the files can sign."""
-    from node.cli.operator.place import read_passphrase
+    from node.cli.operator.target_node import read_passphrase
 
     config = load(session.home)
     old = read_passphrase(config)

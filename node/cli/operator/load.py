@@ -28,8 +28,8 @@ def run(
         batch: Transfers in one JSON-RPC batch.
     """
     from node.cli.operator.localnet import localnet_home
-    from node.cluster.local import LocalNet
-    from node.load.run import run_load
+    from node.localnet.cluster import LocalNet
+    from node.localnet.load.run import run_load
 
     if not (0 < seconds < math.inf and tps >= 0 and 1 <= batch <= outstanding):
         raise Failure(
@@ -53,8 +53,8 @@ def failover(*, how: Literal["kill", "pause", "cut", "handover"] = "kill", round
         rounds: How often.
     """
     from node.cli.operator.localnet import localnet_home
-    from node.cluster.local import LocalNet
-    from node.load.failover import run_failover
+    from node.localnet.cluster import LocalNet
+    from node.localnet.load.failover import run_failover
 
     report = run_failover(LocalNet.open(localnet_home()), how, rounds, session.terminal.note)
     session.terminal.show(report, report.to_text)

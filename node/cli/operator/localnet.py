@@ -18,8 +18,8 @@ from node.cli.terminal import Exit, Failure
 from node.config import DEFAULT_HOME
 
 if TYPE_CHECKING:
-    from node.cluster.local import LocalNet
     from node.ipc.messages import Status
+    from node.localnet.cluster import LocalNet
 
 localnet_app = App(name="localnet", help="A demo co-operative of several nodes on this machine.")
 
@@ -65,7 +65,7 @@ def up(
         scenario: Found it as a village of fifty members, or plain: three members and a cashier.
         founded: Found it on a later day, as in 2046-01-31T09:00, and let its clocks go on from there.
     """
-    from node.cluster.local import STATE_FILE, LocalNet
+    from node.localnet.cluster import STATE_FILE, LocalNet
     from protocol.chain.validators import EngineKind
     from protocol.params import BFT_VALIDATORS_MIN
 
@@ -132,7 +132,7 @@ def status() -> None:
 @localnet_app.command
 def kill(node: str, /) -> None:
     """End a node at once, as a power cut would."""
-    from node.cluster import faults
+    from node.localnet import faults
 
     faults.kill(_open().node(node))
     session.terminal.show({"node": node, "killed": True}, f"{node} is killed")
@@ -141,7 +141,7 @@ def kill(node: str, /) -> None:
 @localnet_app.command
 def pause(node: str, /) -> None:
     """Stop a node in its tracks; `resume` lets it go on."""
-    from node.cluster import faults
+    from node.localnet import faults
 
     faults.pause(_open().node(node))
     session.terminal.show({"node": node, "paused": True}, f"{node} is paused")
@@ -150,7 +150,7 @@ def pause(node: str, /) -> None:
 @localnet_app.command
 def resume(node: str, /) -> None:
     """Let a paused node go on."""
-    from node.cluster import faults
+    from node.localnet import faults
 
     faults.resume(_open().node(node))
     session.terminal.show({"node": node, "paused": False}, f"{node} goes on")
@@ -163,9 +163,9 @@ def restart(node: str, /, *, gateway: bool = False) -> None:
     Args:
         gateway: Its gateway, too, which reads the same settings.
     """
-    from node.cluster.local import is_free
-    from node.cluster.processes import stop_all
-    from node.cluster.time_travel import tell_clock
+    from node.localnet.cluster import is_free
+    from node.localnet.processes import stop_all
+    from node.localnet.time_travel import tell_clock
 
     net = _open()
     found = net.node(node)
@@ -188,9 +188,9 @@ def advance(what: str, /, *, steps: int = 0) -> None:
         steps: In how many at most, which is faster: what comes due within one runs at the end of it.
     """
     from node.cli.rpc_client import RpcClient
-    from node.cluster.processes import is_alive
-    from node.cluster.time_travel import advance as advance_clocks
-    from node.cluster.time_travel import compute_now_ms
+    from node.localnet.processes import is_alive
+    from node.localnet.time_travel import advance as advance_clocks
+    from node.localnet.time_travel import compute_now_ms
 
     net = _open()
     offset = net.genesis.utc_offset_seconds
@@ -255,7 +255,7 @@ def _read_founding_ms(text: str) -> int:
     Raises:
         Failure: it is no time, or has passed.
     """
-    from node.cluster.founding import UTC_OFFSET_SECONDS
+    from node.localnet.demo_genesis import UTC_OFFSET_SECONDS
 
     if not text:
         return 0
@@ -281,7 +281,7 @@ def format_time(seconds: int, utc_offset_seconds: int) -> str:
 @localnet_app.command
 def cut(*nodes: str) -> None:
     """Part some nodes from all others; `heal` joins them again."""
-    from node.cluster import faults
+    from node.localnet import faults
 
     net = _open()
     faults.cut(net, [net.node(name) for name in nodes])
@@ -291,7 +291,7 @@ def cut(*nodes: str) -> None:
 @localnet_app.command
 def heal() -> None:
     """Let all nodes talk to each other again."""
-    from node.cluster import faults
+    from node.localnet import faults
 
     faults.heal(_open())
     session.terminal.show({"healed": True}, "all nodes talk to each other")
@@ -328,13 +328,13 @@ def logs(node: str, /, *, lines: int = 20) -> None:
 
 
 def _open() -> "LocalNet":
-    from node.cluster.local import LocalNet
+    from node.localnet.cluster import LocalNet
 
     return LocalNet.open(localnet_home())
 
 
 def _row(node: Any) -> dict[str, Any]:
-    from node.cluster.processes import is_alive, is_paused
+    from node.localnet.processes import is_alive, is_paused
 
     status = None if is_paused(node.daemon) else node.status()
     state = "down"
@@ -360,9 +360,9 @@ def _await_first_block(net: "LocalNet") -> None:
     Raises:
         Failure: no block came, or a node has ended.
     """
-    from node.cluster.local import is_free
-    from node.cluster.processes import is_alive
-    from node.cluster.time_travel import compute_now_ms
+    from node.localnet.cluster import is_free
+    from node.localnet.processes import is_alive
+    from node.localnet.time_travel import compute_now_ms
     from protocol.params import HEARTBEAT_BLOCK_SECONDS
 
     def has_ended() -> bool:
@@ -407,8 +407,8 @@ def _screen_json(net: "LocalNet") -> dict[str, Any]:
 
 
 def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> str:
-    from node.cluster.scenarios import SCENARIOS
-    from node.cluster.time_travel import compute_now_ms
+    from node.localnet.scenarios import SCENARIOS
+    from node.localnet.time_travel import compute_now_ms
 
     first = net.state.nodes[0]
     coop = f"{_program('coop')} --home {net.member_home}"
@@ -484,8 +484,8 @@ def _catch_interrupts() -> threading.Event:
 
 def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
     """Stay in the foreground until interrupted, then end everything that runs, also what was restarted."""
-    from node.cluster.local import LocalNet
-    from node.cluster.processes import reap
+    from node.localnet.cluster import LocalNet
+    from node.localnet.processes import reap
 
     while not interrupted.wait(0.2):
         reap()

@@ -43,7 +43,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
         board: Folder of the council's keys.
     """
     from node.cli.council import load_council, send_as_council
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
     from protocol.contracts.registry import contract as registry
 
     place = find_place()
@@ -62,7 +62,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
 
 
 def _ask() -> list[dict[str, Any]]:
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("registry_parameters")
     rows: list[dict[str, Any]] = answer["value"]

@@ -1,7 +1,7 @@
 """`coopd rejoin`: give up the database of a node, and fetch the chain again from its peers.
 
 Nothing is touched before a peer has said that it is at least as far; what is here is kept beside until the
-new database has passed it (`store/former.py`).
+new database has passed it (`store/previous_database.py`).
 """
 
 import os
@@ -9,7 +9,7 @@ import sys
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
-from node.cli.operator.place import read_passphrase
+from node.cli.operator.target_node import read_passphrase
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import NODE_KEY, Config, load
@@ -18,7 +18,7 @@ from protocol.errors import Rejected
 from protocol.types import Height
 
 if TYPE_CHECKING:
-    from node.survey import PeerAnswer
+    from node.sync.peer_heights import PeerAnswer
 
 
 class Own(NamedTuple):
@@ -104,7 +104,7 @@ def find_own(config: Config) -> Own:
 
 def _find_signed_height(config: Config) -> Height:
     """Return the height that a node had when it voted last; 0 when it never did, or nobody knows."""
-    from node.signer import SignKind, load_newest_height
+    from node.consensus.signer import SignKind, load_newest_height
 
     voted = 0
     for guard in (config.guard_path, *config.consensus_path.glob("*.sign_state")):
@@ -117,7 +117,7 @@ def _find_signed_height(config: Config) -> Height:
 def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
     import trio
 
-    from node.survey import ask_peers
+    from node.sync.peer_heights import ask_peers
     from node.wallet.keyring import Keyring
 
     node_key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
@@ -128,7 +128,7 @@ def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
 
 def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
     from node.store.environment import locked
-    from node.store.former import Former, former_path, set_aside
+    from node.store.previous_database import Former, former_path, set_aside
 
     if own.is_there:
         kept = former_path(config.store_path)

@@ -3,7 +3,8 @@
 It works on a data folder without any network; the database's lock shows that the node is stopped. What a
 restart may say is `protocol/chain/restart.py`; whether the council ratified it is asked of the state of the
 last block. The file goes from one member of the council to the next, and each adds what can be signed there.
-A node that comes to that block later crosses by itself once its operator accepts the hash (`crossing.py`).
+A node that comes to that block later crosses by itself once its operator accepts the hash
+(`chain_restart.py`).
 """
 
 from dataclasses import replace
@@ -178,8 +179,8 @@ def _config() -> "Config":
 
 def find_promises(config: "Config", store: "Store") -> list[str]:
     """Say what this node promised above its newest certified block: such a block may be final elsewhere."""
-    from node.keychain import OwnKeys
-    from node.signer import SignKind, load_newest_height
+    from node.consensus.consensus_keys import OwnKeys
+    from node.consensus.signer import SignKind, load_newest_height
     from protocol.chain.block import decode_block
     from protocol.chain.transaction import decode_signed
     from protocol.consensus.safety import RaftSafety, decode_safety

@@ -1,8 +1,9 @@
 """`coopd validator rotate|ls`: give a validator a fresh consensus key, and show which keys certify.
 
 A fresh key is an ordinary change of epoch: it is made beside the old one, said to be ready, and decided by
-the council. From the seal on the running node signs with it by itself (`node/keychain.py`). It can be typed
-again after any failure: a key that was made and has signed nothing is taken up, not made a second time.
+the council. From the seal on the running node signs with it by itself (`node/consensus/consensus_keys.py`).
+It can be typed again after any failure: a key that was made and has signed nothing is taken up, not made a
+second time.
 """
 
 import time
@@ -18,10 +19,10 @@ from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 
 if TYPE_CHECKING:
-    from node.cli.operator.place import Place
+    from node.cli.operator.target_node import Place
     from node.cli.rpc_client import RpcClient
     from node.config import Config
-    from node.keychain import OwnKey
+    from node.consensus.consensus_keys import OwnKey
 
 SHOWN_DIGITS: Final = 16
 ASK_SECONDS: Final = 0.1
@@ -44,7 +45,7 @@ def validator_rotate(
         node: Of a local cluster only this one; may be given several times.
         board: Folder of the council's keys.
     """
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     place = find_place()
     client = place.client()
@@ -93,7 +94,7 @@ def validator_rotate(
 
 def validator_ls() -> None:
     """Show who certifies under which key, and the consensus keys of the nodes that are here."""
-    from node.cli.operator.place import find_place, own_keys
+    from node.cli.operator.target_node import find_place, own_keys
 
     place = find_place()
     answer = place.client().call("chain_getMigration")
@@ -117,7 +118,7 @@ def validator_ls() -> None:
 
 def _take_fresh(config: "Config", answer: dict[str, Any]) -> "OwnKey":
     """Return a key that was made before and has signed nothing, or make one."""
-    from node.cli.operator.place import own_keys
+    from node.cli.operator.target_node import own_keys
 
     keys = own_keys(config)
     running = {one["consensusKey"][2:] for one in answer["epoch"]["validators"]}

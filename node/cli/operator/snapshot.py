@@ -11,8 +11,8 @@ from node.config import load
 from node.errors import OperationError
 
 if TYPE_CHECKING:
-    from node.snapshot.folder import SnapshotFolder
-    from node.snapshot.making import Progress, Verified
+    from node.sync.snapshot_files import SnapshotFolder
+    from node.sync.snapshots import Progress, Verified
     from protocol.sync.snapshot import Manifest
 
 snapshot_app = App(name="snapshot", help="Snapshots of the state: how a new node begins without all blocks.")
@@ -25,9 +25,9 @@ def create(*, height: int | None = None) -> None:
     Args:
         height: Of which height; the newest if not said.
     """
-    from node.snapshot.folder import SnapshotFolder
-    from node.snapshot.making import create_snapshot
     from node.store.store import Store
+    from node.sync.snapshot_files import SnapshotFolder
+    from node.sync.snapshots import create_snapshot
 
     os.nice(10)  # the node comes first
     config = load(session.home)
@@ -43,7 +43,7 @@ def create(*, height: int | None = None) -> None:
 @snapshot_app.command(name="ls")
 def list_() -> None:
     """List the snapshots of this node."""
-    from node.snapshot.folder import SnapshotFolder
+    from node.sync.snapshot_files import SnapshotFolder
 
     folder = SnapshotFolder(load(session.home).snapshots_path)
     manifests = [folder.load_manifest(height) for height in folder.heights()]
@@ -62,7 +62,7 @@ def verify(height: int | None = None, /, *, source: Path | None = None, block: s
         source: Folder of snapshots; that of this node if not said.
         block: Block id that it must have, as somebody you trust tells you.
     """
-    from node.snapshot.making import check_rows
+    from node.sync.snapshots import check_rows
 
     folder, verified = _open(height, source, block)
     check_rows(verified, folder, _progress("checked"))
@@ -78,7 +78,7 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
         source: Folder of snapshots; that of this node if not said.
         block: Block id that it must have, as somebody you trust tells you.
     """
-    from node.snapshot.making import restore_store
+    from node.sync.snapshots import restore_store
 
     config = load(session.home)
     folder, verified = _open(height, source, block)
@@ -87,9 +87,9 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
 
 
 def _open(height: int | None, source: Path | None, block: str) -> "tuple[SnapshotFolder, Verified]":
-    from node.snapshot.folder import SnapshotFolder
-    from node.snapshot.making import open_snapshot
     from node.store.opening import load_genesis
+    from node.sync.snapshot_files import SnapshotFolder
+    from node.sync.snapshots import open_snapshot
 
     config = load(session.home)
     genesis = load_genesis(config.genesis_path)

@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
-from node.catalog_shell import say_in_chinese
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import load
 from node.errors import OperationError
+from node.messages.zh_shell import say_in_chinese
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:

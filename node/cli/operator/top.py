@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from node.catalog_shell import say_in_chinese
 from node.cli.operator.status import ask_network, ask_status, list_warnings, node_json, status_json
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.errors import OperationError
+from node.messages.zh_shell import say_in_chinese
 
 if TYPE_CHECKING:
     from rich.console import RenderableType

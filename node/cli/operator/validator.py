@@ -16,7 +16,7 @@ from node.errors import OperationError
 if TYPE_CHECKING:
     from node.cli.rpc_client import RpcClient
     from node.config import Config
-    from node.keychain import OwnKey, OwnKeys
+    from node.consensus.consensus_keys import OwnKey, OwnKeys
 
 validator_app = App(name="validator", help="This node as a validator.")
 
@@ -31,7 +31,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
     Args:
         node: Of a local cluster only this one; may be given several times.
     """
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     configs = find_place().configs
     unknown = sorted(set(node) - {config.operator for config in configs})
@@ -67,7 +67,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
 @validator_app.command(name="evidence")
 def validator_evidence() -> None:
     """Show which validators signed what they must not, by the evidence on the chain."""
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getEvidence")
     session.terminal.show(answer, lambda: "\n".join(evidence_lines(answer)))
@@ -82,7 +82,7 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
         board: Folder of the council's keys.
     """
     from node.cli.council import load_council, send_as_council
-    from node.cli.operator.place import find_place
+    from node.cli.operator.target_node import find_place
     from protocol.contracts.registry import contract as registry
 
     place = find_place()
@@ -132,7 +132,7 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
         Failure: it lags, has no key that may sign, or it is refused.
     """
     from node.cli.council import send_call
-    from node.cli.operator.place import client_of, own_keys, read_passphrase
+    from node.cli.operator.target_node import client_of, own_keys, read_passphrase
     from node.cli.payments import sign_transaction
     from node.config import NODE_KEY, VERSION
     from node.wallet.keyring import Keyring

@@ -19,10 +19,10 @@ from node.rpc.forms import (
     run_form,
     transaction_form,
 )
-from node.rpc.methods.params import At, BlockRef, HeightParam, Hex, Params
+from node.rpc.methods.param_types import At, BlockRef, HeightParam, Hex, Params
 from node.rpc.service import Call
 from node.rpc.values import from_hex, to_hex
-from node.store.sound import SoundReader
+from node.store.verified_reads import SoundReader
 from protocol.chain.block import Header
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed

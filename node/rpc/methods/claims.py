@@ -7,10 +7,10 @@ import msgspec
 from node.rpc.dispatch import Method, Scope
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
-from node.rpc.methods.params import AddressParam, Hex, Number, Params
+from node.rpc.methods.param_types import AddressParam, Hex, Number, Params
+from node.rpc.pending_items import Offer
 from node.rpc.service import Call
 from node.rpc.values import from_hex, read_address, to_hex
-from node.rpc.waiting_room import Offer
 from node.wallet.letters import (
     CLAIM_LANE,
     DESK,

@@ -8,11 +8,11 @@ from typing import Annotated, Any
 
 import msgspec
 
-from node.queries import StoredJournal
 from node.rpc.dispatch import Method
-from node.rpc.methods.params import At, Read
+from node.rpc.methods.param_types import At, Read
 from node.rpc.service import Call
 from node.rpc.values import camel, kind_json, kind_schema, kind_value
+from node.store.query_journals import StoredJournal
 from protocol.codec import Value
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.errors import CallFailed, Rejected, VersionsMissing

@@ -9,7 +9,7 @@ from typing import Any, cast
 
 from node.rpc.dispatch import Method, NoParams
 from node.rpc.forms import EpochForm, Form, SealForm, ValidatorForm, epoch_form
-from node.rpc.methods.params import HeightParam, Limit, Params
+from node.rpc.methods.param_types import HeightParam, Limit, Params
 from node.rpc.service import Call
 from node.rpc.values import to_hex
 from protocol import codec

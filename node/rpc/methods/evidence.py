@@ -10,7 +10,7 @@ from node.ipc.messages import Accuse
 from node.rpc.dispatch import Method, NoParams, Scope
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
-from node.rpc.methods.params import Hex, Params
+from node.rpc.methods.param_types import Hex, Params
 from node.rpc.service import Call
 from node.rpc.values import from_hex, to_hex
 from protocol.chain.evidence import EvidenceKind, decode_evidence

@@ -8,14 +8,14 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.messages.rule_changes import explain_upgrade
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import CallForm, Form, program_form, read_words
 from node.rpc.methods.books import RecordProof, prove_record
-from node.rpc.methods.params import AddressParam, At, Params
+from node.rpc.methods.param_types import AddressParam, At, Params
 from node.rpc.service import Call
 from node.rpc.values import camel, kind_json, read_address, to_hex
-from node.rule_changes import explain_upgrade
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed

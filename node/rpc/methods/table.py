@@ -8,27 +8,27 @@ from node.rpc.dispatch import Method, NoParams
 from node.rpc.events import EventFilter, Reading, parse_cursor, parse_topic
 from node.rpc.forms import Form
 from node.rpc.methods import (
+    audit,
     books,
     chain,
     claims,
-    credit,
-    desk,
+    credit_score,
     epochs,
     evidence,
-    explain,
     gov,
-    loan,
+    loans,
     members,
     node,
-    savings,
+    officers,
+    savings_accounts,
     tools,
     tx,
 )
 from node.rpc.methods.contracts import query_methods
-from node.rpc.methods.following import SOCKET_METHODS
-from node.rpc.methods.params import CursorParam, Limit, Params
+from node.rpc.methods.param_types import CursorParam, Limit, Params
+from node.rpc.methods.subscribe import SOCKET_METHODS
 from node.rpc.openrpc import describe
-from node.rpc.readers import guard
+from node.rpc.read_permissions import guard
 from node.rpc.service import Call
 from protocol.vm.contract import Registry
 
@@ -76,15 +76,15 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *evidence.METHODS,
         *tx.METHODS,
         *books.METHODS,
-        *credit.METHODS,
-        *loan.METHODS,
-        *savings.METHODS,
+        *credit_score.METHODS,
+        *loans.METHODS,
+        *savings_accounts.METHODS,
         *gov.METHODS,
-        *explain.METHODS,
+        *audit.METHODS,
         *tools.METHODS,
         *members.METHODS,
         *claims.METHODS,
-        *desk.METHODS,
+        *officers.METHODS,
         Method(
             "coop_getEvents",
             EventsParams,

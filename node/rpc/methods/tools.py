@@ -8,7 +8,7 @@ from node.rpc.amounts import format_amount
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
-from node.rpc.methods.params import AddressParam, Params
+from node.rpc.methods.param_types import AddressParam, Params
 from node.rpc.payment_uri import BadPaymentUri, parse_payment_uri
 from node.rpc.service import Call
 from node.rpc.values import to_hex

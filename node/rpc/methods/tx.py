@@ -10,16 +10,16 @@ from typing import Annotated, Any
 import msgspec
 
 from node.ipc.messages import Verdict
-from node.job_proof import HISTORY_KEY, decode_job_proof
 from node.rpc.dispatch import Later, Method, Scope
 from node.rpc.events import read_cursor
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
 from node.rpc.methods.epochs import seal_form
-from node.rpc.methods.params import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
+from node.rpc.methods.param_types import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
 from node.rpc.service import Call, check_verdict
 from node.rpc.values import from_hex, read_address, to_hex
-from node.store.sound import Found, SoundReader
+from node.store.job_proof import HISTORY_KEY, decode_job_proof
+from node.store.verified_reads import Found, SoundReader
 from protocol import codec
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.receipt import decode_receipt

@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 
 from node.backup import folder as module
+from node.backup.create import find_gaps, write_backup
 from node.backup.folder import BackupFolder, Stretch
-from node.backup.reading import BLOCKS_A_WRITE_MAX, make_store, open_backup, walk_blocks
-from node.backup.writing import find_gaps, write_backup
+from node.backup.restore import BLOCKS_A_WRITE_MAX, make_store, open_backup, walk_blocks
 from node.cli.operator.export import write_books
 from node.cli.operator.money_check import find_money_faults
 from node.errors import OperationError
-from node.snapshot.folder import SnapshotFolder
-from node.snapshot.making import create_snapshot, open_snapshot, restore_store
-from node.store.check import check_store
+from node.store.integrity import check_store
 from node.store.store import Store
+from node.sync.snapshot_files import SnapshotFolder
+from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
 from tests.released.stored_books import ARCHIVES, unpack_books
 
 MADE_ABOVE = 150

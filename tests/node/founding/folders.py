@@ -6,8 +6,8 @@ from pathlib import Path
 from typing import Any
 
 from node.founding.cards import BOARD, OFFICER, OPERATOR, Card, write_card
-from node.founding.making import CARDS_FOLDER, FOUNDING_FILE
-from node.founding.writing import write_founding
+from node.founding.genesis import CARDS_FOLDER, FOUNDING_FILE
+from node.founding.plan_writer import write_founding
 from protocol.crypto import SecretKey, sha256
 
 BEGINS = datetime.fromisoformat("2026-12-01T06:00:00+03:00")

@@ -5,11 +5,11 @@ from pathlib import Path
 import pytest
 
 from node.cli.operator.found_several import refuse_demo_keys
-from node.cluster.founding import demo_key
 from node.founding.cards import BOARD, OPERATOR, Card, write_card
 from node.founding.ceremony import accept_number, check_folder
-from node.founding.faults import FoundingRefused
-from node.founding.making import make_founding
+from node.founding.genesis import make_founding
+from node.founding.problems import FoundingRefused
+from node.localnet.demo_genesis import demo_key
 from node.terms.toml_file import read_toml_file
 from protocol import codec, crypto
 from protocol.crypto import Domain

@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 
 from node.founding.cards import BOARD, OFFICER
-from node.founding.faults import FoundingRefused
-from node.founding.making import Founding, make_founding
+from node.founding.genesis import Founding, make_founding
+from node.founding.plan_writer import write_founding
+from node.founding.problems import FoundingRefused
 from node.founding.programs import call
-from node.founding.writing import write_founding
-from node.terms.coop import KINDS
+from node.terms.context import KINDS
 from node.terms.products import LOAN, SAVINGS
 from protocol import codec, crypto
 from protocol.builtins import REGISTRY

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 
 from node.ipc.client import QUESTIONS_MAX, SINGLES_MAX, DaemonClient
-from node.ipc.frames import FrameReader
+from node.ipc.framing import FrameReader
 from node.ipc.messages import AskStatus, Request, Submit, decode_request
 
 

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.ipc.frames import FrameReader
+from node.ipc.framing import FrameReader
 from node.ipc.messages import (
     _KINDS,
     BLOCKS_LISTED_MAX,

@@ -9,8 +9,8 @@ from trio.testing import MockClock, lockstep_stream_pair, memory_stream_pair, wa
 
 from node.net.connection import STREAM_S, Connection, ConnectionLost, Keepalive, Pipe
 from node.net.mux import HEADER, Flag, Kind, MuxLimits, StreamClosed, StreamReset
+from node.net.peer_scheduler import BURST_SECONDS
 from node.net.transport import PeerId
-from node.net.turns import BURST_SECONDS
 
 PEER = PeerId(bytes(33))
 

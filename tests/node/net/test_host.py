@@ -22,7 +22,7 @@ from libp2p.security.noise.transport import Transport as NoiseTransport
 from multiaddr import Multiaddr
 
 from node.net.connection import Connection, Keepalive, Pipe
-from node.net.doorstep import AT_ONCE_PER_SOURCE_MAX
+from node.net.handshake_limits import AT_ONCE_PER_SOURCE_MAX
 from node.net.host import (
     CONNECTIONS_MAX,
     DialFailed,

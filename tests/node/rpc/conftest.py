@@ -10,7 +10,7 @@ from typing import Any
 import httpx
 import pytest
 
-from node.evidence import EvidencePool
+from node.consensus.evidence_pool import EvidencePool
 from node.ipc.client import DaemonUnreachable
 from node.ipc.messages import (
     Accuse,
@@ -27,8 +27,8 @@ from node.ipc.messages import (
     Verdict,
 )
 from node.rpc.access import LOCAL_NAMES, Door
-from node.rpc.exposition import Exposition
 from node.rpc.methods.table import build_methods
+from node.rpc.metrics_page import Exposition
 from node.rpc.page_files import Site
 from node.rpc.server import Web
 from node.rpc.service import News, Service, facts_of

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from node.catalog_shell import say_in_chinese
+from node.messages.zh_shell import say_in_chinese
 from node.rpc.access import LOCAL_NAMES, Denied, Door, Trust, judge
 
 TOKEN = "s3cret-token"

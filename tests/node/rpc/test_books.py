@@ -10,15 +10,15 @@ from typing import Any
 
 import pytest
 
-from node.books.camt053 import NAMESPACE
 from node.cli.member import statement_proof
 from node.cli.member.epoch_chain import EpochChain
 from node.cli.member.statement_proof import fetch_statement
-from node.cluster.founding import CURRENCY_NUMBER, demo_address
+from node.exports.camt053 import NAMESPACE
+from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from node.rpc.methods import books
-from node.snapshot.folder import SnapshotFolder
-from node.snapshot.making import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
+from node.sync.snapshot_files import SnapshotFolder
+from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.errors import Code, Rejected

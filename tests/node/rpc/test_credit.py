@@ -12,10 +12,10 @@ import pytest
 
 from node.cli.member.credit import PARTS, explain_part
 from node.cli.member.member_session import session
-from node.cluster.founding import demo_address
-from node.rpc.methods import credit
+from node.localnet.demo_genesis import demo_address
+from node.rpc.methods import credit_score
+from node.rpc.request_resources import Work
 from node.rpc.service import Call
-from node.rpc.visits import Work
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.credit.records import PART_POINTS
 from protocol.contracts.members.records import UNKNOWN_MEMBER
@@ -36,7 +36,7 @@ def part(name: str, **changes: Any) -> dict[str, Any]:
 
 
 def test_parts_have_one_name_everywhere() -> None:
-    assert tuple(PARTS) == credit.PARTS and len(PARTS) == len(PART_POINTS)
+    assert tuple(PARTS) == credit_score.PARTS and len(PARTS) == len(PART_POINTS)
 
 
 def test_who_is_no_member_has_no_score(gateway: Caller) -> None:
@@ -70,7 +70,7 @@ def test_the_score_is_that_of_the_contract_with_its_parts() -> None:
     bureau.pays(ALICE, 0)
     address = format_address(ALICE.address, HRP_TEST)
     call: Any = StateOnly(bureau)
-    shown = asyncio.run(credit.get_credit(call, credit.CreditParams(address)))
+    shown = asyncio.run(credit_score.get_credit(call, credit_score.CreditParams(address)))
     score, points = bureau.score(ALICE)
     assert (shown.score, tuple(one.points for one in shown.parts)) == (score, points)
     first = shown.parts[0]
@@ -80,13 +80,13 @@ def test_the_score_is_that_of_the_contract_with_its_parts() -> None:
 def test_a_score_is_asked_for_by_the_calendar_of_the_co_op() -> None:
     bureau = Bureau()
     call: Any = StateOnly(bureau)
-    params = credit.CreditParams(format_address(ALICE.address, HRP_TEST))
+    params = credit_score.CreditParams(format_address(ALICE.address, HRP_TEST))
     midnight = (int(bureau.time) // DAY + 1) * DAY
     for offset in (0, 28_800):
         call.facts.genesis = SimpleNamespace(utc_offset_seconds=offset)
         for time_before, day in ((1, midnight // DAY - 1), (0, midnight // DAY)):
             call.time_ms_of = lambda height, at=midnight - offset - time_before: at * 1_000
-            assert asyncio.run(credit.get_credit(call, params)).as_of == day
+            assert asyncio.run(credit_score.get_credit(call, params)).as_of == day
 
 
 def test_a_part_is_explained_in_two_languages(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -10,7 +10,6 @@ import pytest
 
 from node.ipc.messages import Admin, Answer, Done, Request
 from node.store.environment import Txn
-from node.store.sound import KNOWN_ROWS_MAX, KnownRows
 from node.store.tables import (
     BLOCK_HEIGHTS,
     BLOCKS,
@@ -22,6 +21,7 @@ from node.store.tables import (
     TX_IDS,
     TX_RUNS,
 )
+from node.store.verified_reads import KNOWN_ROWS_MAX, KnownRows
 from protocol.chain.validators import EngineKind
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway

@@ -5,14 +5,14 @@ from dataclasses import replace
 
 import pytest
 
-from node.cli.member.typed import make_call
-from node.cluster.founding import demo_address, demo_key
-from node.rpc import waiting_room
+from node.cli.member.arguments import make_call
+from node.localnet.demo_genesis import demo_address, demo_key
+from node.rpc import pending_items
 from node.rpc.failure import RpcFailure
 from node.rpc.methods.claims import CLAIM_BYTES_MAX, OFFICERS_MAX
-from node.rpc.methods.desk import AUDITED_TXS_MAX, TASKS_MAX
+from node.rpc.methods.officers import AUDITED_TXS_MAX, TASKS_MAX
+from node.rpc.pending_items import CLAIMS_MAX, NEWCOMERS_MAX, Offer, WaitingRoom
 from node.rpc.values import to_hex
-from node.rpc.waiting_room import CLAIMS_MAX, NEWCOMERS_MAX, Offer, WaitingRoom
 from node.wallet.letters import Claim, derive_letter_key, format_code, letter_policy, read_code
 from protocol import crypto
 from protocol.addresses import format_address
@@ -23,7 +23,7 @@ from protocol.params import EXPIRY_SECONDS_MAX
 from protocol.transition import check_admission, rules_of
 from tests.node.rpc.conftest import open_gateway
 from tests.node.rpc.test_gov import at
-from tests.node.rpc.test_readers import ask, proof_of
+from tests.node.rpc.test_read_permissions import ask, proof_of
 from tests.node.small_chain import SmallChain
 from tests.protocol.browser_keys import PASSKEY
 
@@ -161,7 +161,7 @@ def test_newcomers_push_out_newcomers_alone():
 
 @pytest.mark.parametrize(("limit", "first"), [(51, [51]), (50, [])])
 def test_applicants_are_found_a_stretch_at_a_time(hall, monkeypatch, limit, first):
-    monkeypatch.setattr(waiting_room, "NEW_RECORDS_MAX", limit)
+    monkeypatch.setattr(pending_items, "NEW_RECORDS_MAX", limit)
     found = [[one["member"] for one in as_officer(hall, "ren", "desk_getWork")["applicants"]] for _ in "12"]
     assert found == [first, [51]]
 

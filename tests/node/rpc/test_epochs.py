@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from node.cli.operator.consensus import _restart_lines
-from node.crossing import find_restart
-from node.executor import Executor
+from node.consensus.chain_restart import find_restart
+from node.transactions.executor import Executor
 from protocol import codec
 from protocol.chain.block import decode_header
 from protocol.chain.certificate import decode_certificate

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
+from node.cli.member.arguments import Words
 from node.cli.member.explain import describe
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import session
-from node.cli.member.typed import Words
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.cli.member.in_process import Client
 from tests.node.job_chain import make_job_chain

@@ -9,8 +9,8 @@ import pytest
 from node.cli.member.epoch_chain import EpochChain
 from node.cli.member.receipts import make_bundle, verify_bundle
 from node.cli.member.verifying import explain
-from node.cluster.founding import demo_address
 from node.ipc.messages import Verdict
+from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address, format_tx_id
 from protocol.chain.block import decode_header
 from protocol.errors import Code, Rejected

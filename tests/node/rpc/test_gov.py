@@ -10,7 +10,7 @@ import pytest
 from node.catalog import by_slug
 from node.cli.member.epoch_chain import EpochChain
 from node.cli.member.statement_proof import check_record_proof
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.codec import Value, decode
 from protocol.contracts.members import records as members

@@ -10,13 +10,13 @@ import pytest
 from node.cli.member.epoch_chain import EpochChain
 from node.cli.member.receipts import decode_bundle, make_bundle, verify_bundle
 from node.cli.member.verifying import explain
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.errors import Code, Rejected
 from protocol.params import JOB_INDEX_FIRST
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway
-from tests.node.rpc.test_readers import ask, proof_of
+from tests.node.rpc.test_read_permissions import ask, proof_of
 
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 

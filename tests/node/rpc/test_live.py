@@ -9,7 +9,7 @@ import pytest
 import uvicorn
 import websockets
 
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from node.rpc import server as server_module
 from node.rpc.events import SUBSCRIPTIONS_MAX
 from node.rpc.gateway import SOCKET_BYTES_MAX, configure_server

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from node.executor import Executor
 from node.rpc.methods import contracts as contracts_module
-from node.snapshot.folder import SnapshotFolder
-from node.snapshot.making import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
+from node.sync.snapshot_files import SnapshotFolder
+from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
+from node.transactions.executor import Executor
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 

@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 import websockets
 
-from node.rpc import dispatch, events, http_protocol, server, service, turns, visits
+from node.rpc import dispatch, events, fair_queue, http_protocol, request_resources, server, service
 from node.rpc.access import find_address
 from node.rpc.gateway import allow_open_files
 from node.rpc.http_protocol import PIECE_FRAMES_MAX, PIPELINED_MAX
 from tests.node.rpc.test_live import CY, live, next_event
-from tests.node.rpc.test_readers import proof_of
+from tests.node.rpc.test_read_permissions import proof_of
 
 LIVEZ = b"GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n"
 TOKEN = "Authorization: Bearer token"
@@ -88,7 +88,7 @@ def payment(gateway: Any, method: str, amount: int = 1) -> dict[str, Any]:
 
 @pytest.fixture(autouse=True)
 def short_turns(monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture) -> Any:
-    monkeypatch.setattr(turns, "TURN_SECONDS", 0)
+    monkeypatch.setattr(fair_queue, "TURN_SECONDS", 0)
     monkeypatch.setattr(server, "RETRY_MS", 0)
     yield
     assert not [record for record in caplog.get_records("call") if record.levelname == "ERROR"]
@@ -151,7 +151,7 @@ def test_calls_beyond_the_budget_of_a_batch_are_not_run(
 
     size = len(gateway.request("POST", "/rpc", json=call("chain_getGenesis")).content)
     gateway.daemon.commits = False
-    gateway.web._turns = turns.Turns(lambda: count_calls(gateway, "chain_getGenesis"))  # a second each
+    gateway.web._turns = fair_queue.Turns(lambda: count_calls(gateway, "chain_getGenesis"))  # a second each
     for less_bytes, less_ms, second in ((1, 0, "rpc.budget"), (0, 1, "rpc.budget"), (0, 0, "done")):
         monkeypatch.setattr(dispatch, "BATCH_ANSWER_BYTES_MAX", size - less_bytes)
         monkeypatch.setattr(dispatch, "BATCH_WORK_MS_MAX", 1_000 - less_ms)
@@ -257,8 +257,8 @@ def test_the_largest_body_gives_way_when_memory_is_short(
     gateway: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def use(host: str, port: int) -> None:
-        step = visits.WORK_BYTES
-        monkeypatch.setattr(visits, "HELD_BYTES_MAX", 5 * step)
+        step = request_resources.WORK_BYTES
+        monkeypatch.setattr(request_resources, "HELD_BYTES_MAX", 5 * step)
         small, large = [await say(port, post("x" * size, missing=step)) for size in (1, 3 * step)]
         await until(lambda: gateway.web.memory.used > 4 * step)
         assert gateway.web.requests.used == 2
@@ -277,7 +277,7 @@ def test_answers_that_nobody_reads_do_not_pile_up(gateway: Any) -> None:
         for _ in range(12):
             clients.append(await say(port, post([call("chain_getGenesis")] * 100)))
             await clients[-1].reader.readuntil(b"\r\n\r\n")
-        assert tracemalloc.get_traced_memory()[1] < 2.5 * visits.HELD_BYTES_MAX
+        assert tracemalloc.get_traced_memory()[1] < 2.5 * request_resources.HELD_BYTES_MAX
         for client in clients:
             client.writer.transport.abort()
 

@@ -9,14 +9,14 @@ from typing import Any
 import pytest
 import websockets
 
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from node.rpc import server
 from node.rpc.dispatch import ANONYMOUS_LIMITS
 from node.rpc.server import COOKIE
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.rpc.conftest import APP
 from tests.node.rpc.test_live import ask, live
-from tests.node.rpc.test_readers import proof_of
+from tests.node.rpc.test_read_permissions import proof_of
 
 ADA, BO = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo"))
 PREFLIGHT = {

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.members.records import UNKNOWN_MEMBER
 from protocol.contracts.savings.records import ADDRESS_OF, NO_ACCOUNT, SAVINGS

@@ -5,11 +5,11 @@ from typing import Any
 import httpx
 import pytest
 
-from node.cluster.founding import demo_address
+from node.localnet.demo_genesis import demo_address
 from node.rpc.access import Denied
 from node.rpc.server import CHALLENGE
 from protocol.addresses import HRP_TEST, format_address
-from tests.node.rpc.test_readers import proof_of
+from tests.node.rpc.test_read_permissions import proof_of
 
 BO = format_address(demo_address("bo"), HRP_TEST)
 TOKEN = {"authorization": "Bearer token"}

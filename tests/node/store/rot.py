@@ -24,11 +24,11 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.errors import OperationError
-from node.executor import Executor
-from node.store.check import check_store
-from node.store.sound import RowDamaged, SoundReader
+from node.store.integrity import check_store
 from node.store.store import Store
 from node.store.tables import SCHEMA
+from node.store.verified_reads import RowDamaged, SoundReader
+from node.transactions.executor import Executor
 from protocol.types import TxId
 from tests.node.small_chain import SmallChain
 

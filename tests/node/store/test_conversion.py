@@ -10,7 +10,7 @@ import pytest
 from node.errors import OperationError
 from node.store.conversion import STEPS, convert_store
 from node.store.environment import DISK_FREE_BYTES_MIN, Environment
-from node.store.former import former_path, load_former
+from node.store.previous_database import former_path, load_former
 from node.store.tables import HEADERS, META, SCHEMA, Schema
 from tests.released.next_version import MARKS, NEXT, STEP
 from tests.released.stored_books import ARCHIVES, unpack_books

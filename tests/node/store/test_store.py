@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from node.store.check import check_store
+from node.store.integrity import check_store
 from node.store.records import Head
 from node.store.state import StateAhead
 from node.store.store import Store

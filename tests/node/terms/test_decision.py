@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.terms.coop import Coop, Currency, Existing
+from node.terms.context import Coop, Currency, Existing
 from node.terms.decision import Decision, decide, recognise
 from node.terms.form import BadTerms, Form, read_terms
 from node.terms.products import LOAN, SAVINGS, SHARES

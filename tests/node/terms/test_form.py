@@ -4,12 +4,12 @@ from typing import Any
 
 import pytest
 
-from node.catalog_terms import TERMS_WORDS
-from node.terms.coop import Coop, Currency
+from node.messages.zh_terms import TERMS_WORDS
+from node.terms.all_forms import FORMS, LOAN
+from node.terms.context import Coop, Currency
 from node.terms.form import BadTerms, Form, read_terms, write_terms
-from node.terms.forms import FORMS, LOAN
 from node.terms.toml_file import TomlFile
-from node.terms.writing import format_table
+from node.terms.toml_writer import format_table
 from protocol.types import Address
 
 FOUNDER = Address(bytes(20))

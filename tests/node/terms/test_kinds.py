@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.terms.coop import KINDS, Coop, Currency
+from node.terms.all_forms import FORMS
+from node.terms.context import KINDS, Coop, Currency
 from node.terms.form import read_terms
-from node.terms.forms import FORMS
-from node.terms.rules import APPROPRIATION, FUND
+from node.terms.governance import APPROPRIATION, FUND
 from node.terms.templates import list_templates, list_usual
 from protocol.builtins import REGISTRY
 from protocol.codec import Value, encode

@@ -4,7 +4,8 @@ from typing import Any
 
 import pytest
 
-from node.terms.coop import Coop, Currency
+from node.terms.context import Coop, Currency
+from node.terms.governance import VOTE
 from node.terms.notation import (
     BP,
     DAYS,
@@ -25,7 +26,6 @@ from node.terms.notation import (
     Words,
     YesNo,
 )
-from node.terms.rules import VOTE
 from protocol.elections.decision import DENOMINATOR_MAX
 
 QUORUM, APPROVAL = (key.notation for key in VOTE.keys if key.name in ("quorum", "approval"))

@@ -19,12 +19,12 @@ from protocol.chain.evidence import (
     read_evidence,
 )
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
-from protocol.consensus import conviction
+from protocol.consensus import equivocation
 from protocol.consensus.messages import Signed, attach_signature, compute_sign_digest, signer_of, statement_of
 from protocol.crypto import SecretKey
 from protocol.errors import Code, Rejected
 from protocol.types import BlockId, EpochNumber, Hash32, Height, Signature, View
-from tests.protocol.consensus.test_conviction import GUILTY, INNOCENT, A, B
+from tests.protocol.consensus.test_equivocation import GUILTY, INNOCENT, A, B
 
 CHAIN = Hash32(bytes([7]) * 32)
 SECRETS = {secret.public_key: secret for secret in (SecretKey(bytes([n]) * 32) for n in range(1, 6))}
@@ -48,7 +48,7 @@ def sign(message: Signed) -> Statement:
 
 def accuse(first: Signed, second: Signed, kind: EvidenceKind) -> Evidence:
     accused = RECORD.validators[signer_of(first)].consensus_key
-    height = max(conviction.testimony_of(one).height for one in (first, second))
+    height = max(equivocation.testimony_of(one).height for one in (first, second))
     return Evidence(kind, RECORD.number, height, accused, sign(first), sign(second))
 
 
@@ -65,7 +65,7 @@ def test_every_kind_convicts_from_its_bytes(first: Signed, second: Signed, kind:
     assert read == evidence
     found = check_evidence(read, RECORD, CHAIN)
     assert found.validator == RECORD.validators[signer_of(first)]
-    assert found.view == max(conviction.testimony_of(first).view, conviction.testimony_of(second).view)
+    assert found.view == max(equivocation.testimony_of(first).view, equivocation.testimony_of(second).view)
 
 
 @pytest.mark.parametrize(("first", "second"), INNOCENT)
@@ -76,7 +76,7 @@ def test_no_kind_accuses_the_innocent(first: Signed, second: Signed) -> None:
 
 @pytest.mark.parametrize("message", [one for first, second, _ in GUILTY for one in (first, second)])
 def test_what_was_signed_says_the_same_as_the_message(message: Signed) -> None:
-    assert read_testimony(statement_of(message), signer_of(message)) == conviction.testimony_of(message)
+    assert read_testimony(statement_of(message), signer_of(message)) == equivocation.testimony_of(message)
 
 
 SPOILED: list[tuple[str, Callable[[Evidence], Evidence]]] = [
@@ -166,5 +166,5 @@ def test_two_certificates_of_two_rounds_accuse_nobody() -> None:
 
 def test_statements_of_two_epochs_are_no_pair() -> None:
     first, second, _ = GUILTY[0]
-    one, other = conviction.testimony_of(first), conviction.testimony_of(second)
+    one, other = equivocation.testimony_of(first), equivocation.testimony_of(second)
     assert convict(one, replace(other, epoch=EpochNumber(1))) is None

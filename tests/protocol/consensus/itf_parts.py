@@ -14,8 +14,8 @@ from itertools import pairwise
 from protocol.chain.block import Block
 from protocol.chain.certificate import Vote, VoteKind
 from protocol.chain.validators import EngineKind
+from protocol.consensus.bft_rounds import Rounds
 from protocol.consensus.messages import Phase
-from protocol.consensus.rounds import Rounds
 from protocol.consensus.timeouts import TimerKind
 from protocol.types import BlockId, EpochNumber, Height, View
 from tests.protocol.consensus.itf import KINDS, PHASES, Json, plain

@@ -3,8 +3,8 @@
 from protocol.chain.block import Block
 from protocol.chain.certificate import Vote, VoteKind
 from protocol.chain.validators import EngineKind
-from protocol.consensus.course import order_proposers
 from protocol.consensus.effects import Broadcast, Effect
+from protocol.consensus.epoch_rules import order_proposers
 from protocol.consensus.messages import (
     Message,
     Proposal,

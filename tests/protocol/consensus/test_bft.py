@@ -7,8 +7,8 @@ import pytest
 from protocol.chain.certificate import Vote, VoteKind
 from protocol.chain.evidence import EvidenceKind
 from protocol.consensus.bft import IDLE_MS
-from protocol.consensus.course import order_proposers
 from protocol.consensus.effects import Broadcast, CheckBlock, PersistSafety, SetTimer
+from protocol.consensus.epoch_rules import order_proposers
 from protocol.consensus.inputs import Received, Verdict, WorkWaiting
 from protocol.consensus.messages import (
     BftStatus,

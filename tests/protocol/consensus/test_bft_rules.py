@@ -6,6 +6,8 @@ import pytest
 
 from protocol.chain.certificate import Vote
 from protocol.chain.evidence import EvidenceKind
+from protocol.consensus.bft_rounds import VIEWS_AHEAD_MAX
+from protocol.consensus.bft_state import Promises
 from protocol.consensus.effects import Broadcast, Effect
 from protocol.consensus.inputs import WorkWaiting
 from protocol.consensus.messages import (
@@ -16,8 +18,6 @@ from protocol.consensus.messages import (
     VoteBundle,
 )
 from protocol.consensus.polka import form_polka
-from protocol.consensus.promises import Promises
-from protocol.consensus.rounds import VIEWS_AHEAD_MAX
 from protocol.consensus.timeouts import TimerKind
 from protocol.types import Height, View
 from tests.protocol.consensus.play import EPOCH, PRECOMMIT, PREVOTE, Play, said, sent

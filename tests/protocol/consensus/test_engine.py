@@ -8,7 +8,6 @@ from protocol import codec, crypto
 from protocol.chain.certificate import Vote, VoteKind, certify
 from protocol.chain.validators import EngineKind
 from protocol.consensus.bft import Bft
-from protocol.consensus.course import Course
 from protocol.consensus.effects import Alarm, Effect, RequestSync, Send, ServeDecided
 from protocol.consensus.election import Role
 from protocol.consensus.engine import (
@@ -17,6 +16,7 @@ from protocol.consensus.engine import (
     SYNC_LAG_HEIGHTS,
     Consensus,
 )
+from protocol.consensus.epoch_rules import Course
 from protocol.consensus.inputs import BlockCommitted, OwnKey, Received, Released, Start
 from protocol.consensus.messages import Beat, Decided, Grant, Proposal, Status, Step, VoteRequest
 from protocol.consensus.raft import Raft

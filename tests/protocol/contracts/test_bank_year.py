@@ -7,9 +7,9 @@ from collections import Counter
 
 import pytest
 
-from node.books import beancount_form
-from node.books.export import Asset, Place
-from node.books.postings import Posting, decode_posting, read_record
+from node.exports import beancount_form
+from node.exports.model import Asset, Place
+from node.exports.postings import Posting, decode_posting, read_record
 from node.store.journal import load_record
 from protocol.addresses import HRP_TEST
 from protocol.contracts.credit.records import SCORE_MAX

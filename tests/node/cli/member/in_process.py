@@ -10,7 +10,7 @@ from node.catalog import by_slug, fill
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import session
 from node.cli.terminal import Failure, Terminal
-from node.cluster.founding import demo_phrase
+from node.localnet.demo_genesis import demo_phrase
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 

@@ -5,10 +5,10 @@ import re
 import pytest
 
 from node.cli.chinese.sentences import list_gaps, load_table
-from node.cli.member.acting import open_actor
+from node.cli.member.arguments import Words, make_call
 from node.cli.member.call_words import PROGRAM_DEPTH_MAX, describe_call, describe_event, say_code
 from node.cli.member.member_session import session
-from node.cli.member.typed import Words, make_call
+from node.cli.member.submit import open_actor
 from node.cli.member.value_words import SPAN_SECONDS_MAX
 from node.cli.terminal import Terminal
 from node.rpc.values import camel, kind_json

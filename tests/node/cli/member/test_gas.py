@@ -8,14 +8,14 @@ from typing import Any
 
 import pytest
 
-from node.cli.member.acting import act, find_gas_terms, open_actor, say_fee
 from node.cli.member.gas import GAS_SPARE, TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
 from node.cli.member.member_session import session
 from node.cli.member.sponsors import end, give, list_sponsored
+from node.cli.member.submit import act, find_gas_terms, open_actor, say_fee
 from node.cli.terminal import Failure
-from node.cluster import founding
-from node.cluster.founding import CURRENCY_NUMBER, demo_address
-from node.cluster.village import call
+from node.localnet import demo_genesis
+from node.localnet.demo_coop import call
+from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
 from protocol.codec import Value
@@ -33,7 +33,7 @@ FREE = 5 * QUOTA
 
 
 def genesis_that_sells(*arguments: Any, **options: Any) -> Genesis:
-    genesis = founding.make_genesis(*arguments, **options)
+    genesis = demo_genesis.make_genesis(*arguments, **options)
     calls = (
         call("auth.set_fee", CURRENCY_NUMBER, PRICE),
         call("registry.set_parameter", "quota_gas_per_day", QUOTA, 0),

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from node.books.schedule_form import show_date
 from node.cli.member import credit, loan
 from node.cli.member.loan_words import STATUSES
 from node.cli.member.member_session import session
 from node.cli.terminal import Failure
-from node.cluster.founding import demo_address, demo_phrase
-from node.rpc.methods import loan as rpc
+from node.exports.schedule_form import show_date
+from node.localnet.demo_genesis import demo_address, demo_phrase
+from node.rpc.methods import loans as rpc
 from node.typed_input import BadInput
 from protocol.contracts.lending.records import OFFER_DAYS
 from protocol.contracts.savings import records as savings

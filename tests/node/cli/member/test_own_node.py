@@ -11,8 +11,8 @@ from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import Session
 from node.cli.member.own_node import find_own_token
 from node.cli.terminal import Failure
-from node.cluster.founding import demo_address
 from node.errors import OperationError
+from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.rpc.conftest import open_gateway
 from tests.node.rpc.test_live import live

@@ -8,14 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member import acting
-from node.cli.member.acting import act_and_show
+from node.cli.member import submit
 from node.cli.member.member_session import session
 from node.cli.member.membership import apply_for_membership
 from node.cli.member.papers import erase, keep, list_papers, open_vault, pepper, show, tag
+from node.cli.member.submit import act_and_show
 from node.cli.terminal import Failure
-from node.cluster.founding import demo_phrase
 from node.errors import OperationError
+from node.localnet.demo_genesis import demo_phrase
 from tests.node.cli.member.in_process import open_session
 from tests.node.rpc.conftest import Caller
 from tests.node.small_chain import SmallChain
@@ -129,6 +129,6 @@ def test_the_salt_of_an_application_is_kept_before_it_is_sent_and_outlives_a_ref
     assert refusal(apply_for_membership) != "rpc.unreachable", "she has applied already"
     assert Path(salt()[1:]).read_bytes() == first
     session.acts_as = "oz"
-    monkeypatch.setattr(acting, "send", lose)
+    monkeypatch.setattr(submit, "send", lose)
     assert refusal(apply_for_membership) == "rpc.unreachable"
     assert len(bytes.fromhex(json.loads((session.home.path / "papers-oz.json").read_text())["salt"])) == 32

@@ -16,9 +16,9 @@ from node.cli.member.member_session import session
 from node.cli.member.product import new, show
 from node.cli.member.votes import propose
 from node.cli.terminal import QUIET, Failure
-from node.cluster.founding import demo_phrase
-from node.cluster.village import board_policy
-from node.terms.forms import FORMS
+from node.localnet.demo_coop import board_policy
+from node.localnet.demo_genesis import demo_phrase
+from node.terms.all_forms import FORMS
 from protocol.addresses import format_address
 from protocol.contracts.policies import compute_address
 from tests.node.cli.member.in_process import open_session

@@ -11,8 +11,8 @@ import pytest
 from node.cli.coop import app
 from node.cli.member.member_session import session
 from node.cli.terminal import QUIET, Failure, render_failure
-from node.cluster.founding import demo_phrase
-from node.cluster.village import board_policy
+from node.localnet.demo_coop import board_policy
+from node.localnet.demo_genesis import demo_phrase
 from protocol.addresses import format_address
 from protocol.contracts.policies import compute_address
 from tests.cluster.walkthrough import Step, normalise, read_steps

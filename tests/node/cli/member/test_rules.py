@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from node.announcer import make_announcement
 from node.cli.member import rules, votes
 from node.cli.member.member_session import session
 from node.cli.terminal import Failure, Terminal
-from node.cluster import founding
-from node.rule_changes import UPGRADE, explain_upgrade, explain_version, list_newer, make_upgrade
+from node.localnet import demo_genesis
+from node.messages.rule_changes import UPGRADE, explain_upgrade, explain_version, list_newer, make_upgrade
+from node.monitoring.version_announcer import make_announcement
 from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.savings.contract import VERSION_2
 from protocol.params import UPGRADE_RETRY_SECONDS
@@ -25,7 +25,7 @@ def chain(
 ) -> Iterator[SmallChain]:
     """A chain that began with some versions: a village, or one with a plain board."""
     versions, is_village = request.param
-    monkeypatch.setattr(founding, "NEWEST", versions)
+    monkeypatch.setattr(demo_genesis, "NEWEST", versions)
     founded = SmallChain(tmp_path / "store", (int(time.time()) - 60) * 1_000, spare=1, is_village=is_village)
     founded.commit_later(1)
     for _ in open_session(founded, tmp_path / "home", monkeypatch):
@@ -50,7 +50,7 @@ def test_members_read_what_changes(
     assert refused.value.why == "proposal 1 asks for the same."
 
 
-@pytest.mark.parametrize("chain", [(founding.NEWEST, True)], indirect=True)
+@pytest.mark.parametrize("chain", [(demo_genesis.NEWEST, True)], indirect=True)
 def test_a_new_chain_has_nothing_to_decide(chain: SmallChain, capsys: pytest.CaptureFixture[str]) -> None:
     rules.show()
     assert "runs the newest rules" in capsys.readouterr().out

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.cluster import village
-from node.cluster.founding import demo_address
+from node.localnet import demo_coop
+from node.localnet.demo_genesis import demo_address
 from protocol.contracts.assets.records import FIAT_CLAIM
 from tests.node.cli.member.typing_member import Village
 
@@ -35,15 +35,15 @@ def test_an_order_reads_dates_as_typed_and_leaves_nothing_when_it_is_not_made(ty
 @pytest.fixture
 def yen(monkeypatch: pytest.MonkeyPatch) -> None:
     """Found the village with a second currency, which has no decimals, and product 6 in it."""
-    vault, usual = demo_address(village.VAULT), village._village_programs
-    contract, method, actor, (rates, _, _, *terms) = village._savings()[1][0]
+    vault, usual = demo_address(demo_coop.VAULT), demo_coop._village_programs
+    contract, method, actor, (rates, _, _, *terms) = demo_coop._savings()[1][0]
     calls = (
-        village.call("assets.create", "JPY", "Yen", 0, FIAT_CLAIM, 10**9),
-        village.call("assets.set_cashier", vault, 2, 10**9, 10**9, 10**9),
-        village.call("assets.cash_in", vault, demo_address("ada"), 2, 10**7, b"yen"),
+        demo_coop.call("assets.create", "JPY", "Yen", 0, FIAT_CLAIM, 10**9),
+        demo_coop.call("assets.set_cashier", vault, 2, 10**9, 10**9, 10**9),
+        demo_coop.call("assets.cash_in", vault, demo_address("ada"), 2, 10**7, b"yen"),
         (contract, method, actor, (rates, "yen book", 2, *terms)),
     )
-    monkeypatch.setattr(village, "_village_programs", lambda *given: [*usual(*given), ((), calls, ())])
+    monkeypatch.setattr(demo_coop, "_village_programs", lambda *given: [*usual(*given), ((), calls, ())])
 
 
 def test_amounts_are_read_and_shown_in_the_currency_of_the_account(yen: None, typed: Village) -> None:

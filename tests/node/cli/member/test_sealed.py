@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.member.member_home import REMINDERS
-from node.cluster.founding import demo_key
+from node.localnet.demo_genesis import demo_key
 from tests.node.cli.member.typing_member import Village
 
 DAY = 86_400

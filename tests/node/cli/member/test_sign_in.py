@@ -14,7 +14,7 @@ from node.cli.member.overview import me
 from node.cli.member.paying import pay
 from node.cli.member.statements import show_statement
 from node.cli.terminal import Failure, Terminal
-from node.cluster.founding import demo_address, demo_phrase
+from node.localnet.demo_genesis import demo_address, demo_phrase
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.rpc.conftest import open_gateway
 from tests.node.rpc.test_live import live

@@ -18,8 +18,8 @@ from node.cli.member.member_session import Session, session
 from node.cli.member.statements import export_statement, show_statement
 from node.cli.payments import build_transaction, sign_transaction
 from node.cli.terminal import Terminal
-from node.cluster.founding import demo_address, demo_key
 from node.errors import OperationError
+from node.localnet.demo_genesis import demo_address, demo_key
 from node.typed_input import BadInput
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member import acting
+from node.cli.member import submit
 from node.cli.member.member_session import session
 from node.cli.member.votes import call_election, call_priorities, open_ballot, propose, seal
 from node.cli.terminal import Failure
-from node.cluster.founding import demo_phrase
+from node.localnet.demo_genesis import demo_phrase
 from protocol.contracts.voting.elections import SEATS_MAX
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
@@ -73,7 +73,7 @@ def test_a_sealed_ballot_opens_when_a_later_one_never_reached_the_chain(
         chain.commit_later(3 * DAY)
         seal(1, "yes")
         with monkeypatch.context() as broken:
-            broken.setattr(acting, "send", lose)
+            broken.setattr(submit, "send", lose)
             with pytest.raises(Failure):
                 seal(1, "no")
         chain.commit_later(7 * DAY)

@@ -15,7 +15,7 @@ from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import Session, session
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import QUIET, run_command
-from node.cluster.founding import demo_address, demo_key
+from node.localnet.demo_genesis import demo_address, demo_key
 from protocol.chain.transaction import decode_signed
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain

@@ -19,8 +19,8 @@ from node.cli.operator.check_public import CERTIFICATE_DAYS_MIN, check_public, j
 from node.cli.operator.finding import Level
 from node.cli.session import session
 from node.cli.terminal import Failure, Terminal
-from node.cluster.local import LocalNet
 from node.config import CONFIG_FILE, CONSENSUS_KEY, Config, load, render
+from node.localnet.cluster import LocalNet
 from node.wallet.keyring import Keyring
 
 FINE, WARNING, REFUSED = Level.FINE.value, Level.WARNING.value, Level.REFUSED.value

@@ -11,14 +11,14 @@ from typing import Any
 
 import pytest
 
+from node.backup.create import write_backup
 from node.backup.folder import BackupFolder
-from node.backup.reading import make_store, open_backup
-from node.backup.writing import write_backup
+from node.backup.restore import make_store, open_backup
 from node.cli.operator.export import FORMS, export_books, write_books
 from node.cli.terminal import Failure
-from node.snapshot.folder import SnapshotFolder
-from node.snapshot.making import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
+from node.sync.snapshot_files import SnapshotFolder
+from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
 from node.typed_input import BadInput
 from tests.node.job_chain import make_job_chain
 from tests.node.small_chain import SmallChain

@@ -8,8 +8,8 @@ from node.cli.operator.keys import keys_seal, keys_show, keys_unseal
 from node.cli.session import session
 from node.cli.terminal import Failure, Terminal
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
+from node.consensus.consensus_keys import OwnKeys, read_kept_passphrase
 from node.errors import OperationError
-from node.keychain import OwnKeys, read_kept_passphrase
 from node.wallet import keystore
 from node.wallet.keyring import Keyring
 

@@ -3,7 +3,7 @@
 import pytest
 
 from node.cli.operator.money_check import find_money_faults
-from node.cluster.founding import CURRENCY_NUMBER, demo_address, make_genesis, make_operators
+from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, make_genesis, make_operators
 from protocol import codec
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, account_key
 from protocol.transition import apply_genesis

@@ -9,8 +9,8 @@ import pytest
 
 from node.cli.operator.dashboard import GRID_WIDTH, make_dashboard
 from node.cli.operator.prometheus import make_scrape, read_rules
-from node.condition import KINDS
 from node.config import Config
+from node.monitoring.health import KINDS
 from tests.system_tools import find_tool
 
 MINUTES = 90

@@ -13,12 +13,12 @@ from node.cli.member.epoch_chain import EpochChain, Seal
 from node.cli.operator.restart import _describe, _read, check_fits, find_promises, sign
 from node.cli.session import session
 from node.cli.terminal import Failure, Terminal
-from node.cluster.founding import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
-from node.cluster.local import write_board
 from node.config import CONSENSUS_KEY, Config
+from node.consensus.signer import Place, Signer, SignKind
 from node.errors import OperationError
-from node.executor import Executor
-from node.signer import Place, Signer, SignKind
+from node.localnet.cluster import write_board
+from node.localnet.demo_genesis import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
+from node.transactions.executor import Executor
 from node.wallet.keyring import Keyring
 from protocol import codec, crypto
 from protocol.chain.restart import RESTART_BYTES_MAX, Restart, decode_restart, make_record

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from node.cli.operator import place, validator
+from node.cli.operator import target_node, validator
 from node.cli.operator.validator import LAG_BLOCKS_MAX, say_ready, validator_ready
 from node.cli.terminal import Failure, render_failure
 from node.config import Config
@@ -18,8 +18,8 @@ def test_who_lags_by_more_blocks_is_not_ready(
     behind: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     client: Any = SimpleNamespace(call=lambda _: {"height": 100, "targetHeight": 100 + behind})
-    monkeypatch.setattr(place, "client_of", lambda _: client)
-    monkeypatch.setattr(place, "read_passphrase", lambda _: None)
+    monkeypatch.setattr(target_node, "client_of", lambda _: client)
+    monkeypatch.setattr(target_node, "read_passphrase", lambda _: None)
     with pytest.raises((Failure, OperationError)) as refused:
         say_ready(Config(tmp_path))
     lags = isinstance(refused.value, Failure) and refused.value.label == "registry.not_synced"
@@ -35,7 +35,7 @@ def test_one_node_that_is_down_keeps_no_other_from_saying_it(
         return {"operator": config.operator, "height": 7}
 
     nodes = [SimpleNamespace(operator=name) for name in ("n1", "n2", "n3")]
-    monkeypatch.setattr(place, "find_place", lambda: SimpleNamespace(configs=nodes))
+    monkeypatch.setattr(target_node, "find_place", lambda: SimpleNamespace(configs=nodes))
     monkeypatch.setattr(validator, "say_ready", say)
     with pytest.raises(Failure) as refused:
         validator_ready()

@@ -1,0 +1,131 @@
+"""Add to a backup what it lacks of the chain, from a node that goes on meanwhile.
+
+Blocks never change once they are committed, so no moment has to be held: each is read for itself, and held
+against the certificate of its quorum before it is written.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from node.backup.folder import GENESIS, BackupFolder, StoredBlock, Stretch
+from node.errors import OperationError, disk_errors
+from node.files import write_whole
+from node.store.store import Store
+from node.sync.snapshots import create_snapshot
+from protocol import codec
+from protocol.types import Height
+
+PRUNED_MEANWHILE: Final = 16
+"""So many old states may be given up by the running node while a snapshot of the oldest one is made."""
+
+OnHeight = Callable[[int], None]
+"""Told after each block."""
+
+
+class Written(NamedTuple):
+    """What a backup has now.
+
+    Args:
+        first: height of its first block.
+        last: height of its last block.
+        added: blocks that were written now.
+    """
+
+    first: int
+    last: int
+    added: int
+
+
+def write_backup(store: Store, folder: BackupFolder, on_height: OnHeight = lambda height: None) -> Written:
+    """Write every block that a backup lacks, up to the head of this moment.
+
+    Raises:
+        OperationError: backup.other, backup.gap, backup.unsound, backup.disk.
+    """
+    head = store.head().height
+    _write_founding(store, folder)
+    first = _find_first(store, folder)
+    _check_same_chain(store, folder, head)
+    added = 0
+    for gap in find_gaps(folder.stretches(), first, head):
+        if gap.first <= store.base():
+            raise _gap(gap.first, store.base())
+        folder.save(Height(gap.first), _read_blocks(store, gap, on_height))
+        added += gap.last - gap.first + 1
+    return Written(first, max([head, *[stretch.last for stretch in folder.stretches()]]), added)
+
+
+def find_gaps(stretches: Sequence[Stretch], first: int, last: int) -> list[Stretch]:
+    """List which heights of a range no stretch has."""
+    gaps, at = [], first
+    for stretch in (*stretches, Stretch(last + 1, last + 1)):
+        if at < stretch.first and at <= last:
+            gaps.append(Stretch(at, min(stretch.first - 1, last)))
+        at = max(at, stretch.last + 1)
+    return gaps
+
+
+def _write_founding(store: Store, folder: BackupFolder) -> None:
+    """Write the founding document, or check that it is the one that is there."""
+    founding, path = store.genesis().encode(), folder.path / GENESIS
+    with disk_errors("backup.disk", "write the backup"):
+        folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if not path.exists():
+            write_whole(path, founding)
+        is_same = path.read_bytes() == founding
+    if not is_same:
+        raise _other(folder, "its founding document is another one")
+
+
+def _find_first(store: Store, folder: BackupFolder) -> int:
+    """Return the first height of a backup; where this node lacks the first blocks, begin with a snapshot."""
+    snapshots = folder.snapshots
+    if not (snapshots.heights() or folder.stretches() or not store.base()):
+        height = min(store.head().height, store.oldest_state() + PRUNED_MEANWHILE)
+        with disk_errors("backup.disk", "write the backup"):
+            create_snapshot(store, snapshots, height)
+    return max(snapshots.heights(), default=0) + 1
+
+
+def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
+    """Check that the newest block of a backup is one of this chain, if this node has it."""
+    last = max((one for one in folder.stretches() if one.last <= head), default=None)
+    if last is None or last.last <= store.base():
+        return
+    *_, newest = folder.read(last)
+    if newest.block != store.block_bytes(last.last):
+        raise _other(folder, f"its block {last.last:,} is another one")
+
+
+def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterator[StoredBlock]:
+    for height in range(stretch.first, stretch.last + 1):
+        found = store.served_block(height)
+        if found is None:
+            raise OperationError(
+                "backup.unsound",
+                "The backup was not finished: a block is damaged on the disk of this node.",
+                f"block {height:,} is not the one that was committed.",
+                "let the node run: it fetches the block again from its peers; then run this again",
+            )
+        record = store.epoch_at(height)
+        begins = record.number > 0 and record.first_height == height
+        yield StoredBlock(*found, codec.encode(record.to_value()) if begins else b"")
+        on_height(height)
+
+
+def _other(folder: BackupFolder, why: str) -> OperationError:
+    return OperationError(
+        "backup.other",
+        "Nothing was written: the folder has the backup of another chain.",
+        f"{folder.path}: {why}.",
+        "name another folder",
+    )
+
+
+def _gap(height: int, base: int) -> OperationError:
+    return OperationError(
+        "backup.gap",
+        "Nothing was written: this node does not have the blocks that the backup lacks.",
+        f"the backup lacks block {height:,}, and this node has those above {base:,} only.",
+        "run it on a node that has them, or begin a backup in a new folder",
+    )

@@ -1,0 +1,108 @@
+"""What `coopd found` and `coop found` share: a folder is made, checked and accepted, and told in words."""
+
+import time
+from collections.abc import Callable, Mapping
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from node.catalog import label_of
+from node.cli.prompts import Unclear, ask
+from node.cli.terminal import Failure, Terminal
+from node.founding.problems import FoundingRefused
+from node.messages.zh_shell import say_in_chinese
+
+if TYPE_CHECKING:
+    from node.founding.ceremony import Checked
+    from node.founding.genesis import Founding
+    from protocol.crypto import SecretKey
+    from protocol.types import PublicKey
+
+NOT_TO_START: Final = ("found.other_bytes", "found.not_yours", "found.number")
+"""Faults that one person cannot correct alone."""
+
+
+def check(terminal: Terminal, folder: Path, own_keys: "Mapping[str, PublicKey]") -> "Checked":
+    """Check a founding folder, and say who one is in it.
+
+    Raises:
+        Failure: it is not what it says, or none of the own keys is in it.
+    """
+    from node.founding.ceremony import check_folder
+
+    try:
+        return check_folder(folder, own_keys, time.time_ns() // 1_000_000)
+    except FoundingRefused as refused:
+        raise failure_of_founding(refused, terminal.language) from None
+
+
+def show_checked(terminal: Terminal, folder: Path, checked: "Checked") -> None:
+    """Show summary, number, and who one is."""
+    from node.founding.words import say
+
+    who = [say(terminal.language, f"you_{card.purpose}", card.name) for card in checked.own]
+    value = {"you": [{"name": card.name, "purpose": card.purpose} for card in checked.own]}
+    show_founding(terminal, checked.founding, value, [*who, say(terminal.language, "read_out", folder)])
+
+
+def accept(
+    terminal: Terminal,
+    folder: Path,
+    checked: "Checked",
+    number: str | None,
+    load: "Callable[[PublicKey], SecretKey]",
+) -> Path:
+    """Compare the number that was read out on the phone, and write the slip; returns its path.
+
+    Raises:
+        Failure: it is not the number of this folder.
+    """
+    from node.founding.ceremony import accept_number
+    from node.founding.words import say
+
+    def read(text: str) -> str:
+        if not text:
+            raise Unclear("a number of 40 digits")
+        return text
+
+    typed = ask(terminal, "--number", say(terminal.language, "ask_number"), read, number)
+    try:
+        secret = load(checked.own[0].key)
+        return accept_number(folder, checked, typed, secret, datetime.now(UTC).date().isoformat())
+    except FoundingRefused as refused:
+        raise failure_of_founding(refused, terminal.language) from None
+
+
+def show_founding(
+    terminal: Terminal, founding: "Founding", more: Mapping[str, Any], following: list[str]
+) -> None:
+    """Show what is founded in words, with its number."""
+    from node.founding.summary import describe_founding
+    from node.founding.words import say
+
+    lines = describe_founding(founding, terminal.language)
+    value = {
+        "chain": founding.genesis.name,
+        "genesisHash": founding.genesis.compute_hash().hex(),
+        "number": founding.number,
+        "summary": lines,
+        **more,
+    }
+    number = f"{say(terminal.language, 'number')}   {founding.number}"
+    terminal.show(value, "\n".join(["\n  ".join(lines), "", number, *following]))
+
+
+def failure_of_founding(refused: FoundingRefused, language: str) -> Failure:
+    """Return the three lines for all faults of a founding, each on a line of its own."""
+    lines = []
+    for fault in refused.faults:
+        parts = [fault.place, fault.why] if fault.place else [fault.why]
+        lines.append("：".join(map(say_in_chinese, parts)) if language == "zh" else ": ".join(parts))
+    what = "This founding cannot be used: one thing must be corrected."
+    if len(lines) > 1:
+        what = f"This founding cannot be used: {len(lines)} things must be corrected."
+    slug = refused.faults[0].slug
+    do = "correct it, then type the same again"
+    if slug in NOT_TO_START:
+        what, do = "Do not start: this is not what the others have.", "call them, and compare the folders"
+    return Failure(what, "\n".join(lines), do, label_of(slug))

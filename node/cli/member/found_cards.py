@@ -1,0 +1,110 @@
+"""`coop found`: the part of the board and the officers in founding a co-operative, on their own devices."""
+
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Annotated, Literal
+
+import msgspec
+from cyclopts import App, Parameter
+
+from node.cli.found_output import accept, check, show_checked
+from node.cli.member.member_session import session
+from node.cli.terminal import Exit, Failure
+from node.errors import disk_errors
+from node.files import write_whole
+from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.contracts.policies import compute_address
+from protocol.crypto import SecretKey
+from protocol.types import PublicKey
+
+found_app = App(name="found", help="Found a co-operative together with others.")
+
+
+@found_app.command
+def card(
+    *,
+    purpose: Annotated[Literal["board", "officer"], Parameter(name="--for")] = "board",
+    name: str = "",
+    out: Path = Path(),
+) -> None:
+    """Write your card: name and public key, signed. Send it to who collects them.
+
+    Args:
+        purpose: board, or officer: cashier, registrar and so on.
+        name: In one word; that of your key without it.
+        out: Folder to write it to.
+    """
+    from node.founding.cards import Card, is_name, write_card
+    from node.founding.words import say
+
+    key, _ = session.me()
+    if not is_name(name or key):
+        raise Failure(
+            "No card was written.",
+            f"{name!r} cannot be on a card: a name is one word of a-z, 0-9, - and _.",
+            "as in: coop found card --name wema",
+            "found.card",
+            Exit.USAGE,
+        )
+    secret = session.load_key(key)
+    made = datetime.now(UTC).date().isoformat()
+    written = Card(name or key, purpose, secret.public_key, made)
+    file = out / written.file_name
+    with disk_errors("found.disk", f"write {file}"):
+        write_whole(file, write_card(written, (secret,)).encode())
+    terminal = session.terminal
+    terminal.show({"file": str(file), "name": written.name}, say(terminal.language, "card", file))
+
+
+@found_app.command(name="check")
+def check_founding(folder: Path, /) -> None:
+    """Make the document anew, compare it with genesis.bin, and find your own key in it.
+
+    Args:
+        folder: Of the founding, as it was sent to you.
+    """
+    show_checked(session.terminal, folder, check(session.terminal, folder, _own_keys()))
+
+
+@found_app.command(name="accept")
+def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
+    """Accept the founding number that was read out: write a slip, and know the chain from now on.
+
+    Args:
+        folder: Of the founding, as it was sent to you.
+        number: As you heard it on the phone; asked for without it.
+    """
+    from node.founding.words import say
+
+    terminal, home = session.terminal, session.home
+    checked = check(terminal, folder, _own_keys())
+    founding, pinned = checked.founding, home.path / "genesis.bin"
+    genesis = founding.genesis.encode()
+    if pinned.exists() and pinned.read_bytes() != genesis:
+        raise Failure(
+            "Nothing was accepted: your keys are those of another chain.",
+            f"{pinned} is the document of another one.",
+            "use another folder for this co-operative: coop --home DIR",
+            "member.other_chain",
+        )
+    slip = accept(terminal, folder, checked, number, _load_secret)
+    policy = founding.people.board_policy(founding.plan)
+    keys = [founding.people.cards["board", name].key.hex() for name in founding.plan.board.members]
+    account = {"threshold": founding.plan.board.threshold, "keys": keys}
+    hrp = HRP_TEST if founding.genesis.is_dev else HRP_MAIN
+    home.save_contacts({**home.contacts(), "board": format_address(compute_address(policy), hrp)})
+    write_whole(home.path / "account-board.json", msgspec.json.encode(account))
+    write_whole(pinned, genesis)
+    terminal.show(
+        {"slip": str(slip), "number": founding.number}, say(terminal.language, "accepted_person", slip)
+    )
+
+
+def _own_keys() -> dict[str, PublicKey]:
+    ring = session.home.keyring
+    return {name: ring.entry(name).public_key for name in ring.names()}
+
+
+def _load_secret(public_key: PublicKey) -> SecretKey:
+    name = next(name for name, key in _own_keys().items() if key == public_key)
+    return session.load_key(name)

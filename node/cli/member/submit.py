@@ -1,0 +1,432 @@
+"""Do something as a member: try it out, ask, sign, send, prove the receipt, and say in words what happened.
+
+What is done is a program of calls (`arguments.py` reads them). Everything is tried on the node's state before
+it is signed, so a refusal costs nothing; what is shown afterwards is what the proven receipt says.
+"""
+
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Final
+
+from node.catalog import fill
+from node.cli.chinese.sentences import join
+from node.cli.member.arguments import Words
+from node.cli.member.call_words import describe_call, describe_event, describe_sums
+from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
+from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.outbox import Outbox, Record, Standing, Unanswered, calls_of
+from node.cli.member.proving import prove
+from node.cli.member.receipts import Proven
+from node.cli.member.signers import is_signer, not_opened, not_signer, note_new_keys
+from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes
+from node.cli.payments import build_transaction, read_clock, read_time, send, sign_transaction
+from node.cli.rpc_client import WRONG_KEY, RpcClient
+from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
+from node.errors import OperationError
+from node.rpc.failure import failure_of_receipt, room_left, say_bound
+from protocol.addresses import format_address
+from protocol.chain.genesis import Genesis
+from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.chain.transaction import SignedTransaction, Transaction
+from protocol.codec import Value
+from protocol.params import QUERY_ITEMS_MAX
+from protocol.types import Address
+
+BOOKS: Final = "ledger"
+"""Whose events say in accounts what the other contracts say in words."""
+
+LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
+"""Rows of one list that are fetched: a node that never ends it fills no memory."""
+
+
+@dataclass(frozen=True, slots=True)
+class Actor:
+    """Who acts, where."""
+
+    name: str
+    address: Address
+    client: RpcClient
+    genesis: Genesis
+    words: Words
+
+    @property
+    def account(self) -> str:
+        """Return the address as it is written."""
+        return session.home.write_address(self.address)
+
+
+def open_actor() -> Actor:
+    """Return who acts in this run.
+
+    Raises:
+        Failure: no key, no chain, or the node does not answer.
+    """
+    name, address = session.me()
+    client, genesis = session.client(), session.home.chain().genesis
+    return Actor(name, address, client, genesis, open_words(client, genesis))
+
+
+def open_words(client: RpcClient, genesis: Genesis) -> Words:
+    """Return what reads and writes names, amounts and times of a chain."""
+    return Words(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
+
+
+def number_of_member(words: Words, who: str) -> int:
+    """Read the number of a member, by number or name.
+
+    Raises:
+        Failure: whoever it is has not applied.
+    """
+    return words.member(who)
+
+
+def act(
+    actor: Actor,
+    calls: tuple[Value, ...],
+    *,
+    dry_run: bool = False,
+    keep: Callable[[], None] | None = None,
+    said: str = "",
+) -> dict[str, Any]:
+    """Run a program of one actor; returns the receipt as JSON-RPC writes it, with `proven` and its file.
+
+    Args:
+        keep: saves what the member must still have when no answer comes; called before anything is sent.
+        said: what will happen, in a sentence; without it the calls are described.
+
+    Raises:
+        Failure: refused with rule, limit and actual value; or the outcome is unknown.
+    """
+    terms = find_gas_terms(actor, will_sign=not dry_run)
+    if not dry_run:
+        warn_of_equal(actor, (actor.address,), calls)
+    trial = try_out(actor, calls, terms)
+    if said := said or _say_program(actor, calls, trial):
+        session.terminal.note(said)
+    if dry_run:
+        return {**trial, "proven": False}
+    signed = sign(actor, calls, terms, terms.choose_limit(int(trial["gas"])))
+    if keep is not None:
+        keep()
+    note_new_keys(actor.client, calls)
+    return deliver(actor, signed)
+
+
+def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
+    """Say what is about to be signed; in English to somebody who will be asked."""
+    if session.terminal.yes and not is_chinese():
+        return ""
+    lines = [join(say("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
+    return "\n".join([*lines, *describe_sums(trial["events"], actor.words)])
+
+
+def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
+    """Return the receipt that a program would have.
+
+    Raises:
+        Failure: it would be refused.
+    """
+
+    def simulate(now: int, **at: int) -> Any:
+        tx = terms.apply(
+            build_transaction(actor.genesis, actor.address, calls, now=now), gas or terms.trial_gas
+        )
+        return actor.client.call("tx_simulate", tx="0x" + tx.encode().hex(), **at)
+
+    try:
+        trial: dict[str, Any] = simulate(actor.words.now)
+    except Failure as failure:
+        if slug_of(failure) not in ("tx.expired", "tx.expiry_too_far"):
+            raise
+        # A trial runs at the time of the newest block, which after a stop is far from ours.
+        head = actor.client.call("chain_getHeader", block="latest")
+        trial = simulate(head["time"] // 1_000, at=head["height"])
+    if not trial["ok"]:
+        raise failure_of(trial, actor.words)
+    return trial
+
+
+def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
+    """Warn before a program that equals one without an answer."""
+    outbox, terminal = Outbox(session.home), session.terminal
+    for one in outbox.load(actor.address):
+        if one.record.is_told or not one.is_like(actors, calls, session.command):
+            continue
+        standing = one.ask_standing(actor.client)
+        if standing in (Standing.EXPIRED, Standing.FAILED):
+            outbox.remove(one.signed.id)
+            continue
+        is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
+        why = say("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
+        why += say("is still open.", "还没有结果。") if is_open else say("was done.", "已经入账。")
+        warning = say(
+            "Warning: {why} This is a second one. For the first: ",
+            "注意：{why}现在签的是第二笔。查看第一笔：",
+            why=why,
+        )
+        terminal.warn(warning + cure)
+
+
+def sign(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
+    """Ask, and sign; the life of the transaction begins once the member has answered."""
+    say_fee(terms, gas, actor.words)
+    session.terminal.confirm("Sign and send?")
+    secret = session.load_key(actor.name)
+    built = build_transaction(
+        actor.genesis, actor.address, calls, now=read_clock(actor.client, actor.genesis)
+    )
+    return sign_transaction(actor.genesis, terms.apply(built, gas), secret)
+
+
+def deliver(actor: Actor, signed: SignedTransaction) -> dict[str, Any]:
+    """Send what is signed, and prove its receipt; returns and raises as `act` does."""
+    receipt, _, file = send_once(actor, signed)
+    return {**receipt, "proven": True, "file": str(file)}
+
+
+def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], Proven, Path]:
+    """Save what is signed, send it, and prove its receipt; returns that, what it proves, and its file."""
+    record = Record(
+        "0x" + signed.raw.hex(), actor.name, actor.account, session.command, actor.words.height(), time.time()
+    )
+    outbox, one = Outbox(session.home), Unanswered(signed, record)
+    outbox.save(one)
+    session.has_sent = True
+    session.terminal.note(session.terminal.translate(f"sent      {one.ref}  waiting"))
+    try:
+        receipt = send(actor.client, signed)
+    except Failure as failure:
+        if failure.is_applied_unknown:
+            raise leave_open(failure, one) from None
+        outbox.remove(signed.id)
+        raise
+    return receipt, *settle(actor.words, one, receipt)
+
+
+def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Proven, Path]:
+    """Prove and save the receipt that a node has given, and take its transaction out of the outbox.
+
+    Raises:
+        Failure: the program has failed; or there is no proof, and the transaction stays.
+    """
+    outbox = Outbox(session.home)
+    if not receipt["ok"]:
+        outbox.remove(one.signed.id)
+        raise failure_of(receipt, words)
+    try:
+        proven = prove(words.client, one.signed.id, one.record.transaction, session.home.epochs())
+    except (Failure, OperationError) as error:
+        said = say(
+            "committed {ref}, says the node, at height {height:,}; but its receipt:",
+            "服务器说 {ref} 已入账（账页 {height:,}），但回执有问题：",
+            **receipt,
+        )
+        session.terminal.note(said)
+        failure = error if isinstance(error, Failure) else failure_of_error(error)
+        if slug_of(failure) == WRONG_KEY:  # It has replaced this key, which reads nothing any more.
+            outbox.remove(one.signed.id)
+        elif failure.label.startswith("member."):  # This folder has something to accept or to repair.
+            outbox.mark_told(one)
+        else:
+            raise leave_open(failure, one) from None
+        failure.is_applied_unknown = True
+        raise failure from None
+    outbox.remove(one.signed.id)
+    return proven
+
+
+def leave_open(failure: Failure, one: Unanswered) -> Failure:
+    """Return a failure as one after which a transaction may still be done, with the one safe way on."""
+    do = say(
+        "do not sign it anew; this sends the very same one: ", "请不要再付一次。原样重发，只会办理一次："
+    )
+    do += f"coop tx resend {one.ref}"
+    return Failure(failure.what, failure.why, do, failure.label, Exit.UNKNOWN, is_applied_unknown=True)
+
+
+def find_gas_terms(actor: Actor, *, will_sign: bool = False) -> GasTerms:
+    """Ask what gas costs now, and whether the sponsor who was named pays for it.
+
+    Raises:
+        Failure: he pays for nothing of this member; there is no account; the key that will sign is not its.
+    """
+    account = actor.client.call("auth_account", address=actor.account)["value"]
+    if account is None:
+        raise not_opened(actor.address)
+    if will_sign and not is_signer(actor.name, actor.address, account["policy"]):
+        raise not_signer(actor.name, actor.address)
+    if session.sponsor is not None:
+        payer = session.home.find_address(session.sponsor)
+        return GasTerms(payer, min(_find_free_gas(actor, payer), _find_granted_gas(actor, payer)))
+    free = int(account["freeGas"])
+    fee = None if free >= TRIAL_GAS_BOUGHT else actor.client.call("auth_fee")["value"]
+    return GasTerms(0, free) if fee is None else GasTerms(0, free, fee["price"], fee["asset"])
+
+
+def _find_free_gas(actor: Actor, address: Address) -> int:
+    known = actor.client.call("auth_account", address=session.home.write_address(address))
+    return 0 if known["value"] is None else int(known["value"]["freeGas"])
+
+
+def _find_granted_gas(actor: Actor, sponsor: Address) -> int:
+    """Return what is left of a sponsor's grant since its newest use; a new period may have begun."""
+    hrp = session.home.chain().hrp
+    for number in ask_all(actor.client, "grants_byGrantee", address=format_address(actor.address, hrp)):
+        row = ask(actor.client, "grants_grant", grant=number)
+        if row["grantor"] == format_address(sponsor, hrp) and int(row["gas"]):
+            return max(TRIAL_GAS_MIN, int(row["gas"]) - int(row["gasUsed"]))
+    raise Failure(
+        "Nothing was signed.",
+        f"{session.home.name_of(sponsor)} pays for no gas of {actor.name}.",
+        "ask for it: coop sponsor give NAME; or leave --sponsor out",
+        "gas.no_sponsor",
+    )
+
+
+def say_fee(terms: GasTerms, gas_limit: int, words: Words) -> None:
+    """Say before it is signed what the gas of a program costs, when it costs anything."""
+    fee = terms.compute_fee(gas_limit)
+    if fee:
+        said = say(
+            "fee       {fee}, for {gas:,} gas above what is free",
+            "手续费 {fee}（超出免费额度的部分）",
+            fee=words.show_amount(fee, terms.asset),
+            gas=gas_limit - terms.free,
+        )
+        session.terminal.note(said)
+
+
+def act_and_show(
+    calls: list[tuple[str, list[str]]],
+    *,
+    dry_run: bool = False,
+    keep: Callable[[], None] | None = None,
+    said: str = "",
+) -> dict[str, Any]:
+    """Read calls as they are typed, run them as one program, and show what happened."""
+    actor = open_actor()
+    program = tuple([actor.words.read_call(name, texts, actor.address) for name, texts in calls])
+    receipt = act(actor, program, dry_run=dry_run, keep=keep, said=said)
+    show_receipt(receipt, actor.words)
+    return receipt
+
+
+def describe_calls(tx: Transaction, words: Words) -> list[str]:
+    """Write the calls of a transaction, one a line."""
+    return [describe_call(call, words) for call in calls_of(tx) if isinstance(call, tuple) and call[0] != 0]
+
+
+def show_receipt(receipt: dict[str, Any], words: Words) -> None:
+    """Show what a program has done, or would do."""
+    session.terminal.show(receipt, lambda: "\n".join(describe_receipt(receipt, words)))
+
+
+def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
+    """Say in words what a program has done, or would do: its events, then where it stands."""
+    lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
+    if not receipt["proven"]:
+        would = say(
+            "It would be applied, for {gas:,} gas. Nothing was signed or sent.",
+            "试算可以办理；没有签名，也没有提交。",
+            gas=receipt["gas"],
+        )
+        return [*[say("", "（试算）") + line for line in lines], would]
+    returned = [value for value in receipt["results"] if value not in (True, None)]
+    if returned and not lines:
+        lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
+    done = f"Done in block {receipt['height']:,}; the receipt is proven and saved."
+    return [*lines, session.terminal.translate(done)]
+
+
+def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
+    """Return the three lines for a receipt of a program that failed: rule, limit, actual value."""
+    decoded: Receipt = decode_receipt(bytes.fromhex(str(receipt["raw"])[2:]))
+    failure = failure_of_receipt(decoded, known_contracts())
+    params, reason = dict(failure.params), decoded.reason
+    if reason is not None:
+        shown = {"limit": show_bound(reason.rule, room_left(reason.limit), words)}
+        shown["actual"] = shown["asked"] = show_bound(reason.rule, reason.actual, words)
+        params.update(shown)
+    text = fill(failure.entry, session.terminal.language, params)
+    return Failure(text.what, text.why, text.fix, f"E{failure.entry.number} {failure.entry.slug}")
+
+
+def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
+    """Write the limit of a rule, or what was found instead, as people read it."""
+    if isinstance(value, bytes) and len(value) == len(Address(bytes(20))):
+        return name_of(Address(value))
+    if isinstance(value, bytes):
+        return show_bytes(value)
+    if said := say_bound(rule, value, words.show_amount):
+        return said.replace(" %", say(" %", "%"))
+    if isinstance(value, int) and value > SPAN_SECONDS_MAX:
+        return words.show_time(value)
+    return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)
+
+
+def ask(client: RpcClient, method: str, **params: Any) -> Any:
+    """Ask a query; returns its value, or fails when the thing does not exist.
+
+    Raises:
+        Failure: there is none, or the node refused.
+    """
+    value = client.call(method, **params)["value"]
+    if value is None:
+        shown = ", ".join(f"{name} {given}" for name, given in params.items())
+        raise Failure(
+            "There is nothing of that number or name.",
+            say(
+                "{method}: {shown}.",
+                "没有找到 {values}（{method}）。",
+                method=method,
+                shown=shown,
+                values="、".join(map(str, params.values())),
+            ),
+            "check it",
+            "cli.nothing",
+        )
+    return value
+
+
+def ask_all(client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any) -> list[Any]:
+    """List what a query answers, page by page to its end, all from the height of the first page.
+
+    Args:
+        key: field of a row after which the next page begins; empty: the row itself says it.
+        after: what the first page begins after.
+
+    Raises:
+        Failure: cli.list_too_long; or the node refused.
+    """
+    return ask_all_at(client, method, key, after, **params)[1]
+
+
+def ask_all_at(
+    client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any
+) -> tuple[int, list[Any]]:
+    """As `ask_all`, with the height at which all of it holds."""
+    answer = client.call(method, after=after, **params)
+    height, page = int(answer["height"]), answer["value"]
+    rows: list[Any] = list(page)
+    while len(page) >= QUERY_ITEMS_MAX:
+        page = client.call(method, after=page[-1][key] if key else page[-1], at=height, **params)["value"]
+        rows += page
+        check_list_length(method, rows)
+    return height, rows
+
+
+def check_list_length(method: str, rows: list[Any]) -> None:
+    """Check that a list which comes page by page is not beyond the limit.
+
+    Raises:
+        Failure: cli.list_too_long.
+    """
+    if len(rows) > LIST_ROWS_MAX:
+        raise Failure(
+            "The list is too long to be shown whole.",
+            f"{method}: more than {LIST_ROWS_MAX:,} rows, the limit.",
+            f"ask for it page by page: coop query {method.replace('_', ' ', 1)}",
+            "cli.list_too_long",
+        )

@@ -1,0 +1,148 @@
+"""Which node a command of the operator means, and whose keys it signs with: by folder, found once.
+
+A folder is that of one node, or that of a local cluster; without one it is the node of this user, else the
+local cluster of this user. It knows folders and addresses, not what is asked there.
+"""
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from node.cli.operator.localnet import localnet_home
+from node.cli.rpc_client import RpcClient
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure, slug_of
+from node.config import (
+    CONFIG_FILE,
+    CONSENSUS_KEY,
+    NODE_KEY,
+    Config,
+    find_home,
+    load,
+    read_token,
+)
+from node.wallet.home import FOUNDER_FOLDER
+from protocol.chain.genesis import Genesis, decode_genesis
+
+if TYPE_CHECKING:
+    from node.consensus.consensus_keys import OwnKeys
+    from protocol.crypto import SecretKey
+
+BOARD_FOLDER = "board"
+BOARD_FILE = "account.json"
+"""In a folder with keys: which of them decide, and how many."""
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """A node, or the nodes of a local cluster.
+
+    Args:
+        configs: of the nodes that are meant, one or more.
+        board: folder of the keys that decide a change of epoch.
+    """
+
+    configs: tuple[Config, ...]
+    board: Path
+
+    @property
+    def genesis(self) -> Genesis:
+        """Return the founding document."""
+        return decode_genesis(self.configs[0].genesis_path.read_bytes())
+
+    def client(self) -> RpcClient:
+        """Return a connection to the first gateway that answers.
+
+        Raises:
+            Failure: none does.
+        """
+        failure: Failure | None = None
+        for config in self.configs:
+            client = client_of(config)
+            try:
+                client.call("node_getStatus")
+            except Failure as silence:
+                if silence.code is not Exit.UNREACHABLE:
+                    raise
+                failure = silence
+            else:
+                return client
+        assert failure is not None, "a place has a node"
+        raise failure
+
+
+def client_of(config: Config) -> RpcClient:
+    """Return a connection to the gateway of a node of this machine."""
+    host = "127.0.0.1" if config.gateway_host in ("0.0.0.0", "::") else config.gateway_host
+    try:
+        token = read_token(config.token_path)
+    except OSError:
+        token = None
+    return _OwnGateway(f"http://{host}:{config.gateway_port}", token, session.terminal.language)
+
+
+class _OwnGateway(RpcClient):
+    """The gateway of a node of this machine: when it is silent, its operator starts it."""
+
+    def call(self, method: str, **params: Any) -> Any:
+        try:
+            return super().call(method, **params)
+        except Failure as failure:
+            if slug_of(failure) == "rpc.unreachable":
+                failure.do = "start the node: coopd run, or systemctl start coopd; if it runs: coopd health"
+            raise
+
+
+def find_place() -> Place:
+    """Find what --home means, or what there is without it.
+
+    Raises:
+        Failure: there is no node.
+        OperationError: those of the configuration.
+    """
+    home = (session.home or find_home("coopd")).expanduser().absolute()
+    cluster = home if session.home is not None else localnet_home()
+    if (home / CONFIG_FILE).exists():
+        founder = home / FOUNDER_FOLDER
+        has_board = (founder / BOARD_FILE).exists()
+        return Place((load(home),), founder if has_board else home.parent / BOARD_FOLDER)
+    from node.localnet.cluster import STATE_FILE, LocalNet
+
+    if (cluster / STATE_FILE).exists():
+        net = LocalNet.open(cluster)
+        return Place(tuple(load(Path(n.home), environ={}) for n in net.state.nodes), net.board_home)
+    raise Failure(
+        "There is no node here.",
+        f"neither {home} nor {cluster} holds one.",
+        "name its folder with --home, or make one: coopd init, or coopd localnet up",
+        "cli.no_node",
+        Exit.USAGE,
+    )
+
+
+def own_keys(config: Config) -> "OwnKeys":
+    """Open the folder of a node's consensus keys; asks for the passphrase when they are sealed."""
+    from node.consensus.consensus_keys import OwnKeys
+
+    return OwnKeys(config, lambda: read_passphrase(config))
+
+
+def own_secrets(config: Config) -> "dict[str, SecretKey]":
+    """Open the two keys of a node; asks for the passphrase when they are sealed."""
+    from node.wallet.keyring import Keyring
+
+    passphrase = read_passphrase(config)
+    return {name: Keyring(config.keys_path).load(name, passphrase) for name in (NODE_KEY, CONSENSUS_KEY)}
+
+
+def read_passphrase(config: Config) -> str | None:
+    """Return the passphrase of a node's keys: of its file, or typed; None when they lie open."""
+    from node.consensus.consensus_keys import read_kept_passphrase
+    from node.wallet.keyring import Keyring
+
+    if not Keyring(config.keys_path).entry(NODE_KEY).encrypted:
+        return None
+    kept = read_kept_passphrase(config)
+    if kept is not None:
+        return kept
+    return session.terminal.secret(f"passphrase of the keys of {config.operator}: ")

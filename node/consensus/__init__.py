@@ -1,0 +1,1 @@
+"""Runs the consensus machine: peer messages in, signatures, blocks and commits out. Start at `driver.py`."""

@@ -1,0 +1,54 @@
+"""What only its receipt says of a posting: the memo of a payment, and that a payment on a loan was reversed.
+
+It does not know where receipts come from, nor whether they are proven.
+"""
+
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from itertools import groupby
+from operator import attrgetter
+
+from node.exports.postings import Posting, asset_of, owner_of
+from protocol.chain.receipt import Receipt
+from protocol.codec import Value
+from protocol.contracts.assets.payments import CODE_TRANSFER, TRANSFERRED
+from protocol.contracts.lending.posting import CODE_MOVED
+from protocol.contracts.lending.repayments import REVERSED
+
+
+def add_remarks(
+    postings: Iterable[Posting], find_receipt: Callable[[int, int], Receipt | None]
+) -> Iterator[Posting]:
+    """Yield postings with what their receipts say.
+
+    Args:
+        postings: in their order, from the first of a transaction on: equal payments differ by place alone.
+        find_receipt: by height and index.
+    """
+    for (height, index), group in groupby(postings, attrgetter("height", "index")):
+        together = list(group)
+        may_say_more = height and any(posting.code in (CODE_TRANSFER, CODE_MOVED) for posting in together)
+        receipt = find_receipt(height, index) if may_say_more else None
+        yield from together if receipt is None else _read_receipt(together, receipt)
+
+
+def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting]:
+    memos: dict[tuple[Value, ...], deque[bytes]] = defaultdict(deque)
+    reversed_loans = []
+    for event in receipt.events:
+        if (event.contract, event.event) == (TRANSFERRED.contract, TRANSFERRED.id):
+            *payment, memo = event.fields
+            memos[tuple(payment)].append(memo if isinstance(memo, bytes) else b"")
+        elif (event.contract, event.event) == (REVERSED.contract, REVERSED.id):
+            reversed_loans.append(event.fields[0])
+    for posting in postings:
+        waiting = memos[
+            owner_of(posting.debit), owner_of(posting.credit), asset_of(posting.account), posting.amount
+        ]
+        if posting.code == CODE_TRANSFER and waiting and (memo := waiting.popleft()):
+            yield replace(posting, memo=memo, receipt_id=receipt.tx_id)
+        elif posting.code == CODE_MOVED and int.from_bytes(posting.ref, "big") in reversed_loans:
+            yield replace(posting, is_reversal=True, receipt_id=receipt.tx_id)
+        else:
+            yield posting

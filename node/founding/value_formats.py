@@ -1,0 +1,149 @@
+"""How values are written that only founding.toml has, and a reader for tables of them."""
+
+import re
+import unicodedata
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any, Final
+
+from node.founding.problems import Fault
+from node.terms.context import Coop
+from node.terms.form import Key
+from node.terms.notation import Count, Money, Unreadable, Values, Words
+from node.terms.toml_file import TomlFile
+
+EPOCH_DAY: Final = date(1970, 1, 1)
+
+
+@dataclass(frozen=True, slots=True)
+class Number:
+    """A whole number inside bounds."""
+
+    least: int
+    most: int
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        (found,) = Count().read(written, coop)
+        if not isinstance(found, int) or not self.least <= found <= self.most:
+            raise Unreadable(f"a whole number from {self.least:,} to {self.most:,}")
+        return (found,)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return values[0]
+
+
+@dataclass(frozen=True, slots=True)
+class Shaped:
+    """A text of a certain shape.
+
+    Args:
+        wanted: says which, as in `3 to 32 of a-z, 0-9 and -`.
+    """
+
+    pattern: str
+    wanted: str
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        (found,) = Words().read(written, coop)
+        if not isinstance(found, str) or not re.fullmatch(self.pattern, found, re.ASCII):
+            raise Unreadable(self.wanted)
+        return (found,)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return values[0]
+
+
+@dataclass(frozen=True, slots=True)
+class OneOf:
+    """One of several words."""
+
+    words: tuple[str, ...]
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        word = unicodedata.normalize("NFKC", str(written)).strip().lower()
+        if word not in self.words:
+            raise Unreadable(f"one of: {', '.join(self.words)}")
+        return (word,)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return values[0]
+
+
+@dataclass(frozen=True, slots=True)
+class Names:
+    """A list of names, each once; the order does not count.
+
+    Args:
+        allowed: names of these alone; empty: any.
+    """
+
+    allowed: tuple[str, ...] = ()
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        if not isinstance(written, list) or not all(isinstance(item, str) for item in written):
+            raise Unreadable('a list of names, such as ["wema", "omari"]')
+        for at, name in enumerate(written):
+            if name in written[:at]:
+                raise Unreadable(f"each name once: {name[:40]} stands there twice")
+            if self.allowed and name not in self.allowed:
+                raise Unreadable(f"names of: {', '.join(self.allowed)}")
+        return (tuple(sorted(written)),)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return list(values[0])  # type: ignore[arg-type]
+
+
+@dataclass(frozen=True, slots=True)
+class Days:
+    """A list of dates, which a contract counts as days since 1970-01-01."""
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        if not isinstance(written, list) or not all(type(item) is date for item in written):
+            raise Unreadable("a list of dates, such as [2026-12-25]")
+        return (tuple(sorted({(item - EPOCH_DAY).days for item in written})),)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        raise NotImplementedError
+
+
+class Moment:
+    """A time with its offset from UTC, which is that of the co-op's calendar."""
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        if not isinstance(written, datetime) or written.tzinfo is None:
+            raise Unreadable("a time with its offset, such as 2026-12-01T06:00:00+03:00")
+        return (written,)  # type: ignore[return-value]
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return values[0]
+
+
+def read_keys(
+    file: TomlFile, faults: list[Fault], coop: Coop, table: Mapping[str, Any], keys: Iterable[Key], *path: str
+) -> dict[str, Any]:
+    """Read a table whose keys are known, none of which may be left out.
+
+    A key that cannot be read is None, and its fault is added with its line: so all faults are found at once.
+
+    Args:
+        path: of the table in the file.
+    """
+    known = {key.name: key.notation for key in keys}
+    read: dict[str, Any] = dict.fromkeys(known)
+    for name, notation in known.items():
+        title = ".".join([*path, name])
+        if name not in table:
+            faults.append(Fault("found.key", file.locate(*path), f"{title} is missing"))
+            continue
+        try:
+            read[name] = notation.read(table[name], coop)[0]
+        except Unreadable as wanted:
+            slug = "found.amount" if isinstance(notation, Money) else "found.value"
+            why = f"{title} is {str(table[name])[:60]!r}; right is {wanted}"
+            faults.append(Fault(slug, file.locate(*path, name), why))
+    for name in table:
+        if name not in known:
+            title = ".".join([*path, name])[:60]
+            faults.append(Fault("found.key", file.locate(*path, name), f"{title} is not known here"))
+    return read

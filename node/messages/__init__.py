@@ -1,0 +1,1 @@
+"""Texts of errors and warnings in English and Chinese; `node/catalog.py` collects them."""

@@ -1,0 +1,171 @@
+"""What each later version of a builtin contract changes, in the words that members read before they vote."""
+
+from collections.abc import Callable
+from typing import Any, Final, NamedTuple
+
+from node.messages.vocabulary import reword
+from protocol.builtins import NEWEST, REGISTRY
+from protocol.codec import Value
+from protocol.contracts.registry import contract as registry
+from protocol.vm.contract import Contract
+from protocol.vm.program import NO_ACTOR
+
+UPGRADE: Final = next((registry.CONTRACT.id, m.id) for m in registry.CONTRACT.methods if m.name == "upgrade")
+
+
+class Saying(NamedTuple):
+    """The same in English and Chinese."""
+
+    en: str
+    zh: str
+
+
+SUBJECTS: Final = {
+    "auth": Saying("Signing", "签名"),
+    "voting": Saying("Votes", "表决"),
+    "shares": Saying("Shares", "股金"),
+    "savings": Saying("Savings", "存款"),
+    "lending": Saying("Loans", "贷款"),
+}
+CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
+    ("auth", 2): (
+        Saying(
+            "Members can sign on the page, with a phone or a browser.", "社员可以在网页上用手机或浏览器签名。"
+        ),
+    ),
+    ("voting", 2): (
+        Saying("A quorum counts only votes that can be cast.", "计算总票数时，只算能投出的票。"),
+        Saying(
+            "Abstentions do not replace yes: with a quorum of 10, a simple majority takes at least 5 yes.",
+            "弃权票不能顶替赞成票。例如满 10 票有效、过半通过的，至少要 5 票赞成。",
+        ),
+        Saying(
+            "Fractions are exact: 66.66 % means at least two thirds, which a bylaw may then ask for.",
+            "分数按准确值计算：66.66% 就是至少三分之二。修改章程也可以定为这个比例。",
+        ),
+        Saying("Votes that are open keep their rules.", "已经开始的表决仍按原规则。"),
+    ),
+    ("shares", 2): (
+        Saying(
+            "A yearly cap lets at least one share be paid back, unless it is 0 %.",
+            "每年至少可以退 1 股，退股上限为 0% 的除外。",
+        ),
+        Saying(
+            "After a loss the whole payment is rounded once, not each share.",
+            "亏损后退股，只对总金额去一次零头，不再每股都去。",
+        ),
+        Saying("Both hold for requests that wait, too.", "正在排队的退股也按新规则。"),
+    ),
+    ("savings", 2): (
+        Saying(
+            "A term deposit keeps its rate until its end, whether rates rise or fall.",
+            "定期存款到期前利率不变，不随调整升降。",
+        ),
+        Saying("After its end it earns the product's rate of each day.", "到期后按这个品种当天的利率计算。"),
+        Saying(
+            "Existing deposits keep the rate that they have when this begins.",
+            "已有的定期存款，保持新规则生效当天的利率。",
+        ),
+    ),
+    ("lending", 2): (
+        Saying(
+            "A payoff that comes some days late costs only the interest of those days.",
+            "一次还清晚了几天，只需补这几天的利息。",
+        ),
+        Saying("Paying early never costs more interest.", "提前还款不会多付利息。"),
+        Saying("Interest and penalties together stay within their cap.", "利息和罚息合计不超过上限。"),
+        Saying(
+            "An instalment that is paid in full and on time gets no late fee.",
+            "按时足额还的一期，不收逾期费。",
+        ),
+        Saying("Equal instalments are equal, and rounded as agreed.", "等额还款每期相同，并按约定取整。"),
+        Saying("A new schedule gives no new months free of interest.", "调整还款计划后，免息期不重新计算。"),
+        Saying(
+            "A loan officer can count a payment from the day it was received.",
+            "信贷员可以让还款从实际收款日起算。",
+        ),
+        Saying(
+            "Existing loans keep their schedules, and what is due stays due.",
+            "未还清的贷款，还款计划不变，已到期的仍要归还。",
+        ),
+    ),
+}
+
+
+def explain_version(later: Contract) -> tuple[Saying, ...]:
+    """Return a heading, then what a later version of a builtin changes."""
+    en, zh = SUBJECTS[later.name]
+    heading = Saying(f"{en}: version {later.version} of the rules", f"{zh}：第 {later.version} 版规则")
+    return tuple(Saying(one.en, reword(one.zh)) for one in (heading, *CHANGES[later.name, later.version]))
+
+
+def make_upgrade(later: Contract) -> Value:
+    """Return the call by which members take a version as soon as it can run."""
+    return (*UPGRADE, NO_ACTOR, (later.id, later.version, later.compute_fingerprint(), "", 0))
+
+
+def explain_upgrade(call: Value) -> tuple[Saying, ...]:
+    """Return what a call changes; nothing unless it decides the very version that this software has."""
+    match call:
+        case (contract, method, _, (int(number), int(version), fingerprint, "", 0)):
+            later = REGISTRY.find(number, version) if (contract, method) == UPGRADE else None
+            if later and (later.name, version) in CHANGES and fingerprint == later.compute_fingerprint():
+                return explain_version(later)
+    return ()
+
+
+class Newer(NamedTuple):
+    """A version that this software has and a chain does not run."""
+
+    contract: Contract
+    is_decided: bool
+
+
+def list_newer(ask: Callable[[str], Any]) -> list[Newer]:
+    """List the newest versions that a chain does not run yet.
+
+    Args:
+        ask: calls a method of its gateway.
+    """
+    # In this order, so that one which begins between the two answers is not taken for undecided.
+    decided = {one["contract"] for one in ask("registry_upgrades")["value"]}
+    running = {one["contract"]: one["version"] for one in ask("registry_versions")["value"]}
+    found = [REGISTRY.find(number, version) for number, version in NEWEST if version > running.get(number, 1)]
+    return [Newer(later, later.id in decided) for later in found if later]
+
+
+def format_changes(sayings: tuple[Saying, ...], say: Callable[[str, str], str]) -> list[str]:
+    """Write a heading and its changes as lines of a terminal."""
+    return [("  - " if at else "") + say(*one) for at, one in enumerate(sayings)]
+
+
+def report_newer(found: list[Newer], say: Callable[[str, str], str]) -> tuple[list[dict[str, Any]], str]:
+    """Return newer versions for programs, and for people with what to do next."""
+    rows, lines = [], []
+    for later, is_decided in found:
+        sayings = explain_version(later)
+        named = {"contract": later.id, "name": later.name, "version": later.version}
+        rows.append({**named, "isDecided": is_decided, "changes": [say(*one) for one in sayings[1:]]})
+        lines += format_changes(sayings, say)
+        if is_decided:
+            lines.append(
+                say(
+                    "  Decided: it begins within a day once two thirds of the operators have this software.",
+                    "  已通过。三分之二的运营方装好新软件后，一天内生效。",
+                )
+            )
+    if not found:
+        lines.append(
+            say(
+                "The co-op runs the newest rules that this software has.",
+                "本社已在使用这个软件里最新的规则。",
+            )
+        )
+    elif not all(one.is_decided for one in found):
+        lines.append(
+            say(
+                "Any member puts them to the vote: coop rules propose",
+                "任何社员都可以提交表决：coop rules propose",
+            )
+        )
+    return rows, "\n".join(lines)

@@ -1,0 +1,79 @@
+"""Says for a validator that it has a decided version of a builtin.
+
+That can be said only once the version is decided, weeks after it was proposed, and a decision lapses within
+days without it. So no operator has to be there: who installs a release has its rules. A plugin is other
+people's code, and stays with `coopd contract installed`.
+"""
+
+from typing import Final
+
+import trio
+
+from node.clock import Clock
+from node.log import get_logger
+from node.monitoring.after_block import LOOK_SECONDS
+from node.transactions.executor import Executor
+from node.transactions.intake import Intake
+from protocol.builtins import REGISTRY
+from protocol.chain.transaction import (
+    UNORDERED,
+    SignedTransaction,
+    Transaction,
+    assemble,
+    compute_tx_id,
+    make_signature,
+)
+from protocol.codec import Value
+from protocol.contracts.policies import address_of_key
+from protocol.contracts.registry.contract import CONTRACT
+from protocol.crypto import SecretKey
+from protocol.params import PLUGIN_ID_MIN
+from protocol.types import Gas, Seconds
+
+EXPIRY_SECONDS: Final = 120
+"""Life of an announcement; one that no block took is made again after it."""
+CALL_GAS: Final = 5_000
+"""Above what one call takes with its signature."""
+_INSTALLED: Final = next(method.id for method in CONTRACT.methods if method.name == "installed")
+
+
+async def announce_versions(executor: Executor, intake: Intake, clock: Clock, node_key: SecretKey) -> None:
+    """Look after blocks whether something is to be said, and say it; for ever."""
+    log, seen, expires = get_logger("announcer"), -1, 0
+    while True:
+        await trio.sleep(LOOK_SECONDS)
+        now = max(executor.head.time_ms, clock.wall_ms()) // 1_000
+        if executor.head.height == seen or now <= expires:
+            continue
+        seen = executor.head.height
+        signed = await trio.to_thread.run_sync(make_announcement, executor, node_key, now)
+        if signed is None:
+            continue
+        expires = signed.tx.valid_until
+        (outcome,) = await intake.submit([signed.raw])
+        if outcome.refusal is None:
+            log.info("upgrade.announced")
+        else:
+            log.warning("upgrade.not_announced", why=str(outcome.refusal))
+
+
+def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> SignedTransaction | None:
+    """Sign what this validator has and the chain does not know of; None when there is nothing."""
+    public, rules = node_key.public_key, executor.rules
+    me = next((one for one in executor.record.validators if one.node_key == public), None)
+    if me is None:
+        return None
+    (upgrades,), address = executor.ask_registry("upgrades"), address_of_key(public)
+    calls: list[Value] = [
+        (CONTRACT.id, _INSTALLED, 0, (address, public, number, version, fingerprint))
+        for number, version, fingerprint, *_, have in upgrades
+        if number < PLUGIN_ID_MIN
+        and me.consensus_key not in have
+        and REGISTRY.has(number, version, fingerprint)
+    ]
+    if not calls:
+        return None
+    until, gas = Seconds(now + EXPIRY_SECONDS), Gas(CALL_GAS * len(calls))
+    tx = Transaction(rules.chain_name, (address,), 0, UNORDERED, now, until, gas, 0, ((), tuple(calls)))
+    signature = make_signature(node_key, compute_tx_id(tx.encode(), rules.genesis_hash))
+    return assemble(tx, rules.genesis_hash, (signature,))

@@ -1,0 +1,1 @@
+"""The running process: systemd notifications, reloading of settings, garbage collection."""

@@ -1,0 +1,368 @@
+"""desk_*, and cash that waits: what an officer may see of other members is what waits for that office."""
+
+import asyncio
+from collections import Counter
+from collections.abc import Iterator
+from itertools import islice
+from typing import Annotated, Any, Final
+
+import msgspec
+
+from node.rpc.dispatch import Method
+from node.rpc.failure import RpcFailure
+from node.rpc.forms import Form
+from node.rpc.methods.contracts import read_query
+from node.rpc.methods.loans import find_security
+from node.rpc.methods.param_types import AddressParam, HeightParam, Number, Params
+from node.rpc.service import Call
+from node.rpc.values import read_address, to_hex
+from node.wallet.letters import DESK
+from protocol.chain.transaction import decode_signed
+from protocol.contracts import auth, recovery
+from protocol.contracts.assets import cash
+from protocol.contracts.assets.records import AUDITOR, CASHIERS
+from protocol.contracts.assets.records import ID as ASSETS_ID
+from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, read_account_key
+from protocol.contracts.ledger.holds import get_hold
+from protocol.contracts.lending.decisions import is_for_members
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import APPLIED, APPROVALS, LOANS, get_loan
+from protocol.contracts.members.records import (
+    APPLICANT,
+    BOARD,
+    MEMBERS,
+    find_by_account,
+    find_member,
+    get_member,
+)
+from protocol.contracts.treasury.records import REQUESTED, TREASURER
+from protocol.contracts.treasury.spending import count_approvals_needed
+from protocol.money import compute_day
+from protocol.types import Address
+from protocol.vm.view import StateReader, View
+
+TASKS_MAX: Final = 50
+"""Items of one list in an answer."""
+AUDITED_TXS_MAX: Final = 50
+"""Newest transactions of an account in which an audit looks who stood beside it."""
+
+
+class AssetParams(Params):
+    """A currency."""
+
+    asset: Number = 1
+
+
+class WorkParams(Params):
+    """An officer, and a currency."""
+
+    officer: AddressParam
+    asset: Number = 1
+
+
+class MemberNumberParams(Params):
+    """An officer, and the number that a member says at the counter."""
+
+    officer: AddressParam
+    member: Number
+
+
+class AuditParams(Params):
+    """An auditor or one of the board, and the last member of the page before."""
+
+    officer: AddressParam
+    after: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
+
+
+class CashParams(Params):
+    """A cashier or a member, a currency, and the last hold of the page before."""
+
+    address: AddressParam
+    asset: Number = 1
+    after: HeightParam = 0
+
+
+class Cash(Form):
+    """Cash in that waits for a second cashier, or cash out that waits for its own."""
+
+    hold: int
+    member: str
+    member_number: int | None
+    cashier: str
+    amount: str
+    is_in: bool
+    ref: str
+    expires: int
+
+
+class CashPage(Form):
+    """Cash that waits, oldest first; ask again after `next`."""
+
+    items: list[Cash]
+    next: int | None
+
+
+class Cashiers(Form):
+    """Addresses."""
+
+    items: list[str]
+
+
+class Person(Form):
+    """A membership and its account."""
+
+    member: int | None
+    address: str
+
+
+class Served(Person):
+    """A member who has acted so many `times`, always beside one `officer`."""
+
+    officer: str
+    times: int
+
+
+class ServedPage(Form):
+    """Ask again after `next`, also when there are no items."""
+
+    items: list[Served]
+    next: int | None
+
+
+class Applicant(Person):
+    """How far somebody has come with admission."""
+
+    kyc_level: int
+    fee_paid: str
+    shares_paid: str
+
+
+class Application(Person):
+    """A loan that waits for its committee; `service` is what a year's instalments take."""
+
+    loan: int
+    principal: str
+    rows: int
+    purpose: str
+    income: str
+    service: str
+    cover: str
+    guarantors: int
+    approvals: int
+    needed: int
+    has_approved: bool
+
+
+class Payment(Person):
+    """A payment of the treasury to somebody, which waits for approvals; `line` names its budget line."""
+
+    payment: int
+    line: str
+    amount: str
+    approvals: int
+    needed: int
+    has_approved: bool
+
+
+class Recovery(Person):
+    """A recovery that waits for a second member of the board."""
+
+    begun_by: str
+    ready_at: int
+
+
+class Work(Form):
+    """What waits for an officer; `till` is as `assets_cashier` tells it."""
+
+    roles: list[str]
+    till: Any
+    cash: list[Cash]
+    applicants: list[Applicant]
+    loans: list[Application]
+    payments: list[Payment]
+    recoveries: list[Recovery]
+
+
+async def get_work(call: Call, params: WorkParams) -> Work:
+    """List what waits for the offices that an account holds."""
+    officer, asset = read_address(params.officer, call.facts.hrp), params.asset
+    # The newest state, whatever the height of the body: the waiting room only goes forward.
+    with call.store.view() as state:
+        view = View(state)
+        roles = list(auth.list_roles(view, officer))
+        work = Work(roles, None, [], [], [], [], [])
+        if (officer, asset) in _list_cashiers(view):
+            work.till = read_query(call, state, "assets.cashier", officer, asset)
+            mine = [
+                one
+                for one in _list_cash(call, view, asset)
+                if one.is_in != (one.cashier == call.name(officer))
+            ]
+            work.cash = mine[:TASKS_MAX]
+        if auth.REGISTRAR in roles or BOARD in roles:
+            work.applicants = list(islice(_list_applicants(call, view), TASKS_MAX))
+        if BOARD in roles:
+            work.recoveries = list(islice(_list_recoveries(call, view), TASKS_MAX))
+        if roles:
+            work.loans = list(islice(_list_applications(call, view, officer, asset), TASKS_MAX))
+            work.payments = list(islice(_list_payments(call, state, officer, asset), TASKS_MAX))
+    return work
+
+
+async def get_person(call: Call, params: MemberNumberParams) -> Person:
+    """Return the account of a member, to who serves members."""
+    officer = read_address(params.officer, call.facts.hrp)
+    with call.view() as view:
+        serves = any(auth.holds_role(view, officer, role) for role in (DESK, auth.REGISTRAR, BOARD))
+        if not serves and officer not in dict(_list_cashiers(view)):
+            raise RpcFailure("rpc.not_yours", method="desk_findMember")
+        found = find_member(view, params.member)
+    if found is None:
+        raise RpcFailure("members.unknown_member", rule="members.member", limit="-", actual=params.member)
+    return Person(params.member, call.name(found.account))
+
+
+async def list_served(call: Call, params: AuditParams) -> ServedPage:
+    """List who acts at one desk alone: that officer has seen their codes, and could act without them."""
+    auditor, items = read_address(params.officer, call.facts.hrp), []
+    numbers = range(params.after + 1, params.after + TASKS_MAX + 1)
+    with call.view() as view:
+        if not any(auth.holds_role(view, auditor, role) for role in (AUDITOR, BOARD)):
+            raise RpcFailure("rpc.not_yours", method="desk_listServed")
+        accounts = {number: found.account for number in numbers if (found := find_member(view, number))}
+    for number, account in accounts.items():
+        match list(Counter(_list_companions(call, account)).items()):
+            case [((officer,), times)]:
+                items.append(Served(number, call.name(account), call.name(officer), times))
+        await asyncio.sleep(0)
+    return ServedPage(items, numbers[-1] if numbers[-1] in accounts else None)
+
+
+async def get_waiting(call: Call, params: CashParams) -> CashPage:
+    """List the cash that waits at a cashier's counter, or for a member."""
+    address = call.name(read_address(params.address, call.facts.hrp))
+    with call.view() as view:
+        found = [
+            one
+            for one in _list_cash(call, view, params.asset)
+            if address in (one.member, one.cashier) and one.hold > params.after
+        ]
+    return CashPage(found[:TASKS_MAX], found[TASKS_MAX - 1].hold if len(found) > TASKS_MAX else None)
+
+
+async def get_cashiers(call: Call, params: AssetParams) -> Cashiers:
+    """List who gives cash."""
+    with call.view() as view:
+        return Cashiers([call.name(one) for one, asset in _list_cashiers(view) if asset == params.asset])
+
+
+def _list_companions(call: Call, account: Address) -> Iterator[tuple[Address, ...]]:
+    """Yield who else acted, for each of the newest transactions in which an account did."""
+    for place in call.store.account_transactions(account, (call.height + 1, 0), AUDITED_TXS_MAX):
+        if found := call.store.transaction(place.tx_id):
+            *_, raw = found
+            actors = decode_signed(raw, call.facts.genesis_hash).tx.actors
+            if account in actors:
+                yield tuple([one for one in actors if one != account])
+
+
+def _list_cashiers(view: View) -> list[tuple[Address, int]]:
+    serving = [CASHIERS.parts(key) for key, (_, float_limit, *_) in CASHIERS.scan(view) if float_limit]
+    return [(Address(cashier), int(asset)) for cashier, asset in serving if isinstance(cashier, bytes)]
+
+
+def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
+    for _, number in HOLDS.scan_index(view, HOLD_DUE):
+        row = get_hold(view, int(number))
+        assert row is not None, "the index names it"
+        _, keeper, debit, credit, amount, _, _, expires, code, ref = row
+        (debtor, _, of_asset, _), (creditor, *_) = read_account_key(debit), read_account_key(credit)
+        if (keeper, of_asset) == (ASSETS_ID, asset) and code in (cash.CODE_CASH_IN, cash.CODE_CASH_OUT):
+            is_in = code == cash.CODE_CASH_IN
+            member, cashier = (creditor, debtor) if is_in else (debtor, creditor)
+            parties = call.name(member), find_by_account(view, member), call.name(cashier)
+            yield Cash(int(number), *parties, str(amount), is_in, to_hex(ref), expires)
+
+
+def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
+    """Newest first: who stands at the desk has just applied."""
+    waiting = call.service.waiting.applicants
+    for number in reversed(
+        waiting.renew(view, MEMBERS, lambda one: get_member(view, one).status == APPLICANT)
+    ):
+        who = get_member(view, number)
+        yield Applicant(
+            number, call.name(who.account), who.kyc_level, str(who.fee_paid), str(who.shares_paid)
+        )
+
+
+def _list_applications(call: Call, view: View, officer: Address, asset: int) -> Iterator[Application]:
+    today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
+    for number in call.service.waiting.loans.renew(
+        view, LOANS, lambda one: get_loan(view, one).status == APPLIED
+    ):
+        loan = get_loan(view, number)
+        product, borrower = get_product(view, loan.product), get_member(view, loan.member)
+        decides = auth.holds_role(view, officer, product.committee) and borrower.account != officer
+        if decides and product.asset == asset and not is_for_members(view, product, borrower):
+            cover, guarantors = find_security(view, number, today)
+            yield Application(
+                member=loan.member,
+                address=call.name(borrower.account),
+                loan=number,
+                principal=str(loan.principal),
+                rows=loan.rows,
+                purpose=loan.purpose,
+                income=str(loan.income),
+                service=str(loan.service),
+                cover=str(cover),
+                guarantors=guarantors,
+                approvals=loan.approvals,
+                needed=product.approvals,
+                has_approved=APPROVALS.get(view, APPROVALS.key(number, officer)) is not None,
+            )
+
+
+def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:
+    name, roles = call.name(officer), auth.list_roles(View(state), officer)
+    tiers = read_query(call, state, "treasury.tiers", asset) or {"first": 0, "second": 0}
+    for one in read_query(call, state, "treasury.waiting", REQUESTED):
+        line = read_query(call, state, "treasury.line", one["line"])
+        needed = count_approvals_needed(int(one["amount"]), int(tiers["first"]), int(tiers["second"]))
+        approves = TREASURER in roles or (needed == 1 and line["owner"] in roles)
+        is_party = name in (one["requester"], one["payee"])
+        if (
+            approves
+            and not is_party
+            and read_query(call, state, "treasury.fund", line["fund"])["asset"] == asset
+        ):
+            given = one["approvals"]
+            payee = find_by_account(View(state), read_address(one["payee"], call.facts.hrp)), one["payee"]
+            yield Payment(
+                *payee, one["payment"], line["name"], one["amount"], len(given), needed, name in given
+            )
+
+
+def _list_recoveries(call: Call, view: View) -> Iterator[Recovery]:
+    for key, (_, _, _, begun_by, is_confirmed, ready_at, _) in recovery.RECOVERIES.scan(view):
+        account = Address(key.removeprefix(recovery.RECOVERIES.prefix))
+        if not is_confirmed:
+            yield Recovery(find_by_account(view, account), call.name(account), call.name(begun_by), ready_at)
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method("desk_getWork", WorkParams, Work, "What waits for the offices of an account.", get_work),
+    Method(
+        "desk_findMember",
+        MemberNumberParams,
+        Person,
+        "The account of a member, for officers.",
+        get_person,
+        ("members.unknown_member",),
+    ),
+    Method(
+        "desk_listServed", AuditParams, ServedPage, "Who acts at one desk alone, for auditors.", list_served
+    ),
+    Method("assets_waiting", CashParams, CashPage, "Cash that waits, of a cashier or a member.", get_waiting),
+    Method("assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers),
+)

@@ -1,1 +1,0 @@
-"""Snapshots on this machine and over the network. Start reading at `folder.py` and `making.py`."""

@@ -1,0 +1,1 @@
+"""Transactions from arrival to execution: intake, mempool, executor. Start at `intake.py`."""

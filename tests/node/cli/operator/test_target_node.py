@@ -1,0 +1,33 @@
+"""What an operator is told before the council's keys sign, and when his node does not run."""
+
+from pathlib import Path
+
+import pytest
+
+from node.cli.council import load_council
+from node.cli.operator.target_node import find_place
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure
+from node.localnet.cluster import LocalNet
+
+
+@pytest.fixture
+def net(tmp_path: Path) -> LocalNet:
+    return LocalNet.create(tmp_path / "ln", nodes=1, base_port=29_500)
+
+
+def test_whoever_signs_as_the_council_sees_whose_keys_and_where(
+    net: LocalNet, capsys: pytest.CaptureFixture[str]
+) -> None:
+    council = load_council(net.board_home)
+    said = capsys.readouterr().err
+    assert str(net.board_home / "keys") in said and all(name in said for name in council.names)
+
+
+def test_an_operator_whose_node_is_silent_is_told_to_start_it(
+    net: LocalNet, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session, "home", Path(net.state.nodes[0].home))
+    with pytest.raises(Failure) as refused:
+        find_place().client()
+    assert refused.value.code is Exit.UNREACHABLE and refused.value.do.startswith("start the node: coopd run")

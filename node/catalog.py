@@ -6,27 +6,19 @@ parameters of the error. This file does not know who shows a message, nor when a
 
 Ranges: negative as JSON-RPC 2.0 says; 100 our machine (`node.errors.OperationError`); 1000 chain and queries;
 1100 transactions; 1200 accounts and money; 1600 a contract without words; 1800 registry; 1900 what is not
-allowed here; all other contracts by their own codes (`contract_errors.py`).
+allowed here; all other contracts by their own codes.
 """
 
 from dataclasses import dataclass
 from enum import Enum
 from typing import Final
 
-from node.messages.contract_errors import CONTRACT_TEXTS
 from node.messages.vocabulary import reword
 from node.messages.zh_shell import is_english, say_in_chinese
+from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.errors import USER_ASSERT_BASE, Code
+from protocol.vm.errors import ContractError, Retry
 from protocol.vm.program import ASSERT_CODE_MAX
-
-
-class Retry(Enum):
-    """Say whether asking again can help, and how."""
-
-    SAME = "same"
-    LATER = "later"
-    CHANGE = "change"
-    NEVER = "never"
 
 
 class Outcome(Enum):
@@ -432,111 +424,6 @@ _MONEY: Final = (
          "请用账户的密钥登录；更换密钥后请用新密钥。")),
 )
 
-_REGISTRY: Final = (
-    _entry(1801, "registry.change_pending", Retry.LATER,
-        ("Nothing was decided: another change of epoch is decided already.",
-         "One change at a time; that one seals at block {actual}.",
-         "Wait for it, or cancel it: coopd consensus migrate cancel"),
-        ("未作决定：已有另一项换届。", "同一时间只能有一项变更；这项变更在区块 {actual} 交接。",
-         "请等待，或取消：coopd consensus migrate cancel")),
-    _entry(1802, "registry.no_change", Retry.NEVER,
-        ("Nothing was cancelled: no change of epoch is decided.", "{detail}.",
-         "See: coopd consensus status"),
-        ("未取消：没有已决定的换届。", "{detail}。", "查看：coopd consensus status")),
-    _entry(1803, "registry.too_few", Retry.CHANGE,
-        ("Nothing was decided: BFT needs more validators.", "At least {limit}; this change has {actual}.",
-         "Add operators that are ready: --add NAME"),
-        ("未作决定：BFT 需要更多验证者。", "至少 {limit} 个；本次变更有 {actual} 个。",
-         "加入已就绪的运营方：--add NAME")),
-    _entry(1804, "registry.not_ready", Retry.LATER,
-        ("A validator is not ready.", "It must say so under its key {actual}, within {limit} blocks.",
-         "On its node: coopd validator ready"),
-        ("有验证者尚未就绪。", "须由密钥 {actual} 在 {limit} 个区块内声明。",
-         "在那个节点上执行：coopd validator ready")),
-    _entry(1805, "registry.twice", Retry.CHANGE,
-        ("Nothing was decided: somebody would certify twice.", "{detail}.",
-         "Name each operator, key and node once."),
-        ("未作决定：有运营方会重复签名。", "{detail}。", "每家运营方、密钥和节点只写一次。")),
-    _entry(1806, "registry.other_key", Retry.CHANGE,
-        ("The keys do not belong together.", "{detail}: {actual}.",
-         "Say it on the node itself, which has both keys: coopd validator ready"),
-        ("密钥不相符。", "{detail}：{actual}。", "请在持有两把密钥的节点上执行：coopd validator ready")),
-    _entry(1807, "registry.pause_terms", Retry.CHANGE,
-        ("The pause was refused.", "{detail}: the limit is {limit}, asked were {actual}.",
-         "Pause for less, or wait until seven days have passed."),
-        ("不能这样暂停。", "{detail}：上限 {limit}，请求 {actual}。", "请缩短时间，或等满七天。")),
-    _entry(1808, "registry.not_paused", Retry.NEVER,
-        ("Nothing was resumed: it is not paused.", "{detail}: method {actual}.",
-         "See the query registry.paused."),
-        ("未恢复：这项功能没有暂停。", "{detail}：方法 {actual}。", "查看 registry.paused。")),
-    _entry(1809, "registry.seal_terms", Retry.CHANGE,
-        ("The change cannot seal then.", "{detail}: the limit is {limit}, asked was {actual}.",
-         "Choose another --delay or --at-height, or leave them out."),
-        ("不能在这个时刻交接。", "{detail}：界限 {limit}，请求 {actual}。",
-         "请另选 --delay 或 --at-height，或不指定。")),
-    _entry(1810, "registry.engine_unsupported", Retry.LATER,
-        ("The software of a validator lacks the engine.", "{detail}: {actual}.",
-         "Upgrade its node, then there: coopd validator ready"),
-        ("有验证者的软件不支持这个引擎。", "{detail}：{actual}。",
-         "升级那个节点，然后执行：coopd validator ready")),
-    _entry(1811, "registry.no_parameter", Retry.CHANGE,
-        ("There is no such parameter.", "{detail}: {actual}.", "See: coopd params ls"),
-        ("没有这个参数。", "{detail}：{actual}。", "查看：coopd params ls")),
-    _entry(1812, "registry.out_of_bounds", Retry.CHANGE,
-        ("The value is outside its bounds.", "{detail}: the bound is {limit}, asked was {actual}.",
-         "See the bounds: coopd params ls"),
-        ("数值超出范围。", "{detail}：界限 {limit}，请求 {actual}。", "查看范围：coopd params ls")),
-    _entry(1813, "registry.founding_only", Retry.NEVER,
-        ("The parameter is fixed since the founding.", "{detail}: {actual}.",
-         "Nothing: it cannot change on this chain."),
-        ("这个参数自创立起固定。", "{detail}：{actual}。", "无法更改：这本账上不可变。")),
-    _entry(1814, "registry.height_terms", Retry.CHANGE,
-        ("It cannot count from that height.", "{detail}: the limit is {limit}, asked was {actual}.",
-         "Choose another height, or 0 for the soonest."),
-        ("不能从这个高度生效。", "{detail}：界限 {limit}，请求 {actual}。", "请另选高度，或用 0 表示最早。")),
-    _entry(1815, "registry.same_version", Retry.NEVER,
-        ("Nothing was decided: that version is not newer.", "Version {limit} runs; asked was {actual}.",
-         "Name a higher version."),
-        ("未作决定：这个版本并不更新。", "现行版本 {limit}，请求 {actual}。", "请写更高的版本。")),
-    _entry(1816, "registry.suspended", Retry.CHANGE,
-        ("A validator is suspended.", "{detail}: {actual}.", "See: coopd validator evidence"),
-        ("有验证者已被停权。", "{detail}：{actual}。", "查看：coopd validator evidence")),
-    _entry(1817, "registry.not_suspended", Retry.NEVER,
-        ("Nothing stands against the operator.", "{detail}: {actual}.",
-         "See: coopd validator evidence"),
-        ("这家运营方没有不良记录。", "{detail}：{actual}。", "查看：coopd validator evidence")),
-    _entry(1818, "registry.no_upgrade", Retry.LATER,
-        ("No such upgrade is decided.", "{detail}: {actual}.", "See the query registry.upgrades."),
-        ("没有已决定的这项升级。", "{detail}：{actual}。", "查看 registry.upgrades。")),
-    _entry(1819, "registry.no_validator", Retry.NEVER,
-        ("Only a validator of the present epoch can say that.", "{detail}: {actual}.",
-         "Say it on a node that certifies now."),
-        ("只有本届的验证者可以声明。", "{detail}：{actual}。", "请在本届运营方的节点上声明。")),
-    _entry(1820, "registry.upgrade_pending", Retry.LATER,
-        ("Another version of the contract is decided already.", "Version {actual} waits.",
-         "Wait for it, or cancel it first."),
-        ("这个合约已有另一版本待生效。", "版本 {actual} 正在等待。", "请等待，或先取消。")),
-    _entry(1821, "registry.not_a_plugin", Retry.NEVER,
-        ("Nothing was decided: only the running contract of a plugin can be taken out.",
-         "Their numbers begin with {limit}; asked was {actual}.", "See: coopd contract ls"),
-        ("未作决定：只能移除正在运行的插件合约。", "其编号从 {limit} 起，请求 {actual}。",
-         "查看：coopd contract ls")),
-    _entry(1822, "registry.still_holds", Retry.LATER,
-        ("Nothing was decided: the contract still has money or jobs.", "{detail}: {actual}.",
-         "Pay out or move what it holds and cancel its jobs, by its own methods."),
-        ("未作决定：这个合约仍有资金或定时任务。", "{detail}：{actual}。",
-         "请先用其自身方法付清资金并取消定时任务。")),
-    _entry(1823, "registry.way_back", Retry.NEVER,
-        ("Nothing was decided: the way back from BFT to Raft has a door of its own.", "{detail}: {actual}.",
-         "Use registry.return_to_raft and registry.cancel_return for it, and for nothing else."),
-        ("未作决定：从 BFT 退回 Raft 须走专门的入口。", "{detail}：{actual}。",
-         "请只在这时使用 registry.return_to_raft 与 registry.cancel_return。")),
-    _entry(1824, "registry.for_members", Retry.NEVER,
-        ("This is for members to decide; the council has no part in it.", "{detail}: {actual}.",
-         "Propose it to the members: coop propose"),
-        ("这件事由社员决定，不归理事会。", "{detail}：{actual}。", "请向社员提案：coop propose")),
-)
-
 OPERATION_NUMBERS: Final = {
     "config.unreadable": 101, "config.unknown_key": 102, "config.bad_value": 103,
     "genesis.missing": 104, "genesis.malformed": 105, "genesis.other": 106,
@@ -611,44 +498,30 @@ _SLUG_OF_CODE: Final[dict[int, str]] = {
     Code.EXCEEDS_HOLD: "ledger.exceeds_hold",
     Code.EXCEEDS_DEBITS: "ledger.exceeds_debits",
     Code.SAME_ACCOUNT: "ledger.same_account",
-    401: "registry.change_pending",
-    402: "registry.no_change",
-    403: "registry.too_few",
-    404: "registry.not_ready",
-    405: "registry.twice",
-    406: "registry.other_key",
-    407: "registry.pause_terms",
-    408: "registry.not_paused",
-    409: "registry.seal_terms",
-    410: "registry.engine_unsupported",
-    411: "registry.no_parameter",
-    412: "registry.out_of_bounds",
-    413: "registry.founding_only",
-    414: "registry.height_terms",
-    415: "registry.same_version",
-    416: "registry.suspended",
-    417: "registry.not_suspended",
-    418: "registry.no_upgrade",
-    419: "registry.no_validator",
-    420: "registry.upgrade_pending",
-    421: "registry.not_a_plugin",
-    422: "registry.still_holds",
-    423: "registry.way_back",
-    424: "registry.for_members",
 }
 
-_CONTRACTS: Final = tuple(
-    _entry(
-        code,
-        slug,
-        Retry[retry],
-        (what_en, _RULE_EN, fix_en),
-        (what_zh, _RULE_ZH, fix_zh),
-    )
-    for code, slug, retry, what_en, fix_en, what_zh, fix_zh in CONTRACT_TEXTS
-)
-_SLUG_OF_CODE.update({entry.number: entry.slug for entry in _CONTRACTS})
+_REGISTRY_OFFSET: Final = 1400
+"""The errors 401, 402... of `registry` are numbered 1801, 1802... here; all others keep their codes."""
 
-ENTRIES: Final = (*_RPC, *_CHAIN, *_TX, *_MONEY, *_REGISTRY, *_CONTRACTS)
+
+def _entry_of(contract: str, error: ContractError) -> Entry:
+    def text(lines: tuple[str, ...], why: str) -> Text:
+        what, *own_why, fix = lines
+        return Text(what, own_why[0] if own_why else why, fix)
+
+    number = error + (_REGISTRY_OFFSET if contract == "registry" else 0)
+    slug = f"{contract}.{error.name.lower()}"
+    return Entry(number, slug, error.retry, text(error.en, _RULE_EN), text(error.zh, _RULE_ZH))
+
+
+_CONTRACTS: Final = {
+    int(error.code): _entry_of(contract.name, error.code)
+    for contract in (*BUILTINS, *LATER_VERSIONS)
+    for error in contract.errors
+    if isinstance(error.code, ContractError)
+}
+_SLUG_OF_CODE.update({code: entry.slug for code, entry in _CONTRACTS.items()})
+
+ENTRIES: Final = (*_RPC, *_CHAIN, *_TX, *_MONEY, *_CONTRACTS.values())
 _BY_SLUG: Final = {entry.slug: entry for entry in ENTRIES}
 _BY_NUMBER: Final = {entry.number: entry for entry in ENTRIES}

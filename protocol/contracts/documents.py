@@ -17,7 +17,8 @@ from protocol.codec import Value
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import Contract, ErrorType, EventType, Method, Owner, Query
+from protocol.vm.contract import Contract, EventType, Method, Owner, Query
+from protocol.vm.errors import ContractError, Retry
 from protocol.vm.keys import KeyPart, data_key, uint_key
 from protocol.vm.kinds import (
     ADDRESS,
@@ -38,12 +39,31 @@ from protocol.vm.view import Row
 
 ID: Final = ContractId(51)
 
-NO_DOCUMENT: Final = 5101
-REGISTERED: Final = 5102
-RETAINED: Final = 5103
-ERASED: Final = 5104
-SHORTER: Final = 5105
-NOT_A_KEY: Final = 5106
+
+class DocumentsError(ContractError):
+    """Why a call of docs fails."""
+
+    # fmt: off
+    NO_DOCUMENT = (5101, Retry.CHANGE,
+        ("The account has no such document.", "List its documents, then name one of them."),
+        ("这个账户没有这份文件。", "请列出其文件后再指定。"))
+    REGISTERED = (5102, Retry.NEVER,
+        ("This commitment is on record already.", "Nothing: see the document that has it."),
+        ("这份文件已经登记过。", "无需操作：请查看已有文件。"))
+    RETAINED = (5103, Retry.LATER,
+        ("The document has to be kept for longer.", "Wait until the time that the rule names."),
+        ("这份文件尚须保存。", "请等到规则所定的时间。"))
+    ERASED = (5104, Retry.NEVER,
+        ("The document has been erased.", "Nothing: only its commitment is left."),
+        ("这份文件已销毁。", "无需操作：只留有校验码。"))
+    SHORTER = (5105, Retry.CHANGE,
+        ("A document is never kept for a shorter time than was said.", "Give a later time."),
+        ("文件保存期不可缩短。", "请给出更晚的时间。"))
+    NOT_A_KEY = (5106, Retry.CHANGE,
+        ("This is not a public key.", "Copy it again: 33 bytes of a compressed point."),
+        ("这不是公钥。", "请重新复制：33 字节压缩公钥。"))
+    # fmt: on
+
 
 KIND_BYTES_MAX: Final = 32
 
@@ -121,7 +141,7 @@ ERASED_EVENT: Final = EventType(
 def _register(ctx: Context, owner: Address, commitment: bytes, kind: str, keep_until: int) -> Value:
     view = ctx.view
     for _, known in DOCUMENTS.scan_index(view, BY_COMMITMENT, commitment):
-        fail(REGISTERED, "docs.commitment_once", None, known)
+        fail(DocumentsError.REGISTERED, "docs.commitment_once", None, known)
     counter = COUNTER.get(view, COUNTER.key())
     number = 1 if counter is None else counter[1] + 1
     COUNTER.put(view, COUNTER.key(), (SCHEMA, number))
@@ -134,7 +154,7 @@ def _register(ctx: Context, owner: Address, commitment: bytes, kind: str, keep_u
 def _keep_longer(ctx: Context, owner: Address, number: int, keep_until: int) -> Value:
     row = _find(ctx, owner, number)
     if keep_until <= row[5]:
-        fail(SHORTER, "docs.keep_until", row[5], keep_until)
+        fail(DocumentsError.SHORTER, "docs.keep_until", row[5], keep_until)
     DOCUMENTS.put(ctx.view, DOCUMENTS.key(number), (*row[:5], keep_until, row[6]))
     return True
 
@@ -142,7 +162,7 @@ def _keep_longer(ctx: Context, owner: Address, number: int, keep_until: int) -> 
 def _erase(ctx: Context, owner: Address, number: int) -> Value:
     row, time = _find(ctx, owner, number), ctx.environment.time
     if time <= row[5]:
-        fail(RETAINED, "docs.keep_until", row[5], time)
+        fail(DocumentsError.RETAINED, "docs.keep_until", row[5], time)
     DOCUMENTS.put(ctx.view, DOCUMENTS.key(number), (*row[:6], time))
     ctx.emit(ERASED_EVENT, number, owner)
     return True
@@ -152,9 +172,9 @@ def _find(ctx: Context, owner: Address, number: int) -> DocumentRow:
     """Return a document that its owner has not erased."""
     row = DOCUMENTS.get(ctx.view, DOCUMENTS.key(number))
     if row is None or row[1] != owner:
-        fail(NO_DOCUMENT, "docs.document", None, number)
+        fail(DocumentsError.NO_DOCUMENT, "docs.document", None, number)
     if row[6]:
-        fail(ERASED, "docs.erased", None, row[6])
+        fail(DocumentsError.ERASED, "docs.erased", None, row[6])
     return row
 
 
@@ -164,7 +184,7 @@ def _set_view_key(ctx: Context, owner: Address, key: bytes | None) -> Value:
         VIEW_KEYS.delete(ctx.view, place)
         return True
     if not crypto.is_public_key(key):
-        fail(NOT_A_KEY, "docs.view_key", None, key)
+        fail(DocumentsError.NOT_A_KEY, "docs.view_key", None, key)
     VIEW_KEYS.put(ctx.view, place, (SCHEMA, key))
     return True
 
@@ -260,12 +280,5 @@ CONTRACT: Final = Contract(
         ),
     ),
     events=(REGISTERED_EVENT, ERASED_EVENT),
-    errors=(
-        ErrorType(NO_DOCUMENT, "NO_DOCUMENT", "The account has no such document."),
-        ErrorType(REGISTERED, "REGISTERED", "This commitment is on record already."),
-        ErrorType(RETAINED, "RETAINED", "The document has to be kept for longer."),
-        ErrorType(ERASED, "ERASED", "The document has been erased."),
-        ErrorType(SHORTER, "SHORTER", "A document is never kept for a shorter time than was said."),
-        ErrorType(NOT_A_KEY, "NOT_A_KEY", "This is not a public key."),
-    ),
+    errors=DocumentsError.types(),
 )

@@ -29,7 +29,8 @@ from protocol.params import (
 )
 from protocol.types import Address, ContractId, Seconds
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import Contract, ErrorType, EventType, Method, Owner, Query, Registry
+from protocol.vm.contract import Contract, EventType, Method, Owner, Query, Registry
+from protocol.vm.errors import ContractError, Retry
 from protocol.vm.keys import KeyPart, data_key, uint_key
 from protocol.vm.kinds import (
     ADDRESS,
@@ -52,10 +53,28 @@ from protocol.vm.view import Row, View
 
 ID: Final = ContractId(6)
 
-NO_GRANT: Final = 601
-NOT_GRANTABLE: Final = 602
-SPONSORED: Final = 603
-TERMS: Final = 604
+
+class GrantsError(ContractError):
+    """Why a call of grants fails."""
+
+    # fmt: off
+    NO_GRANT = (601, Retry.CHANGE,
+        ("The account has neither given nor got this grant.",
+         "List the grants of the account, then name one of them."),
+        ("这个账户没有给出或获得这项授权。", "请列出其授权后再指定。"))
+    NOT_GRANTABLE = (602, Retry.CHANGE,
+        ("That method cannot be granted to anybody.",
+         "Grant a method that asks for an owner and is not of the kernel."),
+        ("这个方法不可授权给他人。", "请选择需要所有者且不属于内核的方法。"))
+    SPONSORED = (603, Retry.CHANGE,
+        ("This account is sponsored by another grant of the same grantor.", "Revoke that grant first."),
+        ("这个账户已由同一授权人的另一授权代付。", "请先撤销那一授权。"))
+    TERMS = (604, Retry.CHANGE,
+        ("The terms of the grant contradict themselves.",
+         "Name everything once, allow something, and let it expire later than now."),
+        ("授权条款自相矛盾。", "每项只写一次，至少允许一件事，到期时间须晚于现在。"))
+    # fmt: on
+
 
 Cap: TypeAlias = tuple[int, int, int]
 """(asset, per call, per period)"""
@@ -159,18 +178,18 @@ def _create(
         _check_grantable(ctx.registry, contract, method)
     for name, items in (("method", methods), ("asset", [c[0] for c in caps]), ("party", counterparties)):
         if len(set(items)) != len(items):
-            fail(TERMS, f"grants.{name}_once")
+            fail(GrantsError.TERMS, f"grants.{name}_once")
     if not methods and not gas:
-        fail(TERMS, "grants.allows_nothing")
+        fail(GrantsError.TERMS, "grants.allows_nothing")
     if expires and expires < ctx.environment.time:
-        fail(TERMS, "grants.expires", ctx.environment.time, expires)
+        fail(GrantsError.TERMS, "grants.expires", ctx.environment.time, expires)
     counter = COUNTER.get(view, COUNTER.prefix)
     number = 1 if counter is None else counter[1] + 1
     if gas:
         key = SPONSORS.key(grantor, grantee)
         other = SPONSORS.get(view, key)
         if other is not None:
-            fail(SPONSORED, "grants.one_sponsoring_grant", 1, other[1])
+            fail(GrantsError.SPONSORED, "grants.one_sponsoring_grant", 1, other[1])
         SPONSORS.put(view, key, (SCHEMA, number))
     COUNTER.put(view, COUNTER.prefix, (SCHEMA, number))
     terms = (grantor, grantee, methods, caps, counterparties, uses, expires, period, gas)
@@ -185,14 +204,14 @@ def _check_grantable(registry: Registry, contract_id: int, method_id: int) -> No
         fail(Code.UNKNOWN_METHOD, "grants.method", None, method_id)
     contract, method = found
     if contract.layer == 0 or method.owner_at < 0:
-        fail(NOT_GRANTABLE, "grants.method", contract.name, method.name)
+        fail(GrantsError.NOT_GRANTABLE, "grants.method", contract.name, method.name)
 
 
 def _revoke(ctx: Context, account: Address, number: int) -> Value:
     view, key = ctx.view, GRANTS.key(number)
     row = GRANTS.get(view, key)
     if row is None or account not in row[1:3]:
-        fail(NO_GRANT, "grants.unknown", None, number)
+        fail(GrantsError.NO_GRANT, "grants.unknown", None, number)
     _, grantor, grantee, *_ = row
     if row[9]:
         SPONSORS.delete(view, SPONSORS.key(grantor, grantee))
@@ -404,10 +423,5 @@ CONTRACT: Final = Contract(
         ),
     ),
     events=(GRANTED, REVOKED),
-    errors=(
-        ErrorType(NO_GRANT, "NO_GRANT", "There is no such grant of this account."),
-        ErrorType(NOT_GRANTABLE, "NOT_GRANTABLE", "This method cannot be granted."),
-        ErrorType(SPONSORED, "SPONSORED", "The account is sponsored by another grant of this grantor."),
-        ErrorType(TERMS, "TERMS", "The terms of the grant contradict themselves."),
-    ),
+    errors=GrantsError.types(),
 )

@@ -45,7 +45,8 @@ from protocol.params import (
 )
 from protocol.types import Address, ContractId, Hash32
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import Contract, ErrorType, EventType, Method, Owner, Query, Registry, Signed
+from protocol.vm.contract import Contract, EventType, Method, Owner, Query, Registry, Signed
+from protocol.vm.errors import ContractError, Retry
 from protocol.vm.execute import run_stored
 from protocol.vm.keys import KeyPart, data_key, uint_key
 from protocol.vm.kinds import (
@@ -76,15 +77,42 @@ CANCELLED: Final = 2
 EXPIRED: Final = 3
 VOID: Final = 4
 
-NO_PENDING: Final = 2101
-POLICY_UNKNOWN: Final = 2102
-NOT_OPEN: Final = 2103
-OTHER_PROGRAM: Final = 2104
-NOT_SIGNER: Final = 2105
-APPROVED_ALREADY: Final = 2106
-NOT_APPROVED: Final = 2107
-TERMS: Final = 2108
-NOT_READY: Final = 2109
+
+class MultisigError(ContractError):
+    """Why a call of multisig fails."""
+
+    # fmt: off
+    NO_PENDING = (2101, Retry.CHANGE,
+        ("There is no such pending program.", "Check its number."),
+        ("没有这个待签事项。", "请检查编号。"))
+    POLICY_UNKNOWN = (2102, Retry.CHANGE,
+        ("The account has not shown its policy yet.", "Let it show its policy first: multisig.reveal."),
+        ("这个账户尚未公开其签名规则。", "请先公开：multisig.reveal。"))
+    NOT_OPEN = (2103, Retry.NEVER,
+        ("The program is executed, cancelled, expired or void.", "Propose it again if it is still wanted."),
+        ("这个待签事项已执行、取消、过期或作废。", "如仍需要，请重新提出。"))
+    OTHER_PROGRAM = (2104, Retry.CHANGE,
+        ("The hash is that of another program.", "Look at the program, then approve what you have read."),
+        ("校验码属于另一个待签事项。", "请查看待签事项后批准所读内容。"))
+    NOT_SIGNER = (2105, Retry.CHANGE,
+        ("The policy does not give this account that right.", "Let a signer of the account do it."),
+        ("签名规则没有给这个账户这项权利。", "请由这个账户的签名人操作。"))
+    APPROVED_ALREADY = (2106, Retry.NEVER,
+        ("This signer has approved already.", "Nothing: wait for the others."),
+        ("这位签名人已批准。", "无需操作：等待其他人。"))
+    NOT_APPROVED = (2107, Retry.NEVER,
+        ("This signer has not approved.", "Nothing: there is no approval to take back."),
+        ("这位签名人尚未批准。", "无需操作：没有可撤回的批准。"))
+    TERMS = (2108, Retry.CHANGE,
+        ("A pending program has no parameters and expires within thirty days.",
+         "Write the values into the program, and let it expire sooner."),
+        ("待签事项不能有参数，且须在三十天内到期。", "请把数值写入程序，并缩短期限。"))
+    NOT_READY = (2109, Retry.LATER,
+        ("The policy is not met, or the delay is not over.",
+         "Wait for more approvals, or for the end of the delay."),
+        ("尚未满足签名规则，或延迟未过。", "请等待更多批准或延迟结束。"))
+    # fmt: on
+
 
 TIERS_MAX: Final = 4
 """Rules of one account for one method."""
@@ -211,7 +239,7 @@ def _get_policy(view: View, account: Address) -> tuple[Policy, int]:
         fail(Code.NO_ACCOUNT, "multisig.account", None, account)
     kept = auth.POLICIES.get(view, auth.POLICIES.key(account))
     if kept is None:
-        fail(POLICY_UNKNOWN, "multisig.policy", None, account)
+        fail(MultisigError.POLICY_UNKNOWN, "multisig.policy", None, account)
     return policies.read_policy(kept[1]), row[1]
 
 
@@ -283,9 +311,9 @@ def _is_met(registry: Registry, view: View, policy: Policy, approvals: tuple[Add
 
 def _check_signer(ctx: Context, policy: Policy, signer: Address) -> None:
     if ctx.grant:
-        fail(NOT_SIGNER, "multisig.signs_itself", None, signer)
+        fail(MultisigError.NOT_SIGNER, "multisig.signs_itself", None, signer)
     if not _is_signer(ctx.registry, ctx.view, policy, signer):
-        fail(NOT_SIGNER, "multisig.signer", None, signer)
+        fail(MultisigError.NOT_SIGNER, "multisig.signer", None, signer)
 
 
 # --- methods
@@ -300,9 +328,9 @@ def _propose(ctx: Context, proposer: Address, account: Address, program: bytes, 
         policy = policies.read_policy(matched[1][3])
     _check_signer(ctx, policy, proposer)
     if template.parameters:
-        fail(TERMS, "multisig.no_parameters")
+        fail(MultisigError.TERMS, "multisig.no_parameters")
     if not time < expires <= time + PENDING_SECONDS_MAX:
-        fail(TERMS, "multisig.expires", PENDING_SECONDS_MAX, expires - time)
+        fail(MultisigError.TERMS, "multisig.expires", PENDING_SECONDS_MAX, expires - time)
     counter = COUNTER.get(view, COUNTER.prefix)
     number = 1 if counter is None else counter[1] + 1
     COUNTER.put(view, COUNTER.prefix, (SCHEMA, number))
@@ -321,9 +349,9 @@ def _approve(ctx: Context, signer: Address, number: int, digest: bytes) -> Value
         return _close(ctx, number, row)
     _check_signer(ctx, policy, signer)
     if digest != row[2]:
-        fail(OTHER_PROGRAM, "multisig.hash", row[2], digest)
+        fail(MultisigError.OTHER_PROGRAM, "multisig.hash", row[2], digest)
     if signer in row[5]:
-        fail(APPROVED_ALREADY, "multisig.approved", None, signer)
+        fail(MultisigError.APPROVED_ALREADY, "multisig.approved", None, signer)
     if len(row[5]) >= PENDING_APPROVALS_MAX:
         fail(Code.LIMIT, "multisig.approvals", PENDING_APPROVALS_MAX, len(row[5]) + 1)
     ctx.emit(APPROVED, number, row[1], signer)
@@ -335,7 +363,7 @@ def _revoke(ctx: Context, signer: Address, number: int) -> Value:
     if policy is None:
         return _close(ctx, number, row)
     if ctx.grant or signer not in row[5]:
-        fail(NOT_APPROVED, "multisig.approved", None, signer)
+        fail(MultisigError.NOT_APPROVED, "multisig.approved", None, signer)
     approvals = tuple([a for a in row[5] if a != signer])
     is_met = _is_enough(ctx, (*row[:5], approvals, *row[6:]), policy)
     ready_at = row[8] if is_met else 0
@@ -352,7 +380,7 @@ def _cancel(ctx: Context, signer: Address, number: int) -> Value:
     if not is_guardian and (ctx.grant or signer not in (row[4], row[1])):
         settings = SETTINGS.get(ctx.view, SETTINGS.key(row[1]))
         if settings is None or not settings[1]:
-            fail(NOT_SIGNER, "multisig.veto", None, signer)
+            fail(MultisigError.NOT_SIGNER, "multisig.veto", None, signer)
         _check_signer(ctx, policy, signer)
     return _close(ctx, number, (*row[:9], CANCELLED))
 
@@ -363,15 +391,15 @@ def _execute(ctx: Context, signer: Address, number: int) -> Value:
         return _close(ctx, number, row)
     _check_signer(ctx, policy, signer)
     if not _is_enough(ctx, row, policy):
-        fail(NOT_READY, "multisig.policy", None, number)
+        fail(MultisigError.NOT_READY, "multisig.policy", None, number)
     if ctx.environment.time < row[8]:
-        fail(NOT_READY, "multisig.delay", row[8], ctx.environment.time)
+        fail(MultisigError.NOT_READY, "multisig.delay", row[8], ctx.environment.time)
     return _proceed(ctx, number, row, policy)
 
 
 def _configure(ctx: Context, account: Address, veto: bool, needs_another: bool, delay: int) -> Value:
     if ctx.grant:
-        fail(NOT_SIGNER, "multisig.signs_itself", None, account)
+        fail(MultisigError.NOT_SIGNER, "multisig.signs_itself", None, account)
     SETTINGS.put(ctx.view, SETTINGS.key(account), (SCHEMA, veto, needs_another, delay))
     return True
 
@@ -388,11 +416,11 @@ def _set_rule(
 ) -> Value:
     """Set or delete a tier; what is open becomes void, as when the policy changes."""
     if ctx.grant:
-        fail(NOT_SIGNER, "multisig.signs_itself", None, account)
+        fail(MultisigError.NOT_SIGNER, "multisig.signs_itself", None, account)
     view, key = ctx.view, RULES.key(account, contract, method, tier)
     kept = auth.POLICIES.get(view, auth.POLICIES.key(account))
     if kept is None:
-        fail(POLICY_UNKNOWN, "multisig.policy", None, account)
+        fail(MultisigError.POLICY_UNKNOWN, "multisig.policy", None, account)
     if policy is None:
         RULES.delete(view, key)
     else:
@@ -425,9 +453,9 @@ def _reveal(ctx: Context, account: Address, policy: Value) -> Value:
 
 def _find_open(ctx: Context, number: int) -> tuple[PendingRow, Policy | None]:
     """Return a program that is open and its account's policy; None when it has expired or become void."""
-    row = PENDINGS.need(ctx.view, PENDINGS.key(number), NO_PENDING, "multisig.pending", number)
+    row = PENDINGS.need(ctx.view, PENDINGS.key(number), MultisigError.NO_PENDING, "multisig.pending", number)
     if row[9] != OPEN:
-        fail(NOT_OPEN, "multisig.open", OPEN, row[9])
+        fail(MultisigError.NOT_OPEN, "multisig.open", OPEN, row[9])
     policy, version = _get_policy(ctx.view, row[1])
     if version != row[3]:
         return (*row[:9], VOID), None
@@ -643,15 +671,5 @@ CONTRACT: Final = Contract(
         ),
     ),
     events=(PROPOSED, APPROVED, REVOKED, CLOSED, RUN_FAILED, MET),
-    errors=(
-        ErrorType(NO_PENDING, "NO_PENDING", "There is no such program."),
-        ErrorType(POLICY_UNKNOWN, "POLICY_UNKNOWN", "The account has not shown its policy."),
-        ErrorType(NOT_OPEN, "NOT_OPEN", "The program is executed, cancelled, expired or void."),
-        ErrorType(OTHER_PROGRAM, "OTHER_PROGRAM", "The hash is that of another program."),
-        ErrorType(NOT_SIGNER, "NOT_SIGNER", "The policy does not give this account that right."),
-        ErrorType(APPROVED_ALREADY, "APPROVED_ALREADY", "The signer has approved already."),
-        ErrorType(NOT_APPROVED, "NOT_APPROVED", "The signer has not approved."),
-        ErrorType(TERMS, "TERMS", "A pending program has no parameters and expires within thirty days."),
-        ErrorType(NOT_READY, "NOT_READY", "The policy is not met, or the delay is not over."),
-    ),
+    errors=MultisigError.types(),
 )

@@ -23,7 +23,6 @@ from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import (
     GOV,
     Contract,
-    ErrorType,
     EventType,
     Method,
     Owner,
@@ -32,6 +31,7 @@ from protocol.vm.contract import (
     Signed,
     System,
 )
+from protocol.vm.errors import ContractError, Retry
 from protocol.vm.keys import data_key
 from protocol.vm.kinds import ADDRESS, BOOL, HASH, SECONDS, U32, U48, Field, Fields, Maybe
 from protocol.vm.tables import SCHEMA, Table
@@ -39,13 +39,36 @@ from protocol.vm.view import View
 
 ID: Final = ContractId(25)
 
-NOT_GUARDIAN: Final = 2501
-PENDING: Final = 2502
-NO_RECOVERY: Final = 2503
-NOT_OLD_KEY: Final = 2504
-TOO_EARLY: Final = 2505
-SECOND_PERSON: Final = 2506
-ITSELF: Final = 2507
+
+class RecoveryError(ContractError):
+    """Why a call of recovery fails."""
+
+    # fmt: off
+    NOT_GUARDIAN = (2501, Retry.CHANGE,
+        ("This account may not recover that one.",
+         "Let its guardian do it, or the board where the owner allows it."),
+        ("这个账户不能替对方找回账户。", "请由恢复联系人办理；本人允许的，也可由理事会办理。"))
+    PENDING = (2502, Retry.LATER,
+        ("A recovery of this account waits already.", "Wait for it, or stop it with an old key."),
+        ("这个账户正在找回，还在等待期内。", "请等待，或用旧密钥取消。"))
+    NO_RECOVERY = (2503, Retry.NEVER,
+        ("No recovery of this account waits.", "Nothing: its keys stay as they are."),
+        ("没有人在找回这个账户。", "无需操作：密钥不变。"))
+    NOT_OLD_KEY = (2504, Retry.CHANGE,
+        ("Only a key of the old policy stops a recovery.", "Sign with any single key of the account."),
+        ("只有旧规则中的密钥可以叫停找回账户。", "请用这个账户的任一密钥签名。"))
+    TOO_EARLY = (2505, Retry.LATER,
+        ("The delay of the recovery is not over.", "Wait until the time that the rule names."),
+        ("找回账户的等待期还没过。", "请等到规则所定的时间。"))
+    SECOND_PERSON = (2506, Retry.CHANGE,
+        ("A second member of the board must confirm.",
+         "Let another member confirm, whom it does not concern."),
+        ("须由另一位理事确认。", "请由另一位理事确认，当事人回避。"))
+    ITSELF = (2507, Retry.CHANGE,
+        ("No account is its own guardian.", "Name another account."),
+        ("账户不能做自己的恢复联系人。", "请指定其他账户。"))
+    # fmt: on
+
 
 DELAY_SECONDS: Final = 7 * 86_400
 """From the beginning of a recovery to the new policy; so long any old key can stop it."""
@@ -110,7 +133,7 @@ def _set_guardian(ctx: Context, account: Address, guardian: Address | None, boar
     if ctx.grant:
         fail(Code.POLICY_UNMET, "recovery.signs_itself", None, account)
     if guardian == account:
-        fail(ITSELF, "recovery.guardian", None, account)
+        fail(RecoveryError.ITSELF, "recovery.guardian", None, account)
     if guardian is not None and not auth.is_open(ctx.view, guardian):
         fail(Code.NO_ACCOUNT, "recovery.guardian", None, guardian)
     GUARDIANS.put(ctx.view, GUARDIANS.key(account), (SCHEMA, guardian, board))
@@ -119,13 +142,13 @@ def _set_guardian(ctx: Context, account: Address, guardian: Address | None, boar
 
 def _start(ctx: Context, guardian: Address, account: Address, policy: Value, document: bytes) -> Value:
     if ctx.grant or _find_guardian(ctx.view, account)[0] != guardian:
-        fail(NOT_GUARDIAN, "recovery.guardian", None, guardian)
+        fail(RecoveryError.NOT_GUARDIAN, "recovery.guardian", None, guardian)
     return _begin(ctx, account, policy, guardian, True, document)
 
 
 def _attest(ctx: Context, account: Address, policy: Value, document: bytes) -> Value:
     if not _find_guardian(ctx.view, account)[1]:
-        fail(NOT_GUARDIAN, "recovery.board", None, account)
+        fail(RecoveryError.NOT_GUARDIAN, "recovery.board", None, account)
     assert ctx.actor is not None, "who holds a role is somebody"
     return _begin(ctx, account, policy, ctx.actor, False, document)
 
@@ -139,7 +162,7 @@ def _begin(
         fail(Code.NO_ACCOUNT, "recovery.account", None, account)
     waiting = RECOVERIES.get(view, key)
     if waiting is not None:
-        fail(PENDING, "recovery.one_at_a_time", None, waiting[5])
+        fail(RecoveryError.PENDING, "recovery.one_at_a_time", None, waiting[5])
     try:
         policies.read_policy(policy)
     except Rejected as rejected:
@@ -155,7 +178,7 @@ def _begin(
 def _confirm(ctx: Context, account: Address) -> Value:
     row = _get_recovery(ctx.view, account)
     if row[4] or ctx.actor in (row[3], account):
-        fail(SECOND_PERSON, "recovery.second_person", None, ctx.actor)
+        fail(RecoveryError.SECOND_PERSON, "recovery.second_person", None, ctx.actor)
     RECOVERIES.put(ctx.view, RECOVERIES.key(account), (*row[:4], True, *row[5:]))
     return row[5]
 
@@ -163,7 +186,7 @@ def _confirm(ctx: Context, account: Address) -> Value:
 def _cancel(ctx: Context, signer: Address, account: Address) -> Value:
     row = _get_recovery(ctx.view, account)
     if ctx.grant or signer not in _list_old_keys(ctx.view, account):
-        fail(NOT_OLD_KEY, "recovery.old_key", None, signer)
+        fail(RecoveryError.NOT_OLD_KEY, "recovery.old_key", None, signer)
     RECOVERIES.delete(ctx.view, RECOVERIES.key(account))
     sched.cancel(ctx, row[6])
     ctx.emit(CANCELLED, account, signer)
@@ -175,7 +198,7 @@ def _finish(ctx: Context, account: Address) -> Value:
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_recovery(view, account)
     if now < row[5]:
-        fail(TOO_EARLY, "recovery.delay", row[5], now)
+        fail(RecoveryError.TOO_EARLY, "recovery.delay", row[5], now)
     kept = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
     is_recovered = row[4] and kept is not None and kept[1] == row[2]
     RECOVERIES.delete(view, RECOVERIES.key(account))
@@ -187,7 +210,9 @@ def _finish(ctx: Context, account: Address) -> Value:
 
 
 def _get_recovery(view: View, account: Address) -> RecoveryRow:
-    return RECOVERIES.need(view, RECOVERIES.key(account), NO_RECOVERY, "recovery.recovery", account)
+    return RECOVERIES.need(
+        view, RECOVERIES.key(account), RecoveryError.NO_RECOVERY, "recovery.recovery", account
+    )
 
 
 def _find_guardian(view: View, account: Address) -> tuple[Address | None, bool]:
@@ -304,13 +329,5 @@ CONTRACT: Final = Contract(
         ),
     ),
     events=(BEGUN, CANCELLED, FINISHED),
-    errors=(
-        ErrorType(NOT_GUARDIAN, "NOT_GUARDIAN", "This account may not recover that one."),
-        ErrorType(PENDING, "PENDING", "A recovery of this account waits already."),
-        ErrorType(NO_RECOVERY, "NO_RECOVERY", "No recovery of this account waits."),
-        ErrorType(NOT_OLD_KEY, "NOT_OLD_KEY", "Only a key of the old policy stops a recovery."),
-        ErrorType(TOO_EARLY, "TOO_EARLY", "The delay is not over."),
-        ErrorType(SECOND_PERSON, "SECOND_PERSON", "A second member of the board must confirm."),
-        ErrorType(ITSELF, "ITSELF", "No account is its own guardian."),
-    ),
+    errors=RecoveryError.types(),
 )

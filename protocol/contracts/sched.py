@@ -48,7 +48,8 @@ from protocol.params import (
 )
 from protocol.types import Address, ContractId, Hash32, Height, Seconds
 from protocol.vm.context import Context, Environment, QueryContext, fail
-from protocol.vm.contract import Contract, ErrorType, EventType, Method, Owner, Query, Role
+from protocol.vm.contract import Contract, EventType, Method, Owner, Query, Role
+from protocol.vm.errors import ContractError, Retry
 from protocol.vm.keys import KeyPart, data_key, uint_key
 from protocol.vm.kinds import (
     ADDRESS,
@@ -77,11 +78,31 @@ SCHEDULER: Final = "scheduler"
 WAITING: Final = 0
 QUARANTINED: Final = 1
 
-NO_JOB: Final = 301
-FULL_POWER: Final = 302
-DUE_TIME: Final = 303
-ONE_A_RUN: Final = 304
-NOT_QUARANTINED: Final = 305
+
+class SchedError(ContractError):
+    """Why a call of sched fails."""
+
+    # fmt: off
+    NO_JOB = (301, Retry.CHANGE,
+        ("The owner has no such job.", "List the jobs of the owner, then name one of them."),
+        ("这位所有者没有这项任务。", "请列出其任务后再指定。"))
+    FULL_POWER = (302, Retry.CHANGE,
+        ("A call of this job would act with the owner's full power.",
+         "Make a grant first and let every call of the job use it."),
+        ("这项任务中有调用会使用所有者的全部权限。", "请先建立授权，并让任务的每个调用使用它。"))
+    DUE_TIME = (303, Retry.CHANGE,
+        ("A job cannot be due at that time.",
+         "Choose a time after now and within ten years, and an end after it."),
+        ("任务不能定在这个时间。", "请选择现在之后、十年以内的时间，结束时间须更晚。"))
+    ONE_A_RUN = (304, Retry.CHANGE,
+        ("A run of a job has tried to schedule a second job.", "Schedule one job in each run."),
+        ("一次任务运行试图安排第二个任务。", "每次运行只安排一个任务。"))
+    NOT_QUARANTINED = (305, Retry.NEVER,
+        ("The job is not in quarantine, so there is nothing to retry.",
+         "Nothing: it runs by itself when it is due."),
+        ("这项定时任务没有因出错停用，不用重试。", "无需操作：到期会自动运行。"))
+    # fmt: on
+
 
 JobRow: TypeAlias = tuple[
     int, Address, int, bytes, int, tuple[int, int, int], int, int, int, bool, int, int, int, int
@@ -207,7 +228,7 @@ def schedule(
     run = ctx.environment.job
     if run is not None:
         if run.has_scheduled:
-            fail(ONE_A_RUN, "sched.one_a_run", 1, 2)
+            fail(SchedError.ONE_A_RUN, "sched.one_a_run", 1, 2)
         run.has_scheduled = True
     contract = ctx.contract
     raw, filled = codec.encode(program), codec.encode(parameters)
@@ -238,11 +259,11 @@ def _add(
     if not contract and any(
         isinstance(s, Call) and s.actor != NO_ACTOR and not s.grant for s in template.program
     ):
-        fail(FULL_POWER, "sched.calls_use_grants")
+        fail(SchedError.FULL_POWER, "sched.calls_use_grants")
     if not environment.time < due <= environment.time + JOB_AHEAD_SECONDS_MAX:
-        fail(DUE_TIME, "sched.due", JOB_AHEAD_SECONDS_MAX, due - environment.time)
+        fail(SchedError.DUE_TIME, "sched.due", JOB_AHEAD_SECONDS_MAX, due - environment.time)
     if ends and ends < due:
-        fail(DUE_TIME, "sched.ends", due, ends)
+        fail(SchedError.DUE_TIME, "sched.ends", due, ends)
     counter = COUNTER.get(view, COUNTER.prefix)
     number = 1 if counter is None else counter[1] + 1
     COUNTER.put(view, COUNTER.prefix, (SCHEMA, number))
@@ -278,7 +299,7 @@ def _retry(ctx: Context, owner: Address, number: int) -> Value:
     view, time = ctx.view, ctx.environment.time
     row = _find(view, owner, number)
     if row[11] != QUARANTINED:
-        fail(NOT_QUARANTINED, "sched.quarantined", QUARANTINED, row[11])
+        fail(SchedError.NOT_QUARANTINED, "sched.quarantined", QUARANTINED, row[11])
     JOBS.put(view, JOBS.key(number), (*row[:4], int(time), *row[5:11], WAITING, 0, row[13]))
     ctx.emit(RETRIED, number, row[1])
     return True
@@ -287,7 +308,7 @@ def _retry(ctx: Context, owner: Address, number: int) -> Value:
 def _find(view: View, owner: Address, number: int) -> JobRow:
     row = JOBS.get(view, JOBS.key(number))
     if row is None or row[1] != owner:
-        fail(NO_JOB, "sched.job", None, number)
+        fail(SchedError.NO_JOB, "sched.job", None, number)
     return row
 
 
@@ -493,11 +514,5 @@ CONTRACT: Final = Contract(
         ),
     ),
     events=(SCHEDULED, CANCELLED, RAN, FAILED, QUARANTINE, RETRIED),
-    errors=(
-        ErrorType(NO_JOB, "NO_JOB", "There is no such job of this owner."),
-        ErrorType(FULL_POWER, "FULL_POWER", "A call of a member's job must use a grant."),
-        ErrorType(DUE_TIME, "DUE_TIME", "A job is due after now and within ten years, and ends after that."),
-        ErrorType(ONE_A_RUN, "ONE_A_RUN", "A run of a job may schedule one job, not more."),
-        ErrorType(NOT_QUARANTINED, "NOT_QUARANTINED", "Only a quarantined job can be retried."),
-    ),
+    errors=SchedError.types(),
 )

@@ -33,6 +33,6 @@ class ContractError(IntEnum):
         return error
 
     @classmethod
-    def types(cls) -> tuple[ErrorType, ...]:
+    def types(cls, *, without: tuple[Self, ...] = ()) -> tuple[ErrorType, ...]:
         """Return the schemas, as `Contract` lists them; the code of each is the member itself."""
-        return tuple([ErrorType(error, error.name, error.en[0]) for error in cls])
+        return tuple([ErrorType(error, error.name, error.en[0]) for error in cls if error not in without])

@@ -13,9 +13,9 @@ from protocol.chain.validators import EngineKind
 from protocol.codec import Value, encode
 from protocol.contracts import sched
 from protocol.contracts.assets.records import AUDITOR
-from protocol.contracts.conduct import CONVICTIONS
 from protocol.contracts.ledger.accounts import CUSTODY, MEMBER_FREE
 from protocol.contracts.policies import compute_address
+from protocol.contracts.registry.conduct import CONVICTIONS
 from protocol.contracts.registry.epochs import compute_ready_digest
 from protocol.contracts.registry.records import COUNCIL
 from protocol.crypto import SecretKey, sha256, sign

@@ -14,10 +14,10 @@ from protocol.chain.validators import EpochRecord
 from protocol.codec import Value, encode
 from protocol.contracts import auth, sched
 from protocol.contracts.assets.records import AUDITOR
-from protocol.contracts.conduct import CONVICTIONS
 from protocol.contracts.ledger.accounts import CUSTODY
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.policies import list_keys, read_policy
+from protocol.contracts.registry.conduct import CONVICTIONS
 from protocol.contracts.registry.records import COUNCIL
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.crypto import sha256

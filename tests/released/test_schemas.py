@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.contracts import BUILTINS, LATER_VERSIONS
+from protocol.builtins import BUILTINS, LATER_VERSIONS
 from tests.released.schemas import describe
 
 HERE = Path(__file__).parent

@@ -29,8 +29,8 @@ AROUND = (
     Mutant(
         "epoch-two-changes-at-once",
         EPOCHS,
-        "    if pending is not None:\n        fail(CHANGE_PENDING",
-        "    if False:\n        fail(CHANGE_PENDING",
+        "    if pending is not None:\n        fail(RegistryError.CHANGE_PENDING",
+        "    if False:\n        fail(RegistryError.CHANGE_PENDING",
         T_REGISTRY + "test_one_change_at_a_time",
     ),
     Mutant(

@@ -25,6 +25,7 @@ from protocol.contracts.credit.api import get_table, limit
 from protocol.contracts.lending.applications import apply as apply_for
 from protocol.contracts.lending.applications import check_range
 from protocol.contracts.lending.decisions import decide, is_secured
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import Product, get_product
@@ -33,11 +34,9 @@ from protocol.contracts.lending.records import (
     APPROVED,
     BY_MEMBER,
     CLAIMS,
-    COMMITTEE,
     INSTALMENTS,
     LAPSED,
     LOANS,
-    NOT_ELIGIBLE,
     RATE_MAX_PPM,
     STATES,
     Instalment,
@@ -275,9 +274,12 @@ def _try(call: Call, view: View, height: Height, params: QuoteParams, product: P
         assert type(asked) is int, "it is the number of the loan"
         decide(ctx, asked)
     except CallFailed as failed:
-        if failed.code not in (NOT_ELIGIBLE, COMMITTEE):
+        if failed.code not in (LendingError.NOT_ELIGIBLE, LendingError.COMMITTEE):
             raise
-        outcome, reason = "refused" if failed.code == NOT_ELIGIBLE else "committee", failed.reason
+        outcome, reason = (
+            "refused" if failed.code == LendingError.NOT_ELIGIBLE else "committee",
+            failed.reason,
+        )
     bounds = (None, None) if reason is None else (_bound(reason.limit), _bound(reason.actual))
     rule = None if reason is None else reason.rule
     return DecisionForm(outcome, rule, *bounds, str(offer.amount), offer.score, rate)

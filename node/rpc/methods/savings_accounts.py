@@ -20,13 +20,13 @@ from node.rpc.methods.books import (
 from node.rpc.methods.param_types import AddressParam, At, Limit, Number, Params
 from node.rpc.service import Call
 from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.rates import find_fixed, get_rates
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     ADDRESS_OF,
     FIXED_RATES_VERSION,
     ID,
-    NO_ACCOUNT,
     SAVINGS,
     TERM,
     TERM_DEPOSIT,
@@ -158,7 +158,7 @@ def _locate(call: Call, params: SavingsStatementParams | SavingsExportParams) ->
     with call.state(height) as state:
         view = View(state)
         if ACCOUNTS.get(view, ACCOUNTS.key(params.account)) is None:
-            raise Rejected(NO_ACCOUNT, "savings.account")
+            raise Rejected(SavingsError.NO_ACCOUNT, "savings.account")
         product = get_product(view, get_savings(view, params.account).product)
     return {
         "address": call.name(ADDRESS_OF),

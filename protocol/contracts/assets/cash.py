@@ -4,16 +4,12 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
     ASSETS,
     CASH_REFS,
     CASHIERS,
-    DAILY_LIMIT,
-    FLOAT_LIMIT,
     ID,
-    REF_USED,
-    SECOND_CASHIER,
-    SUPPLY_CAP,
     AssetRow,
     CashierRow,
     get_asset,
@@ -87,7 +83,7 @@ def use_ref(view: View, cashier: Address, ref: bytes) -> None:
     """
     key = CASH_REFS.key(cashier, ref.ljust(16, b"\0"))
     if CASH_REFS.get(view, key) is not None:
-        fail(REF_USED, "assets.ref_used", None, ref)
+        fail(AssetsError.REF_USED, "assets.ref_used", None, ref)
     CASH_REFS.put(view, key, (SCHEMA,))
 
 
@@ -96,7 +92,7 @@ def _use_daily_limit(ctx: Context, cashier: Address, asset: int, row: CashierRow
     today = ctx.environment.day
     used = cashed_in if day == today else 0
     if used + amount > daily_limit:
-        fail(DAILY_LIMIT, "assets.daily_limit", daily_limit - used, amount)
+        fail(AssetsError.DAILY_LIMIT, "assets.daily_limit", daily_limit - used, amount)
     new = (schema, float_limit, daily_limit, four_eyes_limit, today, used + amount)
     CASHIERS.put(ctx.view, CASHIERS.key(cashier, asset), new)
 
@@ -108,7 +104,7 @@ def check_float(held: int, limit: int, amount: int) -> None:
         CallFailed: FLOAT_LIMIT.
     """
     if held + amount > limit:
-        fail(FLOAT_LIMIT, "assets.float_limit", max(0, limit - held), amount)
+        fail(AssetsError.FLOAT_LIMIT, "assets.float_limit", max(0, limit - held), amount)
 
 
 def compute_float(view: View, floating: bytes) -> int:
@@ -144,7 +140,7 @@ def confirm_cash(ctx: Context, number: int) -> Value:
     assert actor is not None, "the capability asks for an actor"
     if debit_class == CASHIER_FLOAT:
         if actor == debtor:
-            fail(SECOND_CASHIER, "assets.second_cashier", None, actor)
+            fail(AssetsError.SECOND_CASHIER, "assets.second_cashier", None, actor)
         get_cashier(view, actor, asset)
         _add_issued(view, asset, get_issuing(view, asset), amount)
         capture(ctx, number, None)
@@ -161,6 +157,6 @@ def confirm_cash(ctx: Context, number: int) -> Value:
 def _add_issued(view: View, asset: int, row: AssetRow, amount: int) -> None:
     schema, symbol, name, decimals, kind, cap, status, issued = row
     if issued + amount > cap:
-        fail(SUPPLY_CAP, "assets.cap", cap - issued, amount)
+        fail(AssetsError.SUPPLY_CAP, "assets.cap", cap - issued, amount)
     new = (schema, symbol, name, decimals, kind, cap, status, issued + amount)
     ASSETS.put(view, ASSETS.key(asset), new)

@@ -4,10 +4,10 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.assets import cash, custody, escrow, freezes, issue, payments
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
     ACTIVE,
     ASSET_FIELDS,
-    ASSET_PAUSED,
     ASSETS,
     AUDITOR,
     CASH_REF,
@@ -17,28 +17,13 @@ from protocol.contracts.assets.records import (
     COUNTER,
     CUSTODIANS,
     CUSTODIANS_MAX,
-    DAILY_LIMIT,
     ESCROWS,
-    FLOAT_LIMIT,
     FROZEN,
     ID,
     MEMO,
-    MINTING_PAUSED,
-    NO_ATTESTATION,
-    NO_CUSTODIAN,
-    NO_ESCROW,
-    NOT_FROZEN,
-    NOT_NEWER,
-    NOT_PARTY,
     PAUSED,
     PAYMENT,
-    REF_USED,
-    SECOND_CASHIER,
-    SUPPLY_CAP,
     SYMBOL,
-    SYMBOL_FORM,
-    SYMBOL_TAKEN,
-    TERMS,
     find_asset,
 )
 from protocol.contracts.ledger.accounts import (
@@ -53,7 +38,7 @@ from protocol.contracts.ledger.contract import STATEMENT_ROW, query_statement
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX, PAUSE_EXIT_SECONDS_MAX, QUERY_ITEMS_MAX, UINT32_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext
-from protocol.vm.contract import GOV, Contract, ErrorType, Method, Owner, Query, Role, Signed, System
+from protocol.vm.contract import GOV, Contract, Method, Owner, Query, Role, Signed, System
 from protocol.vm.kinds import (
     ADDRESS,
     AMOUNT,
@@ -481,24 +466,5 @@ CONTRACT: Final = Contract(
         escrow.ENDED,
         freezes.FROZE,
     ),
-    errors=(
-        ErrorType(SYMBOL_TAKEN, "SYMBOL_TAKEN", "Another asset has this symbol."),
-        ErrorType(SYMBOL_FORM, "SYMBOL_FORM", "A symbol is 1 to 12 characters of A-Z and 0-9."),
-        ErrorType(SUPPLY_CAP, "SUPPLY_CAP", "More than the cap would be issued."),
-        ErrorType(REF_USED, "REF_USED", "The cashier has used this reference."),
-        ErrorType(FLOAT_LIMIT, "FLOAT_LIMIT", "The cashier would hold more cash than allowed."),
-        ErrorType(DAILY_LIMIT, "DAILY_LIMIT", "The cashier would take more cash in a day than allowed."),
-        ErrorType(ASSET_PAUSED, "ASSET_PAUSED", "The asset is paused."),
-        ErrorType(SECOND_CASHIER, "SECOND_CASHIER", "A second cashier must confirm, not the first."),
-        ErrorType(MINTING_PAUSED, "MINTING_PAUSED", "A custodian keeps too little; nothing is issued."),
-        ErrorType(NO_CUSTODIAN, "NO_CUSTODIAN", "This account keeps nothing of the asset for the co-op."),
-        ErrorType(
-            NO_ATTESTATION, "NO_ATTESTATION", "There is no such attestation that waits for an auditor."
-        ),
-        ErrorType(NOT_NEWER, "NOT_NEWER", "A statement is newer than the last one and not of the future."),
-        ErrorType(NO_ESCROW, "NO_ESCROW", "There is no such escrow."),
-        ErrorType(NOT_PARTY, "NOT_PARTY", "This account has no say in it."),
-        ErrorType(NOT_FROZEN, "NOT_FROZEN", "No order has frozen this balance."),
-        ErrorType(TERMS, "TERMS", "The terms are outside of what is allowed."),
-    ),
+    errors=AssetsError.types(),
 )

@@ -10,16 +10,13 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.assets.cash import check_float, compute_float, use_ref
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
     ACTIVE,
     CUSTODIANS,
     CUSTODIANS_MAX,
     ID,
     MINT_PAUSED,
-    NO_ATTESTATION,
-    NO_CUSTODIAN,
-    NOT_NEWER,
-    NOT_PARTY,
     CustodianRow,
     get_asset,
     get_cashier,
@@ -118,7 +115,7 @@ def attest(ctx: Context, custodian: Address, asset: int, amount: int, statement:
     view, now = ctx.view, ctx.environment.time
     row = _get_custodian(view, custodian, asset)
     if not row[4] < as_of <= now:
-        fail(NOT_NEWER, "assets.as_of", now if as_of > now else row[4] + 1, as_of)
+        fail(AssetsError.NOT_NEWER, "assets.as_of", now if as_of > now else row[4] + 1, as_of)
     books = compute_books(view, custodian, asset)
     is_short = amount < books - row[1]
     new = (SCHEMA, row[1], amount, statement, as_of, is_short or row[5], False)
@@ -143,9 +140,9 @@ def confirm_attestation(
     view = ctx.view
     row = _get_custodian(view, custodian, asset)
     if auditor == custodian:
-        fail(NOT_PARTY, "assets.auditor", None, auditor)
+        fail(AssetsError.NOT_PARTY, "assets.auditor", None, auditor)
     if not row[4] or row[6] or statement != row[3]:
-        fail(NO_ATTESTATION, "assets.attestation", row[3], statement)
+        fail(AssetsError.NO_ATTESTATION, "assets.attestation", row[3], statement)
     books = compute_books(view, custodian, asset)
     is_short = row[2] < books - row[1]
     CUSTODIANS.put(view, CUSTODIANS.key(asset, custodian), (*row[:5], is_short, True))
@@ -169,5 +166,5 @@ def compute_books(view: View, custodian: Address, asset: int) -> int:
 def _get_custodian(view: View, custodian: Address, asset: int) -> CustodianRow:
     row = CUSTODIANS.get(view, CUSTODIANS.key(asset, custodian))
     if row is None:
-        fail(NO_CUSTODIAN, "assets.custodian", asset, custodian)
+        fail(AssetsError.NO_CUSTODIAN, "assets.custodian", asset, custodian)
     return row

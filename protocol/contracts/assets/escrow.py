@@ -7,16 +7,9 @@ it back by itself. The agreement stays off the chain, which keeps its hash.
 from typing import Final
 
 from protocol.codec import Value
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.payments import find_claim
-from protocol.contracts.assets.records import (
-    ESCROWS,
-    ID,
-    NO_ESCROW,
-    NOT_PARTY,
-    TERMS,
-    EscrowRow,
-    get_moving,
-)
+from protocol.contracts.assets.records import ESCROWS, ID, EscrowRow, get_moving
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.contracts.ledger.holds import capture, hold, release
 from protocol.types import Address
@@ -62,7 +55,7 @@ def open_escrow(
 ) -> Value:
     """Set an amount aside for a payee; returns the hold."""
     if len({payer, payee, arbiter}) != 3:
-        fail(TERMS, "assets.three_parties", 3, len({payer, payee, arbiter}))
+        fail(AssetsError.TERMS, "assets.three_parties", 3, len({payer, payee, arbiter}))
     get_moving(ctx.view, asset)
     claim = find_claim(ctx, payee, asset)
     number = hold(ctx, account_key(payer, MEMBER_FREE, asset), claim, amount, deadline, CODE_ESCROW)
@@ -75,7 +68,7 @@ def release_escrow(ctx: Context, account: Address, number: int) -> Value:
     """Pay what was set aside, as the payer or the arbiter; returns the amount."""
     row = _find(ctx, number)
     if account not in (row[1], row[3]):
-        fail(NOT_PARTY, "assets.escrow_release", None, account)
+        fail(AssetsError.NOT_PARTY, "assets.escrow_release", None, account)
     amount = capture(ctx, number, None)
     ctx.emit(ENDED, number, True, account)
     return amount
@@ -85,11 +78,11 @@ def refund_escrow(ctx: Context, account: Address, number: int) -> Value:
     """Give back what was set aside, as the payee or the arbiter; returns the amount."""
     row = _find(ctx, number)
     if account not in (row[2], row[3]):
-        fail(NOT_PARTY, "assets.escrow_refund", None, account)
+        fail(AssetsError.NOT_PARTY, "assets.escrow_refund", None, account)
     amount = release(ctx, number)
     ctx.emit(ENDED, number, False, account)
     return amount
 
 
 def _find(ctx: Context, number: int) -> EscrowRow:
-    return ESCROWS.need(ctx.view, ESCROWS.key(number), NO_ESCROW, "assets.escrow", number)
+    return ESCROWS.need(ctx.view, ESCROWS.key(number), AssetsError.NO_ESCROW, "assets.escrow", number)

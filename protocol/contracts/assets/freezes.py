@@ -9,14 +9,8 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts import sched
-from protocol.contracts.assets.records import (
-    FREEZE_SECONDS_MAX,
-    FROZEN,
-    ID,
-    NOT_FROZEN,
-    TERMS,
-    get_asset,
-)
+from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.records import FREEZE_SECONDS_MAX, FROZEN, ID, get_asset
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     FROZEN_BY_ORDER,
@@ -57,11 +51,11 @@ def freeze(ctx: Context, account: Address, asset: int, document: bytes, until: i
     by_members = ctx.environment.system == "gov"
     most = now + (JOB_AHEAD_SECONDS_MAX if by_members else FREEZE_SECONDS_MAX)
     if not now < until <= most:
-        fail(TERMS, "assets.freeze_until", most, until)
+        fail(AssetsError.TERMS, "assets.freeze_until", most, until)
     key = FROZEN.key(account, asset)
     old = FROZEN.get(view, key)
     if old is not None and not by_members and now < old[2] + FREEZE_SECONDS_MAX:
-        fail(TERMS, "assets.freeze_again", old[2] + FREEZE_SECONDS_MAX, now)
+        fail(AssetsError.TERMS, "assets.freeze_again", old[2] + FREEZE_SECONDS_MAX, now)
     FROZEN.put(view, key, (SCHEMA, document, until))
     _flag(view, account, asset, True)
     program = ((), ((ID, LIFT_METHOD, 0, (account, asset)),))
@@ -73,7 +67,7 @@ def freeze(ctx: Context, account: Address, asset: int, document: bytes, until: i
 def lift(ctx: Context, account: Address, asset: int) -> Value:
     """Free what an order froze; by the chain itself when its time has come. Returns whether it is free."""
     view = ctx.view
-    row = FROZEN.need(view, FROZEN.key(account, asset), NOT_FROZEN, "assets.frozen", account)
+    row = FROZEN.need(view, FROZEN.key(account, asset), AssetsError.NOT_FROZEN, "assets.frozen", account)
     if ctx.environment.system != "gov" and ctx.environment.time < row[2]:
         return False  # another order came after the one that ends now
     _flag(view, account, asset, False)

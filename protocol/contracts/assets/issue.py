@@ -4,6 +4,7 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
     ACTIVE,
     ASSETS,
@@ -11,8 +12,6 @@ from protocol.contracts.assets.records import (
     COUNTER,
     ID,
     SYMBOL,
-    SYMBOL_FORM,
-    SYMBOL_TAKEN,
     find_asset,
     get_asset,
     put_status,
@@ -36,9 +35,9 @@ def create(ctx: Context, symbol: str, name: str, decimals: int, kind: int, cap: 
     """Create an asset; returns its number."""
     view = ctx.view
     if not symbol or not all("A" <= c <= "Z" or "0" <= c <= "9" for c in symbol):
-        fail(SYMBOL_FORM, "assets.symbol_form", None, symbol)
+        fail(AssetsError.SYMBOL_FORM, "assets.symbol_form", None, symbol)
     if find_asset(view, symbol) is not None:
-        fail(SYMBOL_TAKEN, "assets.symbol_taken", None, symbol)
+        fail(AssetsError.SYMBOL_TAKEN, "assets.symbol_taken", None, symbol)
     counter = COUNTER.get(view, COUNTER.prefix)
     asset = 1 if counter is None else counter[1] + 1
     COUNTER.put(view, COUNTER.prefix, (SCHEMA, asset))

@@ -5,6 +5,7 @@ Knows no movement.
 
 from typing import Final, TypeAlias
 
+from protocol.contracts.assets.errors import AssetsError
 from protocol.errors import Code
 from protocol.params import ASSET_DECIMALS_MAX, MEMO_BYTES_MAX, SYMBOL_CHARS_MAX
 from protocol.types import Address, ContractId
@@ -43,22 +44,6 @@ PAUSED: Final = 2
 MINT_PAUSED: Final = 3
 """Custody is short: nothing comes in; everything else goes on."""
 
-SYMBOL_TAKEN: Final = 1601
-SYMBOL_FORM: Final = 1602
-SUPPLY_CAP: Final = 1603
-REF_USED: Final = 1604
-FLOAT_LIMIT: Final = 1605
-DAILY_LIMIT: Final = 1606
-ASSET_PAUSED: Final = 1607
-SECOND_CASHIER: Final = 1608
-MINTING_PAUSED: Final = 1609
-NO_CUSTODIAN: Final = 1610
-NO_ATTESTATION: Final = 1611
-NOT_NEWER: Final = 1612
-NO_ESCROW: Final = 1613
-NOT_PARTY: Final = 1614
-NOT_FROZEN: Final = 1615
-TERMS: Final = 1616
 
 AUDITOR: Final = "auditor"
 
@@ -192,7 +177,7 @@ def get_moving(view: View, asset: int) -> AssetRow:
     """
     row = get_asset(view, asset)
     if row[6] == PAUSED:
-        fail(ASSET_PAUSED, "assets.paused", None, asset)
+        fail(AssetsError.ASSET_PAUSED, "assets.paused", None, asset)
     return row
 
 
@@ -204,7 +189,7 @@ def get_issuing(view: View, asset: int) -> AssetRow:
     """
     row = get_moving(view, asset)
     if row[6] == MINT_PAUSED:
-        fail(MINTING_PAUSED, "assets.custody_short", None, asset)
+        fail(AssetsError.MINTING_PAUSED, "assets.custody_short", None, asset)
     return row
 
 

@@ -6,6 +6,7 @@ full (or was charged off), `note_guarantee` as a loan ends or is 90 days late. `
 
 from dataclasses import dataclass
 
+from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.credit.parts import (
     Facts,
     Mark,
@@ -28,7 +29,6 @@ from protocol.contracts.credit.records import (
     STOOD,
     TABLE,
     TERM_DAYS_MIN,
-    TOO_MANY,
     Band,
     pack_weight,
     read_weight,
@@ -86,7 +86,7 @@ def note_loan(
     if LOANS.get(ctx.view, key) is None:
         count = sum([1 for _ in LOANS.scan(ctx.view, member)])
         if count >= LOANS_MAX:
-            fail(TOO_MANY, "credit.loans", LOANS_MAX, count + 1)
+            fail(CreditError.TOO_MANY, "credit.loans", LOANS_MAX, count + 1)
     LOANS.put(ctx.view, key, (SCHEMA, asset, lent, owed, overdue, due_day, term_days))
 
 

@@ -5,9 +5,9 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts.credit import methods
 from protocol.contracts.credit.api import collect_facts, compute_for, get_table
+from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.credit.parts import compute_limit, compute_parts, count_facts, find_band
 from protocol.contracts.credit.records import (
-    ANSWERED,
     ASSESSOR,
     ATTESTED,
     COUNTER,
@@ -19,8 +19,6 @@ from protocol.contracts.credit.records import (
     KIND,
     LOANS,
     MARKS,
-    NO_DISPUTE,
-    OWN_CASE,
     PART,
     PART_DOC,
     PART_POINTS,
@@ -30,15 +28,13 @@ from protocol.contracts.credit.records import (
     STOOD,
     TABLE,
     TABLE_FIELDS,
-    TERMS,
-    TOO_MANY,
 )
 from protocol.contracts.members.records import MEMBER
 from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.savings.records import sum_savings
 from protocol.params import AMOUNT_MAX
 from protocol.vm.context import QueryContext
-from protocol.vm.contract import Contract, ErrorType, Method, Owner, Query, Role
+from protocol.vm.contract import Contract, Method, Owner, Query, Role
 from protocol.vm.kinds import (
     ADDRESS,
     AMOUNT,
@@ -203,11 +199,5 @@ CONTRACT: Final = Contract(
         ),
     ),
     events=(methods.SEEN, methods.DISPUTED, methods.SETTLED),
-    errors=(
-        ErrorType(NO_DISPUTE, "NO_DISPUTE", "There is no such dispute."),
-        ErrorType(ANSWERED, "ANSWERED", "The dispute was answered already."),
-        ErrorType(TOO_MANY, "TOO_MANY", "There are as many already as a limit allows."),
-        ErrorType(OWN_CASE, "OWN_CASE", "Nobody attests or answers in a case of his own."),
-        ErrorType(TERMS, "TERMS", "The terms contradict themselves or go beyond a limit."),
-    ),
+    errors=CreditError.types(),
 )

@@ -3,8 +3,8 @@
 from typing import Final
 
 from protocol.codec import Value
+from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.credit.records import (
-    ANSWERED,
     ASSESSOR,
     ATTESTED,
     COUNTER,
@@ -14,8 +14,6 @@ from protocol.contracts.credit.records import (
     DISPUTES_OPEN_MAX,
     ID,
     KIND,
-    NO_DISPUTE,
-    OWN_CASE,
     PART,
     PART_DOC,
     PART_POINTS,
@@ -23,8 +21,6 @@ from protocol.contracts.credit.records import (
     RELIEF,
     RELIEF_DAYS_MAX,
     TABLE,
-    TERMS,
-    TOO_MANY,
     Band,
 )
 from protocol.contracts.members.records import MEMBER, get_by_account, get_member
@@ -61,7 +57,7 @@ def set_table(ctx: Context, asset: int, bands: tuple[Band, ...], starter: int) -
     """Set what a score is worth in an asset, from the next application on."""
     floors = [band[0] for band in bands]
     if floors[0] != 0 or floors != sorted(set(floors)):
-        fail(TERMS, "credit.bands", 0, floors[0])
+        fail(CreditError.TERMS, "credit.bands", 0, floors[0])
     TABLE.put(ctx.view, TABLE.key(asset), (SCHEMA, bands, starter))
     return True
 
@@ -85,7 +81,7 @@ def dispute(ctx: Context, owner: Address, part: int, document: bytes) -> Value:
     row = DISPUTES_OPEN.get(view, DISPUTES_OPEN.key(member))
     count = 0 if row is None else row[1]
     if count >= DISPUTES_OPEN_MAX:
-        fail(TOO_MANY, "credit.disputes", DISPUTES_OPEN_MAX, count + 1)
+        fail(CreditError.TOO_MANY, "credit.disputes", DISPUTES_OPEN_MAX, count + 1)
     counter = COUNTER.get(view, COUNTER.key())
     number = 1 if counter is None else counter[1] + 1
     COUNTER.put(view, COUNTER.key(), (SCHEMA, number))
@@ -101,15 +97,15 @@ def answer(ctx: Context, number: int, document: bytes, relief: int, days: int) -
     Rules: 1. once. 2. not in one's own case. 3. relief never lifts a part above its most.
     """
     view = ctx.view
-    row = DISPUTES.need(view, DISPUTES.key(number), NO_DISPUTE, "credit.dispute", number)
+    row = DISPUTES.need(view, DISPUTES.key(number), CreditError.NO_DISPUTE, "credit.dispute", number)
     _, member, part, reason, before, _ = row
     if before:
-        fail(ANSWERED, "credit.answer", None, number)
+        fail(CreditError.ANSWERED, "credit.answer", None, number)
     _check_other(ctx, member)
     if relief > PART_POINTS[part - 1]:
-        fail(TERMS, "credit.relief", PART_POINTS[part - 1], relief)
+        fail(CreditError.TERMS, "credit.relief", PART_POINTS[part - 1], relief)
     if not 0 < days <= RELIEF_DAYS_MAX:
-        fail(TERMS, "credit.relief_days", RELIEF_DAYS_MAX, days)
+        fail(CreditError.TERMS, "credit.relief_days", RELIEF_DAYS_MAX, days)
     DISPUTES.put(view, DISPUTES.key(number), (SCHEMA, member, part, reason, document, relief))
     if relief:
         RELIEF.put(view, RELIEF.key(member, part), (SCHEMA, relief, ctx.environment.day + days))
@@ -124,5 +120,5 @@ def _check_other(ctx: Context, member: int) -> Address:
     actor = ctx.actor
     assert actor is not None, "somebody holds the role"
     if get_member(ctx.view, member).account == actor:
-        fail(OWN_CASE, "credit.own_case", ASSESSOR, actor)
+        fail(CreditError.OWN_CASE, "credit.own_case", ASSESSOR, actor)
     return actor

@@ -15,11 +15,6 @@ from protocol.vm.tables import Table
 ID: Final = ContractId(32)
 ASSESSOR: Final = "assessor"
 
-NO_DISPUTE: Final = 3201
-ANSWERED: Final = 3202
-TOO_MANY: Final = 3203
-OWN_CASE: Final = 3204
-TERMS: Final = 3205
 
 PUNCTUALITY: Final = 1
 REGULARITY: Final = 2

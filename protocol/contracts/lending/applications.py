@@ -12,6 +12,7 @@ from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.book import empty_state
 from protocol.contracts.lending.daily_job import wake
 from protocol.contracts.lending.decisions import check_decision, check_eligible, price
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import end_application, is_lapsed
 from protocol.contracts.lending.notify import tell
 from protocol.contracts.lending.posting import begin_book, count_loan, post_change
@@ -28,14 +29,7 @@ from protocol.contracts.lending.records import (
     LOAN,
     LOANS,
     LOANS_OPEN_MAX,
-    NO_FUNDS,
-    NO_LOAN,
-    NO_PRODUCT,
-    NOT_ELIGIBLE,
     OFFER_DAYS,
-    STATUS,
-    TERMS,
-    TERMS_CHANGED,
     WITHDRAWN,
     Instalment,
     Loan,
@@ -87,7 +81,7 @@ def apply(
     view, today = ctx.view, ctx.environment.day
     found = find_product(view, number)
     if found is None or not found[1]:
-        fail(NO_PRODUCT, "lending.open_product", None, number)
+        fail(LendingError.NO_PRODUCT, "lending.open_product", None, number)
     product = found[0]
     check_range(product, principal, rows)
     member, record = get_by_account(view, owner)
@@ -98,7 +92,7 @@ def apply(
     loan = price(ctx, product, loan)
     check_eligible(ctx, 0, product, loan, record)
     if sum([1 for _ in LOANS.scan_index(view, BY_MEMBER, member)]) >= LOANS_OPEN_MAX:
-        fail(NOT_ELIGIBLE, "lending.open", LOANS_OPEN_MAX, LOANS_OPEN_MAX + 1)
+        fail(LendingError.NOT_ELIGIBLE, "lending.open", LOANS_OPEN_MAX, LOANS_OPEN_MAX + 1)
     _, products, loans = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
     COUNTER.put(view, COUNTER.key(), (SCHEMA, products, loans + 1))
     put_loan(view, loans + 1, loan)
@@ -118,7 +112,7 @@ def check_range(product: Product, principal: int, rows: int) -> None:
         ("lending.rows", product.rows_min, rows, product.rows_max),
     ):
         if not least <= actual <= most:
-            fail(TERMS, rule, most if actual > most else least, actual)
+            fail(LendingError.TERMS, rule, most if actual > most else least, actual)
 
 
 def get_own(ctx: Context, owner: Address, number: int, *status: int) -> Loan:
@@ -129,7 +123,7 @@ def get_own(ctx: Context, owner: Address, number: int, *status: int) -> Loan:
     """
     loan = get_loan(ctx.view, number, *status)
     if get_member(ctx.view, loan.member).account != owner:
-        fail(NO_LOAN, "lending.loan_of_member", None, number)
+        fail(LendingError.NO_LOAN, "lending.loan_of_member", None, number)
     return loan
 
 
@@ -155,12 +149,12 @@ def accept(ctx: Context, owner: Address, number: int, terms_hash: bytes, annual_
     loan = get_own(ctx, owner, number, APPROVED)
     product = get_terms(view, loan)
     if is_lapsed(loan, today):
-        fail(STATUS, "lending.offer_days", OFFER_DAYS, today - loan.decided)
+        fail(LendingError.STATUS, "lending.offer_days", OFFER_DAYS, today - loan.decided)
     found = check_eligible(ctx, number, product, loan, get_member(view, loan.member))
     check_decision(ctx, number, product, loan, found)
     rows = pay_rows(ctx, product, loan.principal, loan.rows, today)
     if compute_terms_hash(number, product, loan.principal, today, rows) != terms_hash:
-        fail(TERMS_CHANGED, "lending.terms_hash", None, terms_hash)
+        fail(LendingError.TERMS_CHANGED, "lending.terms_hash", None, terms_hash)
     check_rate(view, product, loan.principal, rows, annual_ppm)
     _check_funds(ctx, product, loan.principal)
     interest = check_amount(sum([row.interest for row in rows]))
@@ -174,10 +168,10 @@ def accept(ctx: Context, owner: Address, number: int, terms_hash: bytes, annual_
 
 def _check_funds(ctx: Context, product: Product, amount: int) -> None:
     if any(True for _ in savings.EXITS.scan(ctx.view, product.asset)):
-        fail(NO_FUNDS, "lending.exit_queue", 0, 1)
+        fail(LendingError.NO_FUNDS, "lending.exit_queue", 0, 1)
     budget = compute_budget(ctx.view, product.asset, product.reserve_bp)
     if amount > budget:
-        fail(NO_FUNDS, "lending.liquid", budget, amount)
+        fail(LendingError.NO_FUNDS, "lending.liquid", budget, amount)
 
 
 def _disburse(

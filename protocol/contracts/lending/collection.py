@@ -15,6 +15,7 @@ from protocol.codec import Value
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.notify import count_term
 from protocol.contracts.lending.posting import add_event, count_loan, load_book, post_change, save_book
 from protocol.contracts.lending.product_records import Product, clearing_key, get_product, ledger_key
@@ -27,7 +28,6 @@ from protocol.contracts.lending.records import (
     DAY_NEVER,
     ID,
     LOAN,
-    NOTHING,
     RECOVERED,
     RECOVERIES,
     TAKEN,
@@ -126,7 +126,7 @@ def call_in(ctx: Context, number: int) -> Value:
     """
     loan = get_loan(ctx.view, number, ACTIVE)
     if not security.is_short(ctx, number):
-        fail(NOTHING, "lending.margin", None, number)
+        fail(LendingError.NOTHING, "lending.margin", None, number)
     due = _call_in(ctx, number, loan)
     security.auction(ctx, number, due)
     ctx.emit(CALLED_IN, number, loan.member, due)
@@ -238,7 +238,7 @@ def collect(ctx: Context, number: int) -> Value:
     open_account(ctx.view, target)
     amount = security.collect(ctx, number, target)
     if not amount:
-        fail(NOTHING, "lending.proceeds", 1, 0)
+        fail(LendingError.NOTHING, "lending.proceeds", 1, 0)
     if loan.status == ACTIVE:
         _take(ctx, number, COLLATERAL, amount)
         return amount

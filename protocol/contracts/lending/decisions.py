@@ -14,6 +14,7 @@ from protocol.contracts import auth
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.books import compute_equity, list_balances
 from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import DECIDED, end_application
 from protocol.contracts.lending.product_records import BY_VOTE, INSIDERS_BY_VOTE, Product, get_product
 from protocol.contracts.lending.records import (
@@ -21,10 +22,8 @@ from protocol.contracts.lending.records import (
     APPROVALS,
     APPROVED,
     BY_MEMBER,
-    COMMITTEE,
     DECISIONS,
     LOANS,
-    NOT_ELIGIBLE,
     RATE_MAX_PPM,
     REJECTED,
     Loan,
@@ -93,11 +92,11 @@ def check_eligible(ctx: Context, number: int, product: Product, loan: Loan, reco
         CallFailed: NOT_ELIGIBLE.
     """
     if record.status != ACTIVE_MEMBER:
-        fail(NOT_ELIGIBLE, "lending.standing", ACTIVE_MEMBER, record.status)
+        fail(LendingError.NOT_ELIGIBLE, "lending.standing", ACTIVE_MEMBER, record.status)
     findings = find_facts(ctx, number, product, loan, record)
     refusal = find_refusal(product, findings)
     if refusal is not None:
-        fail(NOT_ELIGIBLE, refusal.rule, refusal.limit, refusal.actual)
+        fail(LendingError.NOT_ELIGIBLE, refusal.rule, refusal.limit, refusal.actual)
     return findings
 
 
@@ -231,7 +230,7 @@ def decide(ctx: Context, number: int) -> Value:
     found = check_eligible(ctx, number, product, loan, get_member(ctx.view, loan.member))
     referral = find_referral(product, loan.principal, found)
     if referral is not None:
-        fail(COMMITTEE, referral.rule, referral.limit, referral.actual)
+        fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
     return _approve(ctx, number, loan, found, True)
 
 
@@ -255,7 +254,7 @@ def approve(ctx: Context, number: int) -> Value:
         return _approve(ctx, number, loan, found, False)
     key = APPROVALS.key(number, actor)
     if APPROVALS.get(ctx.view, key) is not None:
-        fail(COMMITTEE, "lending.approved_already", 1, 2)
+        fail(LendingError.COMMITTEE, "lending.approved_already", 1, 2)
     APPROVALS.put(ctx.view, key, (SCHEMA, ctx.environment.day))
     loan = replace(loan, approvals=loan.approvals + 1)
     if loan.approvals >= product.approvals:
@@ -279,7 +278,7 @@ def _get_decider(ctx: Context, product: Product, record: Member) -> Address | No
     """
     actor = get_committee_actor(ctx, product, record)
     if is_for_members(ctx.view, product, record) and actor is not None:
-        fail(COMMITTEE, "lending.decided_by", product.decided_by, actor)
+        fail(LendingError.COMMITTEE, "lending.decided_by", product.decided_by, actor)
     return actor
 
 
@@ -302,7 +301,7 @@ def get_committee_actor(ctx: Context, product: Product, record: Member) -> Addre
         return None
     is_of_it = auth.has_role(ctx.view, actor, product.committee, ctx.environment.waited)
     if not is_of_it or actor == record.account:
-        fail(COMMITTEE, "lending.committee", product.committee, actor)
+        fail(LendingError.COMMITTEE, "lending.committee", product.committee, actor)
     return actor
 
 
@@ -334,11 +333,11 @@ def check_decision(ctx: Context, number: int, product: Product, loan: Loan, foun
     if is_automatic:
         referral = find_referral(product, loan.principal, found)
         if referral is not None:
-            fail(COMMITTEE, referral.rule, referral.limit, referral.actual)
+            fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
         return
     for rule, least, actual in (
         ("lending.cover_seen", seen.cover, found.cover),
         ("lending.guarantors_seen", seen.guarantors, found.guarantors),
     ):
         if actual < least:
-            fail(NOT_ELIGIBLE, rule, least, actual)
+            fail(LendingError.NOT_ELIGIBLE, rule, least, actual)

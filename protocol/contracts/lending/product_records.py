@@ -8,15 +8,8 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from protocol.contracts.ledger.accounts import account_key
-from protocol.contracts.lending.records import (
-    ADDRESS_OF,
-    ADVANCES,
-    ID,
-    LOANS_OPEN_MAX,
-    NO_PRODUCT,
-    RATE,
-    Loan,
-)
+from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import ADDRESS_OF, ADVANCES, ID, LOANS_OPEN_MAX, RATE, Loan
 from protocol.contracts.security.records import GUARANTEES_MAX, KINDS_MAX
 from protocol.contracts.treasury.records import FUND
 from protocol.elections.decision import WHOLE_BP
@@ -209,7 +202,7 @@ def get_product(view: View, number: int) -> Product:
     """
     found = find_product(view, number)
     if found is None:
-        fail(NO_PRODUCT, "lending.product", None, number)
+        fail(LendingError.NO_PRODUCT, "lending.product", None, number)
     return found[0]
 
 

@@ -7,9 +7,10 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.lending.book import NOTICE_DAYS
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import open_books
 from protocol.contracts.lending.product_records import BY_VOTE, Product, get_product, list_bands, put_product
-from protocol.contracts.lending.records import COUNTER, ID, PRODUCT, TERMS
+from protocol.contracts.lending.records import COUNTER, ID, PRODUCT
 from protocol.contracts.lending.terms import compute_fee
 from protocol.contracts.treasury.records import get_fund
 from protocol.elections.decision import WHOLE_BP
@@ -57,25 +58,25 @@ def _check_product(view: View, product: Product) -> None:
     )
     for rule, limit, actual in rules:
         if actual > limit:
-            fail(TERMS, rule, limit, actual)
+            fail(LendingError.TERMS, rule, limit, actual)
     # What is paid early has no meaning for interest that does not follow what is owed.
     if product.method == Method.FLAT and product.early_rule != FutureRule.NEXT:
-        fail(TERMS, "lending.early_rule", FutureRule.NEXT, product.early_rule)
+        fail(LendingError.TERMS, "lending.early_rule", FutureRule.NEXT, product.early_rule)
     if product.method == Method.FLAT and product.is_daily:
-        fail(TERMS, "lending.is_daily", False, True)
+        fail(LendingError.TERMS, "lending.is_daily", False, True)
     if product.method == Method.CUSTOM:
         rows = len(product.custom_bp)
         for limit, actual in ((rows, product.rows_min), (rows, product.rows_max)):
             if limit != actual:
-                fail(TERMS, "lending.custom_rows", limit, actual)
+                fail(LendingError.TERMS, "lending.custom_rows", limit, actual)
     if sum(product.custom_bp) != (WHOLE_BP if product.method == Method.CUSTOM else 0):
-        fail(TERMS, "lending.custom_bp", WHOLE_BP, sum(product.custom_bp))
+        fail(LendingError.TERMS, "lending.custom_bp", WHOLE_BP, sum(product.custom_bp))
     if not product.committee and product.decided_by != BY_VOTE:
-        fail(TERMS, "lending.decided_by", BY_VOTE, product.decided_by)
+        fail(LendingError.TERMS, "lending.decided_by", BY_VOTE, product.decided_by)
     if product.fund:
         fund = get_fund(view, product.fund)
         if fund[3] != product.asset:
-            fail(TERMS, "lending.fund_asset", product.asset, fund[3])
+            fail(LendingError.TERMS, "lending.fund_asset", product.asset, fund[3])
     check_order(product.order)
     check_table(list_bands(product))
 

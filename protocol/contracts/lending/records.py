@@ -7,6 +7,7 @@ reaches the ledger is `posting.py`.
 from dataclasses import dataclass
 from typing import Final, TypeAlias
 
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.members.records import MEMBER
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.finance.day_count import RATE_UNIT
@@ -51,21 +52,8 @@ PENALTY_INCOME: Final = 4030
 RECOVERIES: Final = 4040
 PROVISIONS: Final = 5030
 
-NO_PRODUCT: Final = 3101
-NO_LOAN: Final = 3102
-TERMS: Final = 3103
-NOT_ELIGIBLE: Final = 3104
-STATUS: Final = 3105
-TERMS_CHANGED: Final = 3106
-NO_FUNDS: Final = 3107
-COMMITTEE: Final = 3108
 LOAN_OFFICER: Final = "loan_officer"
 
-NO_EVENT: Final = 3109
-NOT_REVERSIBLE: Final = 3110
-NOTHING: Final = 3111
-TOO_MUCH: Final = 3112
-VALUE_DAY: Final = 3113
 
 APPLIED: Final = 1
 APPROVED: Final = 2
@@ -496,10 +484,10 @@ def get_loan(view: View, number: int, *status: int) -> Loan:
     Raises:
         CallFailed: NO_LOAN, STATUS.
     """
-    row = LOANS.need(view, LOANS.key(number), NO_LOAN, "lending.loan", number)
+    row = LOANS.need(view, LOANS.key(number), LendingError.NO_LOAN, "lending.loan", number)
     loan = read_record(Loan, row)
     if status and loan.status not in status:
-        fail(STATUS, "lending.status", status[0], loan.status)
+        fail(LendingError.STATUS, "lending.status", status[0], loan.status)
     return loan
 
 

@@ -13,6 +13,7 @@ from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, reset
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.notify import tell
 from protocol.contracts.lending.posting import (
     add_event,
@@ -28,22 +29,16 @@ from protocol.contracts.lending.records import (
     ACTIVE,
     BACKDATE_DAYS_MAX,
     CLOSED,
-    COMMITTEE,
     EVENTS,
     FORGIVEN,
     ID,
     INTEREST_INCOME,
     LOAN,
-    NO_EVENT,
-    NOT_REVERSIBLE,
-    NOTHING,
     PAID,
     PENALTY_INCOME,
     REFUNDED,
     REPLAY_EVENTS_MAX,
     TAKEN,
-    TOO_MUCH,
-    VALUE_DAY,
     WAIVED,
     EventRow,
     Instalment,
@@ -138,7 +133,7 @@ def refund(ctx: Context, owner: Address, number: int) -> Value:
     book, before = load_book(ctx, number, loan)
     amount = book.state.advance
     if not amount:
-        fail(NOTHING, "lending.advance", 1, 0)
+        fail(LendingError.NOTHING, "lending.advance", 1, 0)
     book.state.advance = 0
     add_event(ctx, number, book.state, REFUNDED, amount, owner)
     save_book(ctx, number, book, before, account_key(owner, MEMBER_FREE, book.product.asset), -amount)
@@ -160,7 +155,7 @@ def waive(ctx: Context, number: int, of_interest: bool, amount: int) -> Value:
         owed, forgive, income = book.count_interest, book.forgive, INTEREST_INCOME
     limit = min(most, owed())
     if amount > limit:
-        fail(TOO_MUCH, rule, limit, amount)
+        fail(LendingError.TOO_MUCH, rule, limit, amount)
     forgive(amount)
     add_event(ctx, number, book.state, kind, amount, get_member(ctx.view, loan.member).account)
     save_book(ctx, number, book, before, ledger_key(income, book.product, loan.product), amount)
@@ -212,15 +207,15 @@ def backdate(ctx: Context, number: int, event: int, day: int) -> Value:
     view, today = ctx.view, ctx.environment.day
     loan = get_loan(view, number, ACTIVE, CLOSED)
     if ctx.actor == get_member(view, loan.member).account:
-        fail(COMMITTEE, "lending.own_loan", None, number)
+        fail(LendingError.COMMITTEE, "lending.own_loan", None, number)
     before = get_state(view, number)
     event = event or before.events
     row = _get_payment(view, number, event, before)
     most = min(BACKDATE_DAYS_MAX, today - get_origin(view, number).as_of)
     if today - day > most:
-        fail(VALUE_DAY, "lending.days_back", most, today - day)
+        fail(LendingError.VALUE_DAY, "lending.days_back", most, today - day)
     if day > row[2]:
-        fail(VALUE_DAY, "lending.days_later", 0, day - row[2])
+        fail(LendingError.VALUE_DAY, "lending.days_later", 0, day - row[2])
     EVENTS.put(view, EVENTS.key(number, event), (*row[:2], day, *row[3:]))
     book = _do_over(ctx, number, loan, before)
     _check_paid(number, before, book.state, 0)
@@ -233,10 +228,10 @@ def _get_payment(view: View, number: int, event: int, state: State) -> EventRow:
     """Return a payment after which all can be done over."""
     row = EVENTS.get(view, EVENTS.key(number, event))
     if row is None or row[1] != PAID or row[5]:
-        fail(NO_EVENT, "lending.event", None, event)
+        fail(LendingError.NO_EVENT, "lending.event", None, event)
     count = state.events - state.sealed
     if event <= state.sealed or count > REPLAY_EVENTS_MAX:
-        fail(NOT_REVERSIBLE, "lending.replay", REPLAY_EVENTS_MAX, count)
+        fail(LendingError.NOT_REVERSIBLE, "lending.replay", REPLAY_EVENTS_MAX, count)
     return row
 
 
@@ -260,7 +255,7 @@ def _do_over(ctx: Context, number: int, loan: Loan, before: State) -> Book:
 def _check_paid(number: int, before: State, after: State, more: int) -> None:
     """Refuse a history that lacks payments: calling a loan in seals them and leaves the origin."""
     if _count_paid(after) != _count_paid(before) + more:
-        fail(NOT_REVERSIBLE, "lending.called_in", None, number)
+        fail(LendingError.NOT_REVERSIBLE, "lending.called_in", None, number)
 
 
 def _count_paid(state: State) -> int:
@@ -278,7 +273,7 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
     book, events = Book(product, loan, state, load), _read_events(view, number, stored)
     if get_version(ctx) > 1:
         if any(book.row(n).due_day != find_due_day(product, state.as_of, n + 1) for n in range(loan.rows)):
-            fail(NOT_REVERSIBLE, "lending.called_in", None, number)
+            fail(LendingError.NOT_REVERSIBLE, "lending.called_in", None, number)
         # Each version does over the days that were its own.
         old_until = get_sequel(view, number, stored)[:2]
         events = sorted(events)
@@ -314,7 +309,7 @@ def _replay_gift(book: Book, event: int, kind: int, amount: int) -> None:
     """Give back or forgive once more what was, when there still is as much."""
     owed = {REFUNDED: book.state.advance, WAIVED: book.count_penalty(), FORGIVEN: book.count_interest()}[kind]
     if amount > owed:
-        fail(NOT_REVERSIBLE, "lending.replay_event", None, event)
+        fail(LendingError.NOT_REVERSIBLE, "lending.replay_event", None, event)
     if kind == REFUNDED:
         book.state.advance -= amount
     elif kind == WAIVED:

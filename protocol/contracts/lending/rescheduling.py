@@ -14,6 +14,7 @@ from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, is_held_back
 from protocol.contracts.lending.book_2 import Book2, cut_interest
 from protocol.contracts.lending.decisions import get_committee_actor
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.notify import tell
 from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
 from protocol.contracts.lending.product_records import Product, get_product, get_terms
@@ -24,12 +25,9 @@ from protocol.contracts.lending.records import (
     ID,
     INSTALMENTS,
     LOAN,
-    NOTHING,
     PLANS,
     RESCHEDULES_MAX,
     ROW_COUNT,
-    TERMS,
-    TOO_MUCH,
     Instalment,
     get_loan,
     put_instalment,
@@ -62,9 +60,9 @@ def ask_plan(ctx: Context, owner: Address, number: int, rows: int) -> Value:
     loan = get_own(ctx, owner, number, ACTIVE)
     product = get_product(ctx.view, loan.product)
     if not product.rows_min <= rows <= product.rows_max:
-        fail(TERMS, "lending.rows", product.rows_max, rows)
+        fail(LendingError.TERMS, "lending.rows", product.rows_max, rows)
     if loan.reschedules >= RESCHEDULES_MAX:
-        fail(TOO_MUCH, "lending.reschedules", RESCHEDULES_MAX, loan.reschedules + 1)
+        fail(LendingError.TOO_MUCH, "lending.reschedules", RESCHEDULES_MAX, loan.reschedules + 1)
     PLANS.put(ctx.view, PLANS.key(number), (SCHEMA, rows))
     return rows
 
@@ -80,7 +78,7 @@ def reschedule(ctx: Context, number: int) -> Value:
     get_committee_actor(ctx, product, get_member(view, loan.member))
     plan = PLANS.get(view, PLANS.key(number))
     if plan is None:
-        fail(NOTHING, "lending.plan", None, number)
+        fail(LendingError.NOTHING, "lending.plan", None, number)
     PLANS.delete(view, PLANS.key(number))
     book, before = load_book(ctx, number, loan)
     state = book.state

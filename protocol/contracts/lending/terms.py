@@ -9,8 +9,9 @@ from dataclasses import astuple, replace
 from typing import Final
 
 from protocol import codec, crypto
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import Product
-from protocol.contracts.lending.records import TERMS, Instalment, get_version
+from protocol.contracts.lending.records import Instalment, get_version
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.annual_rate import Flow, find_effective_rate, is_effective_rate
 from protocol.finance.day_count import DayCount
@@ -70,7 +71,7 @@ def make_rows(
         interest = sum([row.interest for row, _ in made])
         cap = mul_div(principal, product.cap_bp, WHOLE_BP, Rounding.FLOOR)
         if interest > cap:
-            fail(TERMS, "lending.cap", cap, interest)
+            fail(LendingError.TERMS, "lending.cap", cap, interest)
     return tuple(
         [
             Instalment(r.due_day, r.principal, r.interest, d, r.principal, r.interest, d, 0, 0, 0)
@@ -129,7 +130,7 @@ def check_rate(
     fractions = len(dict.fromkeys([flow.part for flow in flows]))
     view.charge(FLOW_GAS * len(flows) + FRACTION_GAS * fractions)
     if not is_effective_rate(flows, annual_ppm):
-        fail(TERMS, "lending.annual_rate", None, annual_ppm)
+        fail(LendingError.TERMS, "lending.annual_rate", None, annual_ppm)
 
 
 def _list_flows(product: Product, principal: int, rows: tuple[Instalment, ...]) -> list[Flow]:

@@ -5,13 +5,11 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.members import methods, roles, status
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     BOARD,
     COUNTER,
-    DUPLICATE,
     ELIGIBLE,
-    FEE_PAID,
-    HAS_APPLIED,
     HEARINGS,
     ID,
     LEVEL,
@@ -19,38 +17,26 @@ from protocol.contracts.members.records import (
     MEMBER_FIELDS,
     MEMBER_KIND,
     MEMBERS,
-    NOT_ACTIVE,
-    OBLIGED,
     OFFICE_FIELDS,
     OFFICES,
     REGISTRAR,
     ROLE,
     ROLE_FIELDS,
-    ROLE_FULL,
-    ROLE_HELD,
-    ROLE_NOT_HELD,
-    ROLE_TERM,
     ROLE_TERM_SECONDS_MAX,
-    ROLE_UNKNOWN,
     ROLES,
     RULE_FIELDS,
-    RULE_NOT_MET,
     RULES,
-    SECOND_PERSON,
-    STANDING,
     STANDINGS,
     STATUS,
     TAGS,
     TIES,
-    TOO_EARLY,
-    UNKNOWN_MEMBER,
     find_by_account,
     find_member,
 )
 from protocol.params import PENDING_DELAY_SECONDS_MAX, QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext
-from protocol.vm.contract import GOV, Contract, ErrorType, Method, Owner, Query, Role, Signed
+from protocol.vm.contract import GOV, Contract, Method, Owner, Query, Role, Signed
 from protocol.vm.kinds import (
     ADDRESS,
     AMOUNT,
@@ -437,21 +423,5 @@ CONTRACT: Final = Contract(
         methods.HEARING,
         methods.ESTATE,
     ),
-    errors=(
-        ErrorType(UNKNOWN_MEMBER, "UNKNOWN_MEMBER", "No such membership."),
-        ErrorType(STANDING, "STANDING", "The member's standing does not allow this."),
-        ErrorType(HAS_APPLIED, "HAS_APPLIED", "The account has a membership or an open application."),
-        ErrorType(DUPLICATE, "DUPLICATE", "Another membership is of the same person."),
-        ErrorType(RULE_NOT_MET, "RULE_NOT_MET", "The rule of admission is not met."),
-        ErrorType(FEE_PAID, "FEE_PAID", "No entry fee is owed."),
-        ErrorType(SECOND_PERSON, "SECOND_PERSON", "Somebody else must do this."),
-        ErrorType(OBLIGED, "OBLIGED", "Obligations keep the member from leaving."),
-        ErrorType(TOO_EARLY, "TOO_EARLY", "The time for this has not come."),
-        ErrorType(ROLE_UNKNOWN, "ROLE_UNKNOWN", "No such office."),
-        ErrorType(ROLE_TERM, "ROLE_TERM", "The term is longer than the office allows, or missing."),
-        ErrorType(ROLE_HELD, "ROLE_HELD", "The office is held already, or has taken effect."),
-        ErrorType(ROLE_NOT_HELD, "ROLE_NOT_HELD", "The account does not hold the office."),
-        ErrorType(ROLE_FULL, "ROLE_FULL", "The office has as many holders as it may."),
-        ErrorType(NOT_ACTIVE, "NOT_ACTIVE", "Only an active member may hold the office."),
-    ),
+    errors=MembersError.types(),
 )

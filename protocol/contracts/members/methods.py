@@ -10,16 +10,14 @@ from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import FEE_INCOME, MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     APPLICANT,
     BOARD,
     COUNTER,
     DECEASED,
-    DUPLICATE,
     ESTATE_SECONDS,
     EXITING,
-    FEE_PAID,
-    HAS_APPLIED,
     HEARING_SECONDS,
     HEARINGS,
     ID,
@@ -28,14 +26,10 @@ from protocol.contracts.members.records import (
     MEMBER_KIND,
     OPEN_STATUSES,
     PROBATION,
-    RULE_NOT_MET,
     RULES,
-    SECOND_PERSON,
-    STANDING,
     SUSPENDED,
     SUSPENSION_SECONDS,
     TAGS,
-    TOO_EARLY,
     Member,
     find_by_account,
     get_by_account,
@@ -116,7 +110,7 @@ def apply(ctx: Context, kind: int, account: Address, kyc_commit: bytes, referrer
     view = ctx.view
     held = find_by_account(view, account)
     if held is not None:
-        fail(HAS_APPLIED, "members.one_for_each_account", held, account)
+        fail(MembersError.HAS_APPLIED, "members.one_for_each_account", held, account)
     if referrer is not None:
         get_member(view, referrer)
     auth.open_account(view, account)
@@ -135,12 +129,12 @@ def attest_kyc(ctx: Context, number: int, level: int, until: int, evidence: byte
     view = ctx.view
     member = get_member(view, number)
     if member.status not in OPEN_STATUSES:
-        fail(STANDING, "members.attest_kyc", None, member.status)
+        fail(MembersError.STANDING, "members.attest_kyc", None, member.status)
     if ctx.actor == member.account:
-        fail(SECOND_PERSON, "members.attest_oneself", None, member.account)
+        fail(MembersError.SECOND_PERSON, "members.attest_oneself", None, member.account)
     taken = TAGS.get(view, TAGS.key(tag))
     if taken is not None and taken[1] != number:
-        fail(DUPLICATE, "members.tag", taken[1], number)
+        fail(MembersError.DUPLICATE, "members.tag", taken[1], number)
     if member.tag and member.tag != tag:
         TAGS.delete(view, TAGS.key(member.tag))
     TAGS.put(view, TAGS.key(tag), (SCHEMA, number))
@@ -161,14 +155,14 @@ def pay_fee(ctx: Context, account: Address) -> Value:
     view = ctx.view
     number, member = get_by_account(view, account)
     if member.status != APPLICANT:
-        fail(STANDING, "members.pay_fee", None, member.status)
+        fail(MembersError.STANDING, "members.pay_fee", None, member.status)
     rules = RULES.get(view, RULES.key())
     if rules is None:
-        fail(RULE_NOT_MET, "members.rules")
+        fail(MembersError.RULE_NOT_MET, "members.rules")
     asset, fee = rules[1:3]
     owed = fee - (member.fee_paid if member.fee_asset in (0, asset) else fee)
     if owed <= 0:
-        fail(FEE_PAID, "members.entry_fee", fee, member.fee_paid)
+        fail(MembersError.FEE_PAID, "members.entry_fee", fee, member.fee_paid)
     income = account_key(ctx.contract.address, FEE_INCOME, asset)
     open_account(view, income)
     leg(ctx, account_key(account, MEMBER_FREE, asset), income, owed, CODE_ENTRY_FEE)
@@ -244,7 +238,7 @@ def expel(ctx: Context, number: int) -> Value:
     after = check_step(member, "expel")
     hearing = HEARINGS.get(view, HEARINGS.key(number))
     if hearing is None or now < hearing[1]:
-        fail(TOO_EARLY, "members.hearing", None if hearing is None else hearing[1], now)
+        fail(MembersError.TOO_EARLY, "members.hearing", None if hearing is None else hearing[1], now)
     HEARINGS.delete(view, HEARINGS.key(number))
     return change(ctx, number, member, after).status
 
@@ -264,7 +258,9 @@ def leave(ctx: Context, number: int) -> Value:
     after = check_step(member, "leave")
     check_free(ctx.view, number)
     if member.status == DECEASED and member.until:
-        fail(TOO_EARLY, "members.estate", member.until + ESTATE_SECONDS, int(ctx.environment.time))
+        fail(
+            MembersError.TOO_EARLY, "members.estate", member.until + ESTATE_SECONDS, int(ctx.environment.time)
+        )
     return change(ctx, number, member, after).status
 
 
@@ -283,7 +279,7 @@ def refute_death(ctx: Context, account: Address) -> Value:
     number, member = get_by_account(ctx.view, account)
     after = check_step(member, "refute_death")
     if not member.until:
-        fail(STANDING, "members.estate_open", None, member.status)
+        fail(MembersError.STANDING, "members.estate_open", None, member.status)
     now = int(ctx.environment.time)
     freeze_free_balance(ctx.view, account, False)
     if member.before == SUSPENDED:
@@ -298,10 +294,10 @@ def open_estate(ctx: Context, number: int, executor: Address, document: bytes) -
     view, now = ctx.view, int(ctx.environment.time)
     member = get_member(view, number)
     if member.status != DECEASED or not member.until:
-        fail(STANDING, "members.open_estate", None, member.status)
+        fail(MembersError.STANDING, "members.open_estate", None, member.status)
     _check_second(ctx, member)
     if now < member.until + ESTATE_SECONDS:
-        fail(TOO_EARLY, "members.estate", member.until + ESTATE_SECONDS, now)
+        fail(MembersError.TOO_EARLY, "members.estate", member.until + ESTATE_SECONDS, now)
     if executor == member.account or not auth.is_open(view, executor):
         fail(Code.NO_ACCOUNT, "members.executor", None, executor)
     auth.replace_policy(view, member.account, (1, ((1, executor, 1),)))  # whatever the executor signs
@@ -338,4 +334,4 @@ def _check_board(ctx: Context) -> None:
 def _check_second(ctx: Context, member: Member) -> None:
     """Check that a second person decides, not the one who began nor the one it is about."""
     if ctx.environment.system != GOV.name and ctx.actor in (member.by, member.account):
-        fail(SECOND_PERSON, "members.second_person", None, ctx.actor)
+        fail(MembersError.SECOND_PERSON, "members.second_person", None, ctx.actor)

@@ -8,6 +8,7 @@ from typing import Final, TypeAlias
 
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.members.errors import MembersError
 from protocol.params import ROLE_NAME_BYTES_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import fail
@@ -52,21 +53,6 @@ DECLINED: Final = 9
 OPEN_STATUSES: Final = (APPLICANT, PROBATION, ACTIVE, SUSPENDED, EXITING, DECEASED, EXPELLED)
 """As long as a membership is in one of these, its account cannot apply again and its tag is taken."""
 
-UNKNOWN_MEMBER: Final = 1701
-STANDING: Final = 1702
-HAS_APPLIED: Final = 1703
-DUPLICATE: Final = 1704
-RULE_NOT_MET: Final = 1705
-FEE_PAID: Final = 1706
-SECOND_PERSON: Final = 1707
-OBLIGED: Final = 1708
-TOO_EARLY: Final = 1709
-ROLE_UNKNOWN: Final = 1710
-ROLE_TERM: Final = 1711
-ROLE_HELD: Final = 1712
-ROLE_NOT_HELD: Final = 1713
-ROLE_FULL: Final = 1714
-NOT_ACTIVE: Final = 1715
 
 KYC_LEVEL_MAX: Final = 5
 PROBATION_DAYS_MAX: Final = 730
@@ -283,7 +269,7 @@ def get_member(view: View, number: int) -> Member:
     """
     member = find_member(view, number)
     if member is None:
-        fail(UNKNOWN_MEMBER, "members.unknown", None, number)
+        fail(MembersError.UNKNOWN_MEMBER, "members.unknown", None, number)
     return member
 
 
@@ -308,5 +294,5 @@ def get_by_account(view: View, account: Address) -> tuple[int, Member]:
     """
     number = find_by_account(view, account)
     if number is None:
-        fail(UNKNOWN_MEMBER, "members.account", None, account)
+        fail(MembersError.UNKNOWN_MEMBER, "members.account", None, account)
     return number, get_member(view, number)

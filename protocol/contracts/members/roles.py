@@ -12,19 +12,14 @@ from typing import Final, TypeAlias
 
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     ACTIVE,
     DUE_PER_BLOCK_MAX,
     ID,
-    NOT_ACTIVE,
     OFFICES,
     ROLE,
     ROLE_DUE,
-    ROLE_FULL,
-    ROLE_HELD,
-    ROLE_NOT_HELD,
-    ROLE_TERM,
-    ROLE_UNKNOWN,
     ROLES,
     OfficeRow,
     RoleRow,
@@ -103,13 +98,13 @@ def grant_role(ctx: Context, holder: Address, role: str, term_seconds: int) -> V
     _, admin, _, delay, term_max, holders_max, members_only, holders = row
     _check_authority(ctx, admin, "members.role_admin")
     if term_max and not 0 < term_seconds <= term_max:
-        fail(ROLE_TERM, "members.role_term", term_max, term_seconds)
+        fail(MembersError.ROLE_TERM, "members.role_term", term_max, term_seconds)
     if OFFICES.get(view, OFFICES.key(holder, role)) is not None:
-        fail(ROLE_HELD, "members.role_held", role, holder)
+        fail(MembersError.ROLE_HELD, "members.role_held", role, holder)
     if holders >= holders_max:
-        fail(ROLE_FULL, "members.role_holders", holders_max, holders + 1)
+        fail(MembersError.ROLE_FULL, "members.role_holders", holders_max, holders + 1)
     if members_only and not is_active(view, holder):
-        fail(NOT_ACTIVE, "members.role_members_only", role, holder)
+        fail(MembersError.NOT_ACTIVE, "members.role_members_only", role, holder)
     if not auth.is_open(view, holder):
         fail(Code.NO_ACCOUNT, "members.role_holder", role, holder)
     effective_at = now + delay
@@ -129,7 +124,7 @@ def cancel_role(ctx: Context, holder: Address, role: str) -> Value:
     _check_authority(ctx, row[2], "members.role_guardian")
     office = _get_office(ctx.view, holder, role)
     if office[4] or office[2] <= ctx.environment.time:
-        fail(ROLE_HELD, "members.role_in_effect", office[2], int(ctx.environment.time))
+        fail(MembersError.ROLE_HELD, "members.role_in_effect", office[2], int(ctx.environment.time))
     _end(ctx.view, holder, role)
     ctx.emit(TURNED, holder, role, False)
     return True
@@ -197,13 +192,13 @@ def _end(view: View, holder: Address, role: str) -> None:
 
 
 def _get_role(view: View, role: str) -> RoleRow:
-    return ROLES.need(view, ROLES.key(role), ROLE_UNKNOWN, "members.role_unknown", role)
+    return ROLES.need(view, ROLES.key(role), MembersError.ROLE_UNKNOWN, "members.role_unknown", role)
 
 
 def _get_office(view: View, holder: Address, role: str) -> OfficeRow:
     row = OFFICES.get(view, OFFICES.key(holder, role))
     if row is None:
-        fail(ROLE_NOT_HELD, "members.role_not_held", role, holder)
+        fail(MembersError.ROLE_NOT_HELD, "members.role_not_held", role, holder)
     return row
 
 

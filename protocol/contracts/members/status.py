@@ -9,6 +9,7 @@ from typing import Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import ACCOUNT as LEDGER_ACCOUNT
 from protocol.contracts.ledger.accounts import FROZEN_OUT, MEMBER_FREE
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     ACTIVE,
     APPLICANT,
@@ -24,11 +25,8 @@ from protocol.contracts.members.records import (
     MEMBER,
     MEMBER_DUE,
     MEMBERS,
-    OBLIGED,
     PROBATION,
-    RULE_NOT_MET,
     RULES,
-    STANDING,
     STANDINGS,
     STATUS,
     SUSPENDED,
@@ -82,7 +80,7 @@ def check_step(member: Member, step: str) -> int:
     """
     before, after = STEPS[step]
     if member.status not in before:
-        fail(STANDING, f"members.{step}", None, member.status)
+        fail(MembersError.STANDING, f"members.{step}", None, member.status)
     return after
 
 
@@ -139,16 +137,16 @@ def check_rule(view: View, member: Member, day: int) -> int:
     """
     rules = RULES.get(view, RULES.key())
     if rules is None:
-        fail(RULE_NOT_MET, "members.rules")
+        fail(MembersError.RULE_NOT_MET, "members.rules")
     _, _, fee, shares, level, probation_days, _ = rules
     if member.kyc_level < level:
-        fail(RULE_NOT_MET, "members.kyc_level", level, member.kyc_level)
+        fail(MembersError.RULE_NOT_MET, "members.kyc_level", level, member.kyc_level)
     if level and member.kyc_until < day:
-        fail(RULE_NOT_MET, "members.kyc_until", day, member.kyc_until)
+        fail(MembersError.RULE_NOT_MET, "members.kyc_until", day, member.kyc_until)
     if member.fee_paid < fee:
-        fail(RULE_NOT_MET, "members.entry_fee", fee, member.fee_paid)
+        fail(MembersError.RULE_NOT_MET, "members.entry_fee", fee, member.fee_paid)
     if member.shares_paid < shares:
-        fail(RULE_NOT_MET, "members.shares", shares, member.shares_paid)
+        fail(MembersError.RULE_NOT_MET, "members.shares", shares, member.shares_paid)
     return probation_days
 
 
@@ -221,7 +219,7 @@ def check_free(view: View, number: int) -> None:
     """
     for key, _ in TIES.scan(view, number):
         contract = TIES.parts(key)[1]
-        fail(OBLIGED, "members.obligation", 0, contract)
+        fail(MembersError.OBLIGED, "members.obligation", 0, contract)
 
 
 def find_standing(view: View, number: int, height: int) -> int | None:

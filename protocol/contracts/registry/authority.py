@@ -13,7 +13,8 @@ from functools import wraps
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.registry.records import COUNCIL, FOR_MEMBERS, ID, TAKEN_OVER, TOOK_OVER
+from protocol.contracts.registry.errors import RegistryError
+from protocol.contracts.registry.records import COUNCIL, ID, TAKEN_OVER, TOOK_OVER
 from protocol.errors import Code
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import GOV, Role
@@ -54,7 +55,7 @@ def until_taken_over(method: int, run: Callable[..., Value]) -> Callable[..., Va
     @wraps(run)
     def decide(ctx: Context, *arguments: Value) -> Value:
         if not is_by_members(ctx) and TAKEN_OVER.get(ctx.view, TAKEN_OVER.key(method)) is not None:
-            fail(FOR_MEMBERS, "registry.taken_over", None, method)
+            fail(RegistryError.FOR_MEMBERS, "registry.taken_over", None, method)
         return run(ctx, *arguments)
 
     return decide
@@ -67,4 +68,4 @@ def check_may_cancel(ctx: Context, *, decided_by_members: bool) -> None:
         CallFailed: FOR_MEMBERS.
     """
     if decided_by_members and not is_by_members(ctx):
-        fail(FOR_MEMBERS, "registry.decided_by_members")
+        fail(RegistryError.FOR_MEMBERS, "registry.decided_by_members")

@@ -2,16 +2,15 @@
 
 from typing import Final
 
-from protocol.contracts import conduct
 from protocol.contracts.parameters import NEXT_VALUES, PARAMETERS, VALUES
-from protocol.contracts.registry import authority, epochs, pauses, upgrades, values
+from protocol.contracts.registry import authority, conduct, epochs, pauses, upgrades, values
 from protocol.contracts.registry.authority import until_taken_over
+from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
     CHANGE_FIELDS,
     COUNCIL,
     ENGINE,
     ENGINES,
-    ERRORS,
     EVENTS,
     ID,
     INSTALLED,
@@ -34,7 +33,7 @@ from protocol.contracts.registry.records import (
 )
 from protocol.params import PAUSE_SECONDS_MAX, QUERY_ITEMS_MAX, TEXT_BYTES_MAX, UPGRADES_MAX, VALIDATORS_MAX
 from protocol.vm import gas
-from protocol.vm.contract import GOV, Contract, ErrorType, Method, Owner, Query, Role
+from protocol.vm.contract import GOV, Contract, Method, Owner, Query, Role
 from protocol.vm.kinds import (
     ADDRESS,
     BOOL,
@@ -327,12 +326,6 @@ CONTRACT: Final = Contract(
     methods=METHODS,
     queries=QUERIES,
     events=(*EVENTS, conduct.LIFTED),
-    errors=(
-        *ERRORS,
-        ErrorType(
-            conduct.SUSPENDED, "SUSPENDED", "Evidence stands against a validator, and nobody lifted it."
-        ),
-        ErrorType(conduct.NOT_SUSPENDED, "NOT_SUSPENDED", "Nothing stands against the operator."),
-    ),
+    errors=RegistryError.types(),
     parameters=PARAMETERS,
 )

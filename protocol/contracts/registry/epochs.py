@@ -17,25 +17,18 @@ from itertools import pairwise
 from protocol import codec, crypto
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value
-from protocol.contracts import conduct, policies
+from protocol.contracts import policies
 from protocol.contracts.parameters import EPOCH_DELAY, RAFT_RETURN, READY_BLOCKS, get_value
+from protocol.contracts.registry import conduct
 from protocol.contracts.registry.authority import check_may_cancel, is_by_members
+from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
     CANCELLED,
-    CHANGE_PENDING,
     DECIDED,
-    ENGINE_UNSUPPORTED,
     NEXT,
-    NO_CHANGE,
-    NOT_READY,
-    OTHER_KEY,
     PENDING,
     READY,
     SAID_READY,
-    SEAL_TERMS,
-    TOO_FEW,
-    TWICE,
-    WAY_BACK,
     NextRow,
     ReadyRow,
 )
@@ -65,9 +58,9 @@ def ready(
     """Take note that a validator could take part in a next epoch."""
     check_own_key(node, node_key)
     if not crypto.verify(consensus_key, compute_ready_digest(node_key, consensus_key), proof):
-        fail(OTHER_KEY, "registry.proof", None, consensus_key)
+        fail(RegistryError.OTHER_KEY, "registry.proof", None, consensus_key)
     if synced_height >= ctx.environment.height:
-        fail(NOT_READY, "registry.synced_height", ctx.environment.height - 1, synced_height)
+        fail(RegistryError.NOT_READY, "registry.synced_height", ctx.environment.height - 1, synced_height)
     row = (SCHEMA, operator, node_key, software, engines, synced_height)
     READY.put(ctx.view, READY.key(consensus_key), row)
     ctx.emit(SAID_READY, consensus_key, operator)
@@ -86,7 +79,7 @@ def check_own_key(node: Address, node_key: PublicKey) -> None:
         CallFailed: OTHER_KEY.
     """
     if policies.address_of_key(node_key) != node:
-        fail(OTHER_KEY, "registry.node_key", None, node_key)
+        fail(RegistryError.OTHER_KEY, "registry.node_key", None, node_key)
 
 
 def propose(
@@ -94,7 +87,7 @@ def propose(
 ) -> Value:
     """Decide the next epoch; returns the least height of the seal."""
     if engine == EngineKind.RAFT and _runs_bft(ctx):
-        fail(WAY_BACK, "registry.way_back", int(EngineKind.BFT), engine)
+        fail(RegistryError.WAY_BACK, "registry.way_back", int(EngineKind.BFT), engine)
     return _decide(ctx, engine, consensus_keys, seal_height, not_before, 0)
 
 
@@ -103,7 +96,7 @@ def return_to_raft(
 ) -> Value:
     """Decide to go back from BFT to Raft; returns the least height of the seal."""
     if not _runs_bft(ctx):
-        fail(WAY_BACK, "registry.runs_bft", int(EngineKind.BFT), int(EngineKind.RAFT))
+        fail(RegistryError.WAY_BACK, "registry.runs_bft", int(EngineKind.BFT), int(EngineKind.RAFT))
     earliest = ctx.environment.time + get_value(ctx.view, RAFT_RETURN)
     return _decide(ctx, EngineKind.RAFT, consensus_keys, seal_height, not_before, earliest)
 
@@ -125,14 +118,14 @@ def _decide(
     view = ctx.view
     pending = PENDING.get(view, PENDING.key())
     if pending is not None:
-        fail(CHANGE_PENDING, "registry.one_change_at_a_time", None, pending[2])
+        fail(RegistryError.CHANGE_PENDING, "registry.one_change_at_a_time", None, pending[2])
     if engine == EngineKind.BFT and len(consensus_keys) < BFT_VALIDATORS_MIN:
-        fail(TOO_FEW, "registry.bft_validators", BFT_VALIDATORS_MIN, len(consensus_keys))
+        fail(RegistryError.TOO_FEW, "registry.bft_validators", BFT_VALIDATORS_MIN, len(consensus_keys))
     validators = tuple([_get_ready(view, ctx.environment.height, engine, key) for key in consensus_keys])
     for place, name in ((0, "operator"), (1, "consensus_key"), (2, "node_key")):
         ordered = sorted([validator[place] for validator in validators])
         if any(one == other for one, other in pairwise(ordered)):
-            fail(TWICE, f"registry.{name}_once", None, None)
+            fail(RegistryError.TWICE, f"registry.{name}_once", None, None)
     for operator, key, node_key in validators:
         conduct.check_not_suspended(view, operator, key, node_key)
     seal_height, not_before = _choose_seal(ctx, seal_height, not_before, earliest)
@@ -148,9 +141,9 @@ def _decide(
 def _get_ready(view: View, height: Height, engine: int, key: PublicKey) -> tuple[str, PublicKey, PublicKey]:
     row, age_max = READY.get(view, READY.key(key)), get_value(view, READY_BLOCKS)
     if row is None or height - row[5] > age_max:
-        fail(NOT_READY, "registry.ready", age_max, key)
+        fail(RegistryError.NOT_READY, "registry.ready", age_max, key)
     if not row[4] & engine:
-        fail(ENGINE_UNSUPPORTED, "registry.engine", row[4], key)
+        fail(RegistryError.ENGINE_UNSUPPORTED, "registry.engine", row[4], key)
     return row[1], key, row[2]
 
 
@@ -161,11 +154,11 @@ def _choose_seal(ctx: Context, seal_height: int, not_before: int, earliest: int)
     last = environment.height + EPOCH_AHEAD_BLOCKS_MAX
     chosen = seal_height or first
     if not first <= chosen <= last:
-        fail(SEAL_TERMS, "registry.seal_height", first if chosen < first else last, chosen)
+        fail(RegistryError.SEAL_TERMS, "registry.seal_height", first if chosen < first else last, chosen)
     latest = environment.time + EPOCH_AHEAD_SECONDS_MAX
     time = not_before or earliest
     if not earliest <= time <= latest:
-        fail(SEAL_TERMS, "registry.seal_time", earliest if time < earliest else latest, time)
+        fail(RegistryError.SEAL_TERMS, "registry.seal_time", earliest if time < earliest else latest, time)
     return chosen, time
 
 
@@ -182,9 +175,9 @@ def cancel_return(ctx: Context) -> Value:
 def _cancel(ctx: Context, *, is_return: bool) -> bool:
     pending = PENDING.get(ctx.view, PENDING.key())
     if pending is None:
-        fail(NO_CHANGE, "registry.pending", None, None)
+        fail(RegistryError.NO_CHANGE, "registry.pending", None, None)
     if is_return is not (pending[1] == EngineKind.RAFT and _runs_bft(ctx)):
-        fail(WAY_BACK, "registry.cancel", None, pending[1])
+        fail(RegistryError.WAY_BACK, "registry.cancel", None, pending[1])
     check_may_cancel(ctx, decided_by_members=pending[5])
     _clear(ctx.view)
     ctx.emit(CANCELLED, pending[2])

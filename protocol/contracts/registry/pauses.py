@@ -5,7 +5,8 @@ from itertools import islice
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.registry.records import NOT_PAUSED, PAUSE_TERMS, PAUSED, PAUSES, RESUMED
+from protocol.contracts.registry.errors import RegistryError
+from protocol.contracts.registry.records import PAUSED, PAUSES, RESUMED
 from protocol.errors import Code
 from protocol.params import PAUSE_REST_SECONDS, QUERY_ITEMS_MAX
 from protocol.vm.context import Context, QueryContext, fail
@@ -25,11 +26,11 @@ def pause(ctx: Context, contract_id: int, method_id: int, seconds: int) -> Value
     contract, method = found
     limit = method.pause_seconds_max if contract.layer > 0 else 0
     if seconds > limit:
-        fail(PAUSE_TERMS, "registry.pause_seconds", limit, seconds)
+        fail(RegistryError.PAUSE_TERMS, "registry.pause_seconds", limit, seconds)
     key = PAUSES.key(contract_id, method_id)
     last = PAUSES.get(view, key)
     if last is not None and time < last[1] + PAUSE_REST_SECONDS:
-        fail(PAUSE_TERMS, "registry.pause_rest", last[1] + PAUSE_REST_SECONDS, time)
+        fail(RegistryError.PAUSE_TERMS, "registry.pause_rest", last[1] + PAUSE_REST_SECONDS, time)
     PAUSES.put(view, key, (SCHEMA, time + seconds))
     ctx.emit(PAUSED, contract_id, method_id, time + seconds)
     return time + seconds
@@ -41,7 +42,7 @@ def resume(ctx: Context, contract_id: int, method_id: int) -> Value:
     key = PAUSES.key(contract_id, method_id)
     row = PAUSES.get(view, key)
     if row is None or row[1] <= time:
-        fail(NOT_PAUSED, "registry.paused", None, method_id)
+        fail(RegistryError.NOT_PAUSED, "registry.paused", None, method_id)
     PAUSES.put(view, key, (SCHEMA, time))
     ctx.emit(RESUMED, contract_id, method_id)
     return True

@@ -5,7 +5,7 @@ from typing import Final, TypeAlias
 from protocol.chain.validators import OPERATOR_BYTES_MAX, EngineKind
 from protocol.params import PACKAGE_BYTES_MAX, UPGRADE_RETRIES_MAX, UPGRADES_MAX, VALIDATORS_MAX
 from protocol.types import ContractId, Hash32, PublicKey
-from protocol.vm.contract import ErrorType, EventType
+from protocol.vm.contract import EventType
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import (
     BOOL,
@@ -222,54 +222,4 @@ EVENTS: Final = (
     UPGRADE_CANCELLED,
     SAID_INSTALLED,
     TOOK_OVER,
-)
-
-CHANGE_PENDING: Final = 401
-NO_CHANGE: Final = 402
-TOO_FEW: Final = 403
-NOT_READY: Final = 404
-TWICE: Final = 405
-OTHER_KEY: Final = 406
-PAUSE_TERMS: Final = 407
-NOT_PAUSED: Final = 408
-SEAL_TERMS: Final = 409
-ENGINE_UNSUPPORTED: Final = 410
-NO_PARAMETER: Final = 411
-OUT_OF_BOUNDS: Final = 412
-FOUNDING_ONLY: Final = 413
-HEIGHT_TERMS: Final = 414
-SAME_VERSION: Final = 415
-NO_UPGRADE: Final = 418
-NO_VALIDATOR: Final = 419
-UPGRADE_PENDING: Final = 420
-NOT_A_PLUGIN: Final = 421
-STILL_HOLDS: Final = 422
-WAY_BACK: Final = 423
-FOR_MEMBERS: Final = 424
-
-ERRORS: Final = (
-    ErrorType(CHANGE_PENDING, "CHANGE_PENDING", "Another change of epoch is decided already."),
-    ErrorType(NO_CHANGE, "NO_CHANGE", "No change of epoch is decided."),
-    ErrorType(TOO_FEW, "TOO_FEW", "BFT needs at least four validators."),
-    ErrorType(NOT_READY, "NOT_READY", "A validator has not said that it is ready, or too long ago."),
-    ErrorType(TWICE, "TWICE", "Two validators have one operator, consensus key or node key."),
-    ErrorType(
-        OTHER_KEY, "OTHER_KEY", "The address is not that of the node key, or the consensus key did not sign."
-    ),
-    ErrorType(PAUSE_TERMS, "PAUSE_TERMS", "The method cannot be paused for so long, or so soon again."),
-    ErrorType(NOT_PAUSED, "NOT_PAUSED", "The method is not paused."),
-    ErrorType(SEAL_TERMS, "SEAL_TERMS", "The seal is too soon or too far ahead."),
-    ErrorType(ENGINE_UNSUPPORTED, "ENGINE_UNSUPPORTED", "The software of a validator lacks the engine."),
-    ErrorType(NO_PARAMETER, "NO_PARAMETER", "There is no such parameter."),
-    ErrorType(OUT_OF_BOUNDS, "OUT_OF_BOUNDS", "The value is outside the bounds of the parameter."),
-    ErrorType(FOUNDING_ONLY, "FOUNDING_ONLY", "The parameter is fixed since the founding."),
-    ErrorType(HEIGHT_TERMS, "HEIGHT_TERMS", "The height is too soon or too far ahead."),
-    ErrorType(SAME_VERSION, "SAME_VERSION", "The contract runs that version already, or it is too old."),
-    ErrorType(NO_UPGRADE, "NO_UPGRADE", "No such upgrade of the contract is decided."),
-    ErrorType(NO_VALIDATOR, "NO_VALIDATOR", "The node is no validator of the present epoch."),
-    ErrorType(NOT_A_PLUGIN, "NOT_A_PLUGIN", "Only the running contract of a plugin can be taken out."),
-    ErrorType(STILL_HOLDS, "STILL_HOLDS", "The contract still has money or jobs, so it is not taken out."),
-    ErrorType(UPGRADE_PENDING, "UPGRADE_PENDING", "Another version of the contract is decided already."),
-    ErrorType(WAY_BACK, "WAY_BACK", "The way back from BFT to Raft has a door of its own, and no other use."),
-    ErrorType(FOR_MEMBERS, "FOR_MEMBERS", "This is for members to decide; the council has no part in it."),
 )

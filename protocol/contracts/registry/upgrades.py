@@ -17,18 +17,13 @@ from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
 from protocol.contracts.registry.authority import check_may_cancel, is_by_members
 from protocol.contracts.registry.epochs import check_own_key
+from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
     INSTALLED,
-    NO_UPGRADE,
-    NO_VALIDATOR,
-    NOT_A_PLUGIN,
     RUNNING,
     SAID_INSTALLED,
-    SAME_VERSION,
-    STILL_HOLDS,
     UPGRADE_CANCELLED,
     UPGRADE_DECIDED,
-    UPGRADE_PENDING,
     UPGRADES,
     VERSIONS,
     UpgradeRow,
@@ -61,7 +56,7 @@ def upgrade(
         _check_newer(view, contract, running, version, fingerprint)
     pending = UPGRADES.get(view, UPGRADES.key(contract))
     if pending is not None:
-        fail(UPGRADE_PENDING, "registry.one_upgrade_a_contract", None, pending[1])
+        fail(RegistryError.UPGRADE_PENDING, "registry.one_upgrade_a_contract", None, pending[1])
     count = len({number for number, _ in get_versions(view)} | {_of(key) for key, _ in UPGRADES.scan(view)})
     if count >= UPGRADES_MAX:
         fail(Code.LIMIT, "registry.upgrades", UPGRADES_MAX, count + 1)
@@ -79,24 +74,26 @@ def _check_newer(
 ) -> None:
     """Check that a version follows all that ran: after a retirement the last one may come back as it was."""
     if running is not None and version <= running.version:
-        fail(SAME_VERSION, "registry.version", running.version, version)
+        fail(RegistryError.SAME_VERSION, "registry.version", running.version, version)
     last = RUNNING.get(view, RUNNING.key(contract))
     if last is not None and (version < last[1] or (version == last[1] and fingerprint != last[2])):
-        fail(SAME_VERSION, "registry.version", last[1], version)
+        fail(RegistryError.SAME_VERSION, "registry.version", last[1], version)
 
 
 def _check_retirement(ctx: Context, number: int, running: Contract | None) -> None:
     if number < PLUGIN_ID_MIN or running is None or running.version == RETIRED:
-        fail(NOT_A_PLUGIN, "registry.plugin", PLUGIN_ID_MIN, number)
+        fail(RegistryError.NOT_A_PLUGIN, "registry.plugin", PLUGIN_ID_MIN, number)
     find = ctx.registry.find_holding
     holding = None if find is None else find(ctx.view, running.address)
     if holding is not None:
-        fail(STILL_HOLDS, holding.rule, holding.limit, holding.actual)
+        fail(RegistryError.STILL_HOLDS, holding.rule, holding.limit, holding.actual)
 
 
 def cancel_upgrade(ctx: Context, contract: int) -> Value:
     """Cancel a decided upgrade."""
-    row = UPGRADES.need(ctx.view, UPGRADES.key(contract), NO_UPGRADE, "registry.upgrade", contract)
+    row = UPGRADES.need(
+        ctx.view, UPGRADES.key(contract), RegistryError.NO_UPGRADE, "registry.upgrade", contract
+    )
     check_may_cancel(ctx, decided_by_members=row[8])
     _clear(ctx.view, contract)
     ctx.emit(UPGRADE_CANCELLED, contract, row[1])
@@ -117,10 +114,10 @@ def installed(
     validators = () if record is None else record.validators
     consensus_key = next((one.consensus_key for one in validators if one.node_key == node_key), None)
     if consensus_key is None:
-        fail(NO_VALIDATOR, "registry.validator", None, node_key)
+        fail(RegistryError.NO_VALIDATOR, "registry.validator", None, node_key)
     row = UPGRADES.get(ctx.view, UPGRADES.key(contract))
     if row is None or row[1] == RETIRED or row[1:3] != (version, fingerprint):
-        fail(NO_UPGRADE, "registry.upgrade", None if row is None else row[1], version)
+        fail(RegistryError.NO_UPGRADE, "registry.upgrade", None if row is None else row[1], version)
     INSTALLED.put(ctx.view, INSTALLED.key(contract, version, consensus_key), (SCHEMA, fingerprint))
     ctx.emit(SAID_INSTALLED, consensus_key, contract, version)
     return True

@@ -2,13 +2,8 @@
 
 from protocol.codec import Value
 from protocol.contracts.parameters import BY_NAME, NEXT_VALUES, PARAMETERS, VALUES, get_value
-from protocol.contracts.registry.records import (
-    FOUNDING_ONLY,
-    HEIGHT_TERMS,
-    NO_PARAMETER,
-    OUT_OF_BOUNDS,
-    VALUE_DECIDED,
-)
+from protocol.contracts.registry.errors import RegistryError
+from protocol.contracts.registry.records import VALUE_DECIDED
 from protocol.params import PARAMETER_AHEAD_BLOCKS_MAX, PARAMETER_DELAY_BLOCKS
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.tables import SCHEMA
@@ -18,12 +13,12 @@ def set_value(ctx: Context, name: str, value: int, from_height: int) -> Value:
     """Decide another value; returns the height from which it counts."""
     parameter, height = BY_NAME.get(name), ctx.environment.height
     if parameter is None:
-        fail(NO_PARAMETER, "registry.parameter", None, name)
+        fail(RegistryError.NO_PARAMETER, "registry.parameter", None, name)
     if not parameter.low <= value <= parameter.high:
         limit = parameter.low if value < parameter.low else parameter.high
-        fail(OUT_OF_BOUNDS, f"registry.{name}", limit, value)
+        fail(RegistryError.OUT_OF_BOUNDS, f"registry.{name}", limit, value)
     if parameter.is_founding and height:
-        fail(FOUNDING_ONLY, "registry.founding", None, name)
+        fail(RegistryError.FOUNDING_ONLY, "registry.founding", None, name)
     key = VALUES.key(parameter.id)
     if height:
         check_height(ctx, from_height, PARAMETER_DELAY_BLOCKS, PARAMETER_AHEAD_BLOCKS_MAX)
@@ -44,7 +39,7 @@ def check_height(ctx: Context, chosen: int, delay: int, ahead_max: int) -> None:
     """
     first, last = ctx.environment.height + delay, ctx.environment.height + ahead_max
     if chosen and not first <= chosen <= last:
-        fail(HEIGHT_TERMS, "registry.first_height", first if chosen < first else last, chosen)
+        fail(RegistryError.HEIGHT_TERMS, "registry.first_height", first if chosen < first else last, chosen)
 
 
 def query_parameters(query: QueryContext) -> Value:

@@ -7,12 +7,12 @@ from protocol.codec import Value
 from protocol.contracts.members.records import MEMBER
 from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.savings import exits, interest, methods, rates
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import (
     ACCOUNT,
     ACCOUNT_FIELDS,
     ACCOUNTS,
     ACCOUNTS_MAX,
-    BELOW_MINIMUM,
     BY_MEMBER,
     COUNTER,
     DAY_LAST,
@@ -23,21 +23,12 @@ from protocol.contracts.savings.records import (
     FIXED_SUMS,
     FREE_USED,
     ID,
-    KIND,
-    LIQUIDITY,
     MATURING,
-    NO_ACCOUNT,
-    NO_NOTICE,
-    NO_PRODUCT,
-    NOT_FREE,
     PRODUCT,
     PRODUCT_FIELDS,
     PRODUCTS,
-    QUEUED,
     RATE_HISTORY,
     RATES,
-    STANDING,
-    TERMS,
     TOTALS,
     find_balance,
     get_product,
@@ -48,7 +39,7 @@ from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.money import Rounding, mul_div
 from protocol.params import PAUSE_EXIT_SECONDS_MAX, QUERY_ITEMS_MAX
 from protocol.vm.context import QueryContext
-from protocol.vm.contract import Contract, ErrorType, Method, Owner, Query, System
+from protocol.vm.contract import Contract, Method, Owner, Query, System
 from protocol.vm.kinds import ADDRESS, AMOUNT, BOOL, POSITIVE, U16, U32, Field, Fields, Many, Maybe
 
 
@@ -303,18 +294,7 @@ CONTRACT: Final = Contract(
         interest.CREDITED,
         exits.WAITS,
     ),
-    errors=(
-        ErrorType(NO_PRODUCT, "NO_PRODUCT", "There is no such savings product."),
-        ErrorType(NO_ACCOUNT, "NO_ACCOUNT", "The member has no such savings account."),
-        ErrorType(TERMS, "TERMS", "The terms contradict themselves or go beyond a limit."),
-        ErrorType(STANDING, "STANDING", "The member's standing does not allow this."),
-        ErrorType(BELOW_MINIMUM, "BELOW_MINIMUM", "Less than the minimum would be in the account."),
-        ErrorType(NOT_FREE, "NOT_FREE", "So much of the account is not free."),
-        ErrorType(NO_NOTICE, "NO_NOTICE", "Notice was not given for so much, or its day has not come."),
-        ErrorType(LIQUIDITY, "LIQUIDITY", "Too little is liquid today; the rest can wait in the queue."),
-        ErrorType(KIND, "KIND", "The product does not work that way."),
-        ErrorType(QUEUED, "QUEUED", "Nothing of this account waits."),
-    ),
+    errors=SavingsError.types(),
 )
 
 VERSION_2: Final = replace(

@@ -18,19 +18,14 @@ from protocol.contracts.ledger.books import find_balance as find_class
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import get_by_account, get_member
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.interest import change_balance, settle
 from protocol.contracts.savings.records import (
     ACCOUNT,
     EXITS,
     FREE_USED,
     ID,
-    KIND,
-    LIQUIDITY,
-    NO_ACCOUNT,
-    NO_NOTICE,
-    NOT_FREE,
     NOTICE,
-    QUEUED,
     SAVINGS,
     TERM,
     TERM_DEPOSIT,
@@ -92,7 +87,7 @@ def check_liquid(ctx: Context, member: int, product: Product, amount: int) -> No
     row = FREE_USED.get(view, key)
     used = row[2] if row is not None and row[1] == today else 0
     if used + amount > product.daily_free:
-        fail(LIQUIDITY, "savings.liquidity", product.daily_free - used, amount)
+        fail(SavingsError.LIQUIDITY, "savings.liquidity", product.daily_free - used, amount)
     FREE_USED.put(view, key, (SCHEMA, today, used + amount))
 
 
@@ -111,7 +106,7 @@ def use_notice(ctx: Context, account: Account, product: Product, amount: int) ->
     if product.kind != NOTICE:
         return account
     if amount > account.notice or ctx.environment.day < account.notice_day:
-        fail(NO_NOTICE, "savings.notice", account.notice, amount)
+        fail(SavingsError.NO_NOTICE, "savings.notice", account.notice, amount)
     return replace(account, notice=account.notice - amount)
 
 
@@ -122,18 +117,18 @@ def queue_exit(ctx: Context, owner: Address, number: int, amount: int) -> Value:
     product = get_product(view, account.product)
     member, _ = get_by_account(view, owner)
     if account.member != member:
-        fail(NO_ACCOUNT, "savings.account_of_member", None, number)
+        fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, number)
     if product.kind == TERM and ctx.environment.day < account.matures:
-        fail(KIND, "savings.term", account.matures, ctx.environment.day)
+        fail(SavingsError.KIND, "savings.term", account.matures, ctx.environment.day)
     free = find_balance(view, number, product) - account.locked
     if amount > free:
-        fail(NOT_FREE, "savings.free", free, amount)
+        fail(SavingsError.NOT_FREE, "savings.free", free, amount)
     put_savings(view, number, use_notice(ctx, account, product, amount))
     key = EXITS.key(product.asset, number)
     if amount:
         EXITS.put(view, key, (SCHEMA, amount))
     elif EXITS.get(view, key) is None:
-        fail(QUEUED, "savings.queue", None, number)
+        fail(SavingsError.QUEUED, "savings.queue", None, number)
     else:
         EXITS.delete(view, key)
     ctx.emit(WAITS, number, amount)

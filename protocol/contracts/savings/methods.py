@@ -14,6 +14,7 @@ from protocol.contracts.members.records import ACTIVE, EXITING, MEMBER, PROBATIO
 from protocol.contracts.members.records import GROUP as MEMBER_GROUP
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import DAYS
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total
 from protocol.contracts.savings.rates import fix_rates, take_change
@@ -22,7 +23,6 @@ from protocol.contracts.savings.records import (
     ACCOUNTS,
     ACCOUNTS_MAX,
     AVERAGE,
-    BELOW_MINIMUM,
     BY_MEMBER,
     BY_PRODUCT,
     COUNTER,
@@ -31,17 +31,12 @@ from protocol.contracts.savings.records import (
     FIXED_RATES_VERSION,
     GROUP,
     ID,
-    KIND,
-    NO_ACCOUNT,
-    NOT_FREE,
     NOTICE,
     PRODUCT,
     PRODUCTS,
     RATE_HISTORY,
     REGULAR,
-    STANDING,
     TERM,
-    TERMS,
     TOTALS,
     Account,
     Product,
@@ -96,19 +91,19 @@ def create_product(ctx: Context, rates: tuple[int, ...], *values: Value) -> Valu
     product = Product(*values)  # type: ignore[arg-type]
     floors = product.floors
     if floors[0] != 0 or list(floors) != sorted(set(floors)):
-        fail(TERMS, "savings.floors", 0, floors[0])
+        fail(SavingsError.TERMS, "savings.floors", 0, floors[0])
     if (product.kind == TERM) != (product.term_days > 0) or (product.kind == NOTICE) != (
         product.notice_days > 0
     ):
-        fail(TERMS, "savings.kind", product.kind, product.term_days or product.notice_days)
+        fail(SavingsError.TERMS, "savings.kind", product.kind, product.term_days or product.notice_days)
     if (product.kind == REGULAR) != (product.monthly > 0):
-        fail(TERMS, "savings.monthly", product.kind, product.monthly)
+        fail(SavingsError.TERMS, "savings.monthly", product.kind, product.monthly)
     if (product.basis != DAILY and product.kind in (TERM, REGULAR)) or (
         product.basis == AVERAGE and len(floors) > 1
     ):
-        fail(TERMS, "savings.basis", DAILY, product.basis)
+        fail(SavingsError.TERMS, "savings.basis", DAILY, product.basis)
     if product.reserve_bp >= WHOLE_BP:
-        fail(TERMS, "savings.reserve_bp", WHOLE_BP - 1, product.reserve_bp)
+        fail(SavingsError.TERMS, "savings.reserve_bp", WHOLE_BP - 1, product.reserve_bp)
     _, products, accounts = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
     number = products + 1
     COUNTER.put(view, COUNTER.key(), (SCHEMA, number, accounts))
@@ -138,7 +133,7 @@ def set_rates(ctx: Context, number: int, rates: tuple[int, ...]) -> Value:
 
 def _put_rates(ctx: Context, number: int, product: Product, rates: tuple[int, ...]) -> None:
     if len(rates) != len(product.floors):
-        fail(TERMS, "savings.rates", len(product.floors), len(rates))
+        fail(SavingsError.TERMS, "savings.rates", len(product.floors), len(rates))
     key = RATE_HISTORY.key(number, DAY_LAST - ctx.environment.day)
     RATE_HISTORY.put(ctx.view, key, (SCHEMA, rates))
 
@@ -152,14 +147,14 @@ def open_savings(ctx: Context, owner: Address, number: int, amount: int) -> Valu
     product = get_product(view, number)
     member, record = get_by_account(view, owner)
     if record.status not in (ACTIVE, PROBATION):
-        fail(STANDING, "savings.open", ACTIVE, record.status)
+        fail(SavingsError.STANDING, "savings.open", ACTIVE, record.status)
     if product.kind == GROUP and record.kind != MEMBER_GROUP:
-        fail(KIND, "savings.group", MEMBER_GROUP, record.kind)
+        fail(SavingsError.KIND, "savings.group", MEMBER_GROUP, record.kind)
     count = sum([1 for _ in ACCOUNTS.scan_index(view, BY_MEMBER, member)])
     if count >= ACCOUNTS_MAX:
-        fail(TERMS, "savings.accounts", ACCOUNTS_MAX, count + 1)
+        fail(SavingsError.TERMS, "savings.accounts", ACCOUNTS_MAX, count + 1)
     if amount < max(product.minimum, 1):
-        fail(BELOW_MINIMUM, "savings.minimum", max(product.minimum, 1), amount)
+        fail(SavingsError.BELOW_MINIMUM, "savings.minimum", max(product.minimum, 1), amount)
     _, products, accounts = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
     new = accounts + 1
     COUNTER.put(view, COUNTER.key(), (SCHEMA, products, new))
@@ -177,10 +172,10 @@ def deposit(ctx: Context, owner: Address, number: int, amount: int) -> Value:
     """Put more into an account that is not for a term; returns the balance."""
     account, product = _find(ctx, owner, number)
     if product.kind == TERM:
-        fail(KIND, "savings.term", None, number)
+        fail(SavingsError.KIND, "savings.term", None, number)
     _, record = get_by_account(ctx.view, owner)
     if record.status not in (ACTIVE, PROBATION, SUSPENDED):
-        fail(STANDING, "savings.deposit", ACTIVE, record.status)
+        fail(SavingsError.STANDING, "savings.deposit", ACTIVE, record.status)
     _pay_in(ctx, owner, number, account, product, amount)
     return find_balance(ctx.view, number, product)
 
@@ -195,7 +190,7 @@ def withdraw(ctx: Context, owner: Address, number: int, amount: int) -> Value:
     view = ctx.view
     account, product = _find(ctx, owner, number)
     if product.kind == TERM:
-        fail(KIND, "savings.term", account.matures, ctx.environment.day)
+        fail(SavingsError.KIND, "savings.term", account.matures, ctx.environment.day)
     account = settle(ctx, number, account, product)
     balance = find_balance(view, number, product)
     _check_free(ctx, number, account, product, balance, amount)
@@ -209,7 +204,7 @@ def give_notice(ctx: Context, owner: Address, number: int, amount: int) -> Value
     """Give notice of a withdrawal, in place of an older one; returns the first day of it."""
     account, product = _find(ctx, owner, number)
     if product.kind != NOTICE:
-        fail(KIND, "savings.notice", NOTICE, product.kind)
+        fail(SavingsError.KIND, "savings.notice", NOTICE, product.kind)
     day = ctx.environment.day + product.notice_days
     put_savings(ctx.view, number, replace(account, notice=amount, notice_day=day))
     return day
@@ -223,10 +218,10 @@ def end_term(ctx: Context, owner: Address, number: int) -> Value:
     view, today = ctx.view, ctx.environment.day
     account, product = _find(ctx, owner, number)
     if product.kind != TERM:
-        fail(KIND, "savings.term", TERM, product.kind)
+        fail(SavingsError.KIND, "savings.term", TERM, product.kind)
     bound = account.locked + count_waiting(view, product.asset, number)
     if bound:
-        fail(NOT_FREE, "savings.locked", 0, bound)
+        fail(SavingsError.NOT_FREE, "savings.locked", 0, bound)
     account = settle(ctx, number, account, product)
     if today < account.matures:
         kept = mul_div(
@@ -248,7 +243,7 @@ def close(ctx: Context, owner: Address, number: int) -> Value:
     view = ctx.view
     account, product = _find(ctx, owner, number)
     if product.kind == TERM and find_balance(view, number, product):
-        fail(KIND, "savings.term", account.matures, ctx.environment.day)
+        fail(SavingsError.KIND, "savings.term", account.matures, ctx.environment.day)
     account = settle(ctx, number, account, product)
     put_savings(view, number, account)
     account = credit(ctx, number, account, product)
@@ -274,9 +269,9 @@ def _find(ctx: Context, owner: Address, number: int) -> tuple[Account, Product]:
     account = get_savings(ctx.view, number)
     member, record = get_by_account(ctx.view, owner)
     if account.member != member:
-        fail(NO_ACCOUNT, "savings.account_of_member", None, number)
+        fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, number)
     if record.status not in (ACTIVE, PROBATION, SUSPENDED, EXITING):
-        fail(STANDING, "savings.owner", ACTIVE, record.status)
+        fail(SavingsError.STANDING, "savings.owner", ACTIVE, record.status)
     return account, get_product(ctx.view, account.product)
 
 
@@ -286,10 +281,10 @@ def _check_free(
     waiting = count_waiting(ctx.view, product.asset, number)
     free = balance - account.locked - waiting
     if amount > free:
-        fail(NOT_FREE, "savings.free", max(free, 0), amount)
+        fail(SavingsError.NOT_FREE, "savings.free", max(free, 0), amount)
     left = balance - amount
     if 0 < left < product.minimum:
-        fail(BELOW_MINIMUM, "savings.minimum", product.minimum, left)
+        fail(SavingsError.BELOW_MINIMUM, "savings.minimum", product.minimum, left)
 
 
 def _pay_in(
@@ -414,7 +409,7 @@ def lock(ctx: Context, number: int, amount: int) -> None:
     free = find_balance(ctx.view, number, product) - account.locked
     free -= count_waiting(ctx.view, product.asset, number)
     if amount > free:
-        fail(NOT_FREE, "savings.lock", max(free, 0), amount)
+        fail(SavingsError.NOT_FREE, "savings.lock", max(free, 0), amount)
     put_savings(ctx.view, number, replace(account, locked=account.locked + amount))
 
 

@@ -8,6 +8,7 @@ from typing import Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.members.records import MEMBER
+from protocol.contracts.savings.errors import SavingsError
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import RATE_UNIT, DayCount
 from protocol.money import date_from_days
@@ -48,16 +49,6 @@ DAILY: Final = 1
 MINIMUM: Final = 2
 AVERAGE: Final = 3
 
-NO_PRODUCT: Final = 3001
-NO_ACCOUNT: Final = 3002
-TERMS: Final = 3003
-STANDING: Final = 3004
-BELOW_MINIMUM: Final = 3005
-NOT_FREE: Final = 3006
-NO_NOTICE: Final = 3007
-LIQUIDITY: Final = 3008
-KIND: Final = 3009
-QUEUED: Final = 3010
 
 BANDS_MAX: Final = 6
 RATE_MAX_PPM: Final = 10 * RATE_UNIT
@@ -325,7 +316,7 @@ def get_product(view: View, number: int) -> Product:
     Raises:
         CallFailed: NO_PRODUCT.
     """
-    row = PRODUCTS.need(view, PRODUCTS.key(number), NO_PRODUCT, "savings.product", number)
+    row = PRODUCTS.need(view, PRODUCTS.key(number), SavingsError.NO_PRODUCT, "savings.product", number)
     return read_record(Product, row)
 
 
@@ -335,7 +326,7 @@ def get_savings(view: View, number: int) -> Account:
     Raises:
         CallFailed: NO_ACCOUNT.
     """
-    row = ACCOUNTS.need(view, ACCOUNTS.key(number), NO_ACCOUNT, "savings.account", number)
+    row = ACCOUNTS.need(view, ACCOUNTS.key(number), SavingsError.NO_ACCOUNT, "savings.account", number)
     return read_record(Account, row)
 
 

@@ -11,6 +11,7 @@ from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import get_member
 from protocol.contracts.security.auctions import CODE_COLLECT, begin_sales, end_sales
 from protocol.contracts.security.collateral import compute_cover, give
+from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.guarantees import (
     begin,
     call_guarantees,
@@ -25,7 +26,6 @@ from protocol.contracts.security.records import (
     ID,
     LOANS_MAX,
     PAPER,
-    TOO_MANY,
     Case,
     Guarantee,
     escrow_key,
@@ -53,7 +53,7 @@ def register(
     """
     count = len(list_cases(ctx.view, borrower))
     if count >= LOANS_MAX:
-        fail(TOO_MANY, "security.loans", LOANS_MAX, count + 1)
+        fail(SecurityError.TOO_MANY, "security.loans", LOANS_MAX, count + 1)
     put_case(ctx.view, loan, Case(borrower, asset, guarantors_max, False, 0, 0, False, 0, 0, 0, kinds))
 
 

@@ -12,6 +12,7 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.security.collateral import find_value, give
+from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import (
     COLLATERAL,
     FOR_SALE,
@@ -20,8 +21,6 @@ from protocol.contracts.security.records import (
     PAPER,
     PIECE,
     PLEDGED,
-    PRICE,
-    STATE,
     Case,
     Collateral,
     Limits,
@@ -85,9 +84,9 @@ def bid(ctx: Context, buyer: Address, loan: int, number: int, price_most: int) -
     case, piece = get_case(view, loan), get_collateral(view, loan, number)
     price = find_price(piece, time)
     if price is None:
-        fail(STATE, "security.for_sale", FOR_SALE, piece.state)
+        fail(SecurityError.STATE, "security.for_sale", FOR_SALE, piece.state)
     if price > price_most:
-        fail(PRICE, "security.price", price, price_most)
+        fail(SecurityError.PRICE, "security.price", price, price_most)
     kept = min(price, case.owed - case.proceeds)
     source = account_key(buyer, MEMBER_FREE, case.asset)
     _move(ctx, source, escrow_key(loan, case.asset), kept, CODE_SALE)

@@ -12,23 +12,18 @@ from protocol.contracts.assets.records import get_moving
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import find_by_account
+from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import (
     ACTIVE,
     COLLATERAL,
     COLLATERAL_MAX,
-    COVER,
     ID,
     KINDS,
     LOAN,
     MARGIN_DAYS,
-    NO_COLLATERAL,
     PAPER,
     PIECE,
     PLEDGED,
-    STANDING,
-    STATE,
-    TERMS,
-    TOO_MANY,
     VALUATION_DAYS,
     VALUATIONS_MAX,
     Case,
@@ -81,7 +76,7 @@ def set_kind(ctx: Context, asset: int, haircut_bp: int, margin_bp: int) -> Value
 def pledge(ctx: Context, owner: Address, loan: int, asset: int, amount: int) -> Value:
     """Let an asset stand for a loan; returns the number of the piece."""
     if asset == PAPER:
-        fail(TERMS, "security.asset_named", 1, PAPER)
+        fail(SecurityError.TERMS, "security.asset_named", 1, PAPER)
     get_moving(ctx.view, asset)
     number = _add(ctx, owner, loan, asset, amount, b"")
     _keep(ctx, owner, loan, asset, amount)
@@ -101,7 +96,7 @@ def top_up(ctx: Context, owner: Address, loan: int, number: int, amount: int) ->
     """Add to what is pledged; returns what is kept. What was valued counts for as much more."""
     piece = _find_own(ctx, owner, loan, number)
     if piece.asset == PAPER:
-        fail(TERMS, "security.asset_named", 1, PAPER)
+        fail(SecurityError.TERMS, "security.asset_named", 1, PAPER)
     _keep(ctx, owner, loan, piece.asset, amount)
     put_collateral(ctx.view, loan, number, _resize(piece, check_amount(piece.amount + amount)))
     ctx.emit(PLEDGE, loan, number, piece.amount + amount)
@@ -118,7 +113,7 @@ def take_back(ctx: Context, owner: Address, loan: int, number: int, amount: int)
     piece = _find_own(ctx, owner, loan, number)
     case = get_case(view, loan)
     if amount > piece.amount:
-        fail(COVER, "security.kept", piece.amount, amount)
+        fail(SecurityError.COVER, "security.kept", piece.amount, amount)
     left = piece.amount - amount
     if left:
         put_collateral(view, loan, number, _resize(piece, left))
@@ -126,7 +121,7 @@ def take_back(ctx: Context, owner: Address, loan: int, number: int, amount: int)
         COLLATERAL.delete(view, COLLATERAL.key(loan, number))
     cover = compute_cover(view, loan, case, ctx.environment.day)
     if case.is_bound and cover < case.required:
-        fail(COVER, "security.cover", case.required, cover)
+        fail(SecurityError.COVER, "security.cover", case.required, cover)
     if piece.asset != PAPER:
         give(ctx, loan, piece.asset, piece.owner, amount)
     ctx.emit(PLEDGE, loan, number, left)
@@ -140,7 +135,7 @@ def value(ctx: Context, loan: int, number: int, worth: int, document: bytes) -> 
     valuer, piece = ctx.actor, get_collateral(view, loan, number)
     assert valuer is not None, "somebody holds the role"
     if valuer == piece.owner:
-        fail(TERMS, "security.valuer", None, valuer)
+        fail(SecurityError.TERMS, "security.valuer", None, valuer)
     others = [known for known in piece.valuations if known[0] != valuer]
     kept = (*others[-(VALUATIONS_MAX - 1) :], (valuer, worth, today, document))
     piece = replace(piece, valuations=kept)
@@ -202,14 +197,14 @@ def _add(ctx: Context, owner: Address, loan: int, asset: int, amount: int, docum
     view = ctx.view
     case = get_case(view, loan)
     if find_by_account(view, owner) != case.borrower:
-        fail(STANDING, "security.borrower", case.borrower, owner)
+        fail(SecurityError.STANDING, "security.borrower", case.borrower, owner)
     kind = KINDS.get(view, KINDS.key(asset))
     if kind is None or (case.kinds and asset not in case.kinds):
-        fail(TERMS, "security.kind", None, asset)
+        fail(SecurityError.TERMS, "security.kind", None, asset)
     used = [number for number, _ in list_collateral(view, loan)]
     free = [number for number in range(1, COLLATERAL_MAX + 1) if number not in used]
     if not free:
-        fail(TOO_MANY, "security.pieces", COLLATERAL_MAX, COLLATERAL_MAX + 1)
+        fail(SecurityError.TOO_MANY, "security.pieces", COLLATERAL_MAX, COLLATERAL_MAX + 1)
     piece = Collateral(owner, asset, amount, document, kind[1], (), PLEDGED, 0, 0, 0, 0, 0)
     put_collateral(view, loan, free[0], piece)
     return free[0]
@@ -218,9 +213,9 @@ def _add(ctx: Context, owner: Address, loan: int, asset: int, amount: int, docum
 def _find_own(ctx: Context, owner: Address, loan: int, number: int) -> Collateral:
     piece = get_collateral(ctx.view, loan, number)
     if piece.owner != owner:
-        fail(NO_COLLATERAL, "security.owner", None, number)
+        fail(SecurityError.NO_COLLATERAL, "security.owner", None, number)
     if piece.state != PLEDGED or get_case(ctx.view, loan).owed:
-        fail(STATE, "security.pledged", PLEDGED, piece.state)
+        fail(SecurityError.STATE, "security.pledged", PLEDGED, piece.state)
     return piece
 
 

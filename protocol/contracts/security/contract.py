@@ -7,6 +7,7 @@ from protocol.contracts.members.records import MEMBER
 from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.savings.records import ACCOUNT as SAVINGS_ACCOUNT
 from protocol.contracts.security import auctions, collateral, guarantees
+from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import (
     BASIS_POINTS,
     CASE_FIELDS,
@@ -14,28 +15,16 @@ from protocol.contracts.security.records import (
     COLLATERAL,
     COLLATERAL_FIELDS,
     COLLATERAL_MAX,
-    COVER,
     GUARANTEE,
     GUARANTEE_FIELDS,
     GUARANTEES_MAX,
     ID,
     KINDS,
-    LATE,
     LIMIT_FIELDS,
     LIMITS,
     LOAN,
     LOANS_MAX,
-    NO_COLLATERAL,
-    NO_GUARANTEE,
-    NO_LOAN,
     PIECE,
-    PRICE,
-    RING,
-    STANDING,
-    STATE,
-    TERMS,
-    TOO_MANY,
-    TOO_MUCH,
     VALUER,
     Limits,
     get_case,
@@ -50,7 +39,6 @@ from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import (
     Change,
     Contract,
-    ErrorType,
     Invariant,
     Method,
     Owner,
@@ -64,7 +52,7 @@ from protocol.vm.tables import pack_record
 def _set_limits(ctx: Context, *values: int) -> Value:
     limits = Limits(*values)
     if limits.floor_bp > limits.start_bp:
-        fail(TERMS, "security.floor_bp", limits.start_bp, limits.floor_bp)
+        fail(SecurityError.TERMS, "security.floor_bp", limits.start_bp, limits.floor_bp)
     put_limits(ctx.view, limits)
     return True
 
@@ -324,20 +312,7 @@ CONTRACT: Final = Contract(
         auctions.OFFER,
         auctions.SOLD,
     ),
-    errors=(
-        ErrorType(NO_LOAN, "NO_LOAN", "Nothing can stand for a loan of this number."),
-        ErrorType(NO_GUARANTEE, "NO_GUARANTEE", "The member does not stand for this loan."),
-        ErrorType(NO_COLLATERAL, "NO_COLLATERAL", "There is no such collateral of this owner."),
-        ErrorType(STANDING, "STANDING", "The member's standing does not allow this."),
-        ErrorType(TOO_MANY, "TOO_MANY", "There are as many already as a limit allows."),
-        ErrorType(TOO_MUCH, "TOO_MUCH", "More is promised than the savings allow, or less than is needed."),
-        ErrorType(LATE, "LATE", "A loan of the guarantor is overdue for more than 30 days."),
-        ErrorType(RING, "RING", "The promise would close a ring of members who stand for one another."),
-        ErrorType(STATE, "STATE", "It is not at the step that this needs."),
-        ErrorType(TERMS, "TERMS", "The terms do not fit the loan or contradict themselves."),
-        ErrorType(COVER, "COVER", "Less would stand for the loan than it needs."),
-        ErrorType(PRICE, "PRICE", "The price is above what was named."),
-    ),
+    errors=SecurityError.types(),
     invariants=(
         Invariant("security.promise", GUARANTEE, _is_promise_kept, "Nobody pays more than he promised."),
         Invariant("security.case", CASES, _is_case_sound, "A loan needs and takes no more than it should."),

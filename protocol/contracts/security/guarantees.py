@@ -13,9 +13,10 @@ from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import ACTIVE as MEMBER_ACTIVE
 from protocol.contracts.members.records import MEMBER, find_by_account, get_by_account, get_member
 from protocol.contracts.members.status import bind, unbind
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import lock, seize, unlock
-from protocol.contracts.savings.records import NO_ACCOUNT as NO_SAVINGS
 from protocol.contracts.savings.records import get_product, get_savings, sum_savings
+from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import (
     ACTIVE,
     ADDRESS_OF,
@@ -24,16 +25,9 @@ from protocol.contracts.security.records import (
     GUARANTEES_CONTRA,
     GUARANTEES_MAX,
     ID,
-    LATE,
     LOAN,
     OFFERED,
-    RING,
-    STANDING,
-    STATE,
     SUB_MAX,
-    TERMS,
-    TOO_MANY,
-    TOO_MUCH,
     Case,
     Guarantee,
     get_case,
@@ -90,18 +84,18 @@ def offer_guarantee(ctx: Context, owner: Address, loan: int, account: int, amoun
     case = get_case(view, loan)
     guarantor, record = get_by_account(view, owner)
     if record.status != MEMBER_ACTIVE:
-        fail(STANDING, "security.guarantor", MEMBER_ACTIVE, record.status)
+        fail(SecurityError.STANDING, "security.guarantor", MEMBER_ACTIVE, record.status)
     if guarantor == case.borrower:
-        fail(TERMS, "security.other_member", None, guarantor)
+        fail(SecurityError.TERMS, "security.other_member", None, guarantor)
     if GUARANTEE.get(view, GUARANTEE.key(loan, guarantor)) is not None:
-        fail(STATE, "security.once", 1, 2)
+        fail(SecurityError.STATE, "security.once", 1, 2)
     _check_count(view, loan, case, guarantor)
     _check_own_loans(view, guarantor)
     savings = get_savings(view, account)
     if savings.member != guarantor:
-        fail(NO_SAVINGS, "security.account_of_member", None, account)
+        fail(SavingsError.NO_ACCOUNT, "security.account_of_member", None, account)
     if get_product(view, savings.product).asset != case.asset:
-        fail(TERMS, "security.asset", case.asset, get_product(view, savings.product).asset)
+        fail(SecurityError.TERMS, "security.asset", case.asset, get_product(view, savings.product).asset)
     _check_sum(view, guarantor, case.asset, amount)
     check_ring(view, guarantor, case.borrower)
     lock(ctx, account, amount)
@@ -121,14 +115,14 @@ def decline_guarantee(ctx: Context, owner: Address, loan: int, guarantor: int) -
     """Do without an offer, as the borrower; returns what is free again."""
     case = get_case(ctx.view, loan)
     if find_by_account(ctx.view, owner) != case.borrower:
-        fail(STANDING, "security.borrower", case.borrower, owner)
+        fail(SecurityError.STANDING, "security.borrower", case.borrower, owner)
     return _end_offer(ctx, loan, guarantor)
 
 
 def _end_offer(ctx: Context, loan: int, guarantor: int) -> int:
     guarantee = get_guarantee(ctx.view, loan, guarantor)
     if guarantee.state != OFFERED:
-        fail(STATE, "security.offered", OFFERED, guarantee.state)
+        fail(SecurityError.STATE, "security.offered", OFFERED, guarantee.state)
     end_guarantee(ctx, loan, guarantor, guarantee)
     return guarantee.held
 
@@ -143,9 +137,9 @@ def substitute(ctx: Context, owner: Address, loan: int, by: int) -> Value:
     guarantor, _ = get_by_account(view, owner)
     old, new = get_guarantee(view, loan, guarantor), get_guarantee(view, loan, by)
     if old.state != ACTIVE or new.state != OFFERED:
-        fail(STATE, "security.substitute", OFFERED, new.state)
+        fail(SecurityError.STATE, "security.substitute", OFFERED, new.state)
     if new.held < old.held:
-        fail(TOO_MUCH, "security.substitute", old.held, new.held)
+        fail(SecurityError.TOO_MUCH, "security.substitute", old.held, new.held)
     _check_own_loans(view, by)
     unlock(ctx, new.account, new.held - old.held)
     put_guarantee(view, loan, by, replace(old, account=new.account, called=0))
@@ -162,16 +156,16 @@ def _check_count(view: View, loan: int, case: Case, guarantor: int) -> None:
     others = list_guarantees(view, loan)
     most = GUARANTEES_MAX if case.is_bound else min(case.guarantors_max, GUARANTEES_MAX)
     if len(others) >= most:
-        fail(TOO_MANY, "security.guarantors", most, len(others) + 1)
+        fail(SecurityError.TOO_MANY, "security.guarantors", most, len(others) + 1)
     given, limit = len(list_given(view, guarantor)), get_limits(view).guarantees_max
     if given >= limit:
-        fail(TOO_MANY, "security.guarantees", limit, given + 1)
+        fail(SecurityError.TOO_MANY, "security.guarantees", limit, given + 1)
 
 
 def _check_own_loans(view: View, guarantor: int) -> None:
     for loan, case in list_cases(view, guarantor):
         if case.is_late:
-            fail(LATE, "security.own_loan", None, loan)
+            fail(SecurityError.LATE, "security.own_loan", None, loan)
 
 
 def _check_sum(view: View, guarantor: int, asset: int, more: int) -> None:
@@ -179,7 +173,7 @@ def _check_sum(view: View, guarantor: int, asset: int, more: int) -> None:
     promised = sum([g.held for loan, g in list_given(view, guarantor) if get_case(view, loan).asset == asset])
     most = sum_savings(view, guarantor, asset) * get_limits(view).factor_bp // WHOLE_BP
     if promised + more > most:
-        fail(TOO_MUCH, "security.savings", max(most - promised, 0), more)
+        fail(SecurityError.TOO_MUCH, "security.savings", max(most - promised, 0), more)
 
 
 def list_neighbours(view: View, member: int) -> tuple[int, ...]:
@@ -211,7 +205,7 @@ def check_ring(view: View, guarantor: int, borrower: int) -> None:
     limit = get_limits(view).ring_length
     length = find_ring(view, guarantor, borrower) if limit else 0
     if length and length <= limit:
-        fail(RING, "security.ring", limit, length)
+        fail(SecurityError.RING, "security.ring", limit, length)
 
 
 # --- doors

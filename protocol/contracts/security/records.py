@@ -9,6 +9,7 @@ from typing import Final, TypeAlias
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.members.records import MEMBER
 from protocol.contracts.savings.records import ACCOUNT as SAVINGS_ACCOUNT
+from protocol.contracts.security.errors import SecurityError
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address, ContractId
 from protocol.vm.contract import compute_contract_address
@@ -42,18 +43,6 @@ SUB_MAX: Final = (1 << 32) - 1
 GUARANTEES: Final = 9010
 GUARANTEES_CONTRA: Final = 9011
 
-NO_LOAN: Final = 3301
-NO_GUARANTEE: Final = 3302
-NO_COLLATERAL: Final = 3303
-STANDING: Final = 3304
-TOO_MANY: Final = 3305
-TOO_MUCH: Final = 3306
-LATE: Final = 3307
-RING: Final = 3308
-STATE: Final = 3309
-TERMS: Final = 3310
-COVER: Final = 3311
-PRICE: Final = 3312
 
 GUARANTEES_MAX: Final = 16
 """Guarantors of one loan, those who only offer included."""
@@ -310,7 +299,7 @@ def get_case(view: View, loan: int) -> Case:
     Raises:
         CallFailed: NO_LOAN.
     """
-    row = CASES.need(view, CASES.key(loan), NO_LOAN, "security.loan", loan)
+    row = CASES.need(view, CASES.key(loan), SecurityError.NO_LOAN, "security.loan", loan)
     return read_record(Case, row)
 
 
@@ -325,7 +314,9 @@ def get_guarantee(view: View, loan: int, guarantor: int) -> Guarantee:
     Raises:
         CallFailed: NO_GUARANTEE.
     """
-    row = GUARANTEE.need(view, GUARANTEE.key(loan, guarantor), NO_GUARANTEE, "security.guarantee", guarantor)
+    row = GUARANTEE.need(
+        view, GUARANTEE.key(loan, guarantor), SecurityError.NO_GUARANTEE, "security.guarantee", guarantor
+    )
     return read_record(Guarantee, row)
 
 
@@ -368,7 +359,9 @@ def get_collateral(view: View, loan: int, piece: int) -> Collateral:
     Raises:
         CallFailed: NO_COLLATERAL.
     """
-    row = COLLATERAL.need(view, COLLATERAL.key(loan, piece), NO_COLLATERAL, "security.collateral", piece)
+    row = COLLATERAL.need(
+        view, COLLATERAL.key(loan, piece), SecurityError.NO_COLLATERAL, "security.collateral", piece
+    )
     return read_record(Collateral, row)
 
 

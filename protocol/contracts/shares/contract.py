@@ -9,9 +9,9 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.members.records import MEMBER, TIES
 from protocol.contracts.shares import methods, queue
+from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
-    BELOW_MINIMUM,
     BY_MEMBER,
     CLASS,
     CLASS_FIELDS,
@@ -23,32 +23,21 @@ from protocol.contracts.shares.records import (
     HOLDINGS,
     ID,
     ISSUED_AT,
-    MAX_HOLDING,
-    NO_PLEDGE,
-    NO_REQUEST,
-    NOTHING,
     PAYABLE,
     PLEDGES,
     QUEUE_JOBS,
     REDEEM_ITEMS_MAX,
     REQUEST_FIELDS,
     REQUESTS,
-    SOLVENCY,
     SOME,
-    STANDING,
     TERM_FIELDS,
-    TERMS,
-    TOO_FEW,
-    TOO_SOON,
-    UNKNOWN_CLASS,
-    YEARLY_CAP,
     YEARS,
     HoldingRow,
 )
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext
-from protocol.vm.contract import GOV, Contract, ErrorType, Method, Owner, Query, Signed, System
+from protocol.vm.contract import GOV, Contract, Method, Owner, Query, Signed, System
 from protocol.vm.kinds import (
     ADDRESS,
     AMOUNT,
@@ -391,20 +380,7 @@ CONTRACT: Final = Contract(
         queue.REQUESTED,
         queue.REDEEMED,
     ),
-    errors=(
-        ErrorType(UNKNOWN_CLASS, "UNKNOWN_CLASS", "No such class of shares."),
-        ErrorType(MAX_HOLDING, "MAX_HOLDING", "A member may not hold so many shares."),
-        ErrorType(STANDING, "STANDING", "The member's standing does not allow this."),
-        ErrorType(TOO_FEW, "TOO_FEW", "The member has not so many shares free."),
-        ErrorType(BELOW_MINIMUM, "BELOW_MINIMUM", "A member keeps the minimum of shares."),
-        ErrorType(TOO_SOON, "TOO_SOON", "The shares were bought too recently."),
-        ErrorType(NOTHING, "NOTHING", "There is nothing to take back."),
-        ErrorType(YEARLY_CAP, "YEARLY_CAP", "This year's redemptions have reached their cap."),
-        ErrorType(SOLVENCY, "SOLVENCY", "The co-op would not be solvent enough after it."),
-        ErrorType(NO_REQUEST, "NO_REQUEST", "No such request waits."),
-        ErrorType(NO_PLEDGE, "NO_PLEDGE", "The keeper holds no such pledge."),
-        ErrorType(TERMS, "TERMS", "The minimum is above the maximum."),
-    ),
+    errors=SharesError.types(),
 )
 
 VERSION_2: Final = replace(

@@ -11,6 +11,7 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_ac
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import ACTIVE, APPLICANT, MEMBER, PROBATION, Member, get_by_account
 from protocol.contracts.members.status import set_shares_paid
+from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
     CLASS,
@@ -19,13 +20,7 @@ from protocol.contracts.shares.records import (
     COUNTER,
     ESCROW,
     ID,
-    MAX_HOLDING,
-    NO_PLEDGE,
-    NOTHING,
     PLEDGES,
-    STANDING,
-    TERMS,
-    TOO_FEW,
     ClassRow,
     HoldingRow,
     capital_key,
@@ -98,7 +93,7 @@ def set_terms(ctx: Context, number: int, minimum: int, maximum: int, *terms: int
 
 def _check_terms(minimum: int, maximum: int) -> None:
     if minimum > maximum:
-        fail(TERMS, "shares.minimum", maximum, minimum)
+        fail(SharesError.TERMS, "shares.minimum", maximum, minimum)
 
 
 def buy(ctx: Context, account: Address, number: int, count: int) -> Value:
@@ -138,7 +133,7 @@ def return_instalment(ctx: Context, account: Address, number: int) -> Value:
     member, _, row, holding = _find(view, account, number)
     amount = holding[2]
     if not amount:
-        fail(NOTHING, "shares.instalment", 0, 0)
+        fail(SharesError.NOTHING, "shares.instalment", 0, 0)
     waiting = account_key(ADDRESS_OF, ESCROW, row[2], member)
     leg(ctx, waiting, account_key(account, MEMBER_FREE, row[2]), amount, CODE_INSTALMENT_BACK)
     put_holding(ctx, member, number, holding, (SCHEMA, holding[1], 0, *holding[3:]))
@@ -152,9 +147,9 @@ def _find(view: View, account: Address, number: int) -> tuple[int, Member, Class
 
 def _check_buyer(record: Member, row: ClassRow, holding: HoldingRow, count: int) -> None:
     if record.status not in (APPLICANT, PROBATION, ACTIVE):
-        fail(STANDING, "shares.buy", None, record.status)
+        fail(SharesError.STANDING, "shares.buy", None, record.status)
     if holding[1] + count > row[6]:
-        fail(MAX_HOLDING, "shares.maximum", row[6], holding[1] + count)
+        fail(SharesError.MAX_HOLDING, "shares.maximum", row[6], holding[1] + count)
 
 
 def _add(
@@ -184,7 +179,7 @@ def pledge(ctx: Context, account: Address, number: int, count: int, keeper: Addr
         fail(Code.NO_ACCOUNT, "shares.keeper", None, keeper)
     free = holding[1] - holding[3] - holding[4]
     if count > free:
-        fail(TOO_FEW, "shares.free", free, count)
+        fail(SharesError.TOO_FEW, "shares.free", free, count)
     new = (SCHEMA, holding[1], holding[2], holding[3] + count, *holding[4:])
     put_holding(ctx, member, number, holding, new)
     key = PLEDGES.key(member, number, keeper)
@@ -202,7 +197,7 @@ def release_pledge(ctx: Context, keeper: Address, member: int, number: int, coun
     old = PLEDGES.get(view, key)
     held = 0 if old is None else old[1]
     if count > held:
-        fail(NO_PLEDGE, "shares.pledge", held, count)
+        fail(SharesError.NO_PLEDGE, "shares.pledge", held, count)
     if count == held:
         PLEDGES.delete(view, key)
     else:

@@ -29,28 +29,21 @@ from protocol.contracts.members.records import (
     get_member,
 )
 from protocol.contracts.members.status import bind, set_shares_paid, unbind
+from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
     BASIS_POINTS,
-    BELOW_MINIMUM,
     BY_MEMBER,
     CLASS,
     COUNT,
     COUNTER,
     HOLDINGS,
     ID,
-    NO_REQUEST,
-    NOTHING,
     PAYABLE,
     QUEUE_JOBS,
     REQUESTS,
     SHARE_CAPITAL,
-    SOLVENCY,
-    STANDING,
     SURPLUS,
-    TOO_FEW,
-    TOO_SOON,
-    YEARLY_CAP,
     YEARS,
     ClassRow,
     RequestRow,
@@ -115,16 +108,16 @@ def request(ctx: Context, account: Address, number: int, count: int) -> Value:
     member, record = get_by_account(view, account)
     row, holding = get_class(view, number), get_holding(view, member, number)
     if record.status == APPLICANT or (record.status == DECEASED and record.until):
-        fail(STANDING, "shares.request", None, record.status)
+        fail(SharesError.STANDING, "shares.request", None, record.status)
     free = holding[1] - holding[3] - holding[4]
     if count > free:
-        fail(TOO_FEW, "shares.free", free, count)
+        fail(SharesError.TOO_FEW, "shares.free", free, count)
     if record.status in (PROBATION, ACTIVE, SUSPENDED):
         left = holding[1] - holding[4] - count
         if left < row[5]:
-            fail(BELOW_MINIMUM, "shares.minimum", row[5], left)
+            fail(SharesError.BELOW_MINIMUM, "shares.minimum", row[5], left)
         if day < holding[5] + row[7]:
-            fail(TOO_SOON, "shares.redeem_after", holding[5] + row[7], day)
+            fail(SharesError.TOO_SOON, "shares.redeem_after", holding[5] + row[7], day)
     _, classes, requests = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
     COUNTER.put(view, COUNTER.key(), (SCHEMA, classes, requests + 1))
     REQUESTS.put(view, REQUESTS.key(number, requests + 1), (SCHEMA, member, count, day))
@@ -141,7 +134,7 @@ def cancel_request(ctx: Context, account: Address, number: int, request_number: 
     key = REQUESTS.key(number, request_number)
     row = REQUESTS.get(view, key)
     if row is None or row[1] != member:
-        fail(NO_REQUEST, "shares.request_of_member", None, request_number)
+        fail(SharesError.NO_REQUEST, "shares.request_of_member", None, request_number)
     REQUESTS.delete(view, key)
     holding = get_holding(view, member, number)
     put_holding(ctx, member, number, holding, (*holding[:4], holding[4] - row[2], holding[5]))
@@ -190,7 +183,7 @@ def _redeem_waiting(ctx: Context, number: int, items: int) -> tuple[int, tuple[i
         waiting.append(found)
         if len(waiting) == items:
             break
-    total, limit = 0, (NO_REQUEST, "shares.queue", number)
+    total, limit = 0, (int(SharesError.NO_REQUEST), "shares.queue", number)
     for key, row in waiting:
         paid, code, rule = _redeem_some(ctx, number, key, row)
         total += paid
@@ -211,16 +204,16 @@ def _redeem_some(ctx: Context, number: int, key: bytes, row: RequestRow) -> tupl
         cap = max(cap, share[3])
     count = min(row[2], max(0, cap - year[2]) // share[3])
     if not count:
-        return 0, YEARLY_CAP, "shares.yearly_cap"
+        return 0, SharesError.YEARLY_CAP, "shares.yearly_cap"
     if not price.amount or not _is_solvent(view, share, price, count):
-        return 0, SOLVENCY, "shares.solvency"
+        return 0, SharesError.SOLVENCY, "shares.solvency"
     YEARS.put(view, year_key, (SCHEMA, year[1], year[2] + count * share[3]))
     if count == row[2]:
         REQUESTS.delete(view, key)
     else:
         REQUESTS.put(view, key, (SCHEMA, row[1], row[2] - count, row[3]))
     _pay(ctx, row[1], number, share, price, count)
-    return count, YEARLY_CAP, "shares.yearly_cap"
+    return count, SharesError.YEARLY_CAP, "shares.yearly_cap"
 
 
 def _get_year(ctx: Context, number: int, share: ClassRow) -> tuple[bytes, tuple[int, int, int]]:
@@ -287,7 +280,7 @@ def redeem_all(ctx: Context, member: int) -> Value:
         share = get_class(view, number)
         price = _find_price(ctx, share)
         if not price.amount or not _is_solvent(view, share, price, count):
-            fail(SOLVENCY, "shares.solvency", 0, count)
+            fail(SharesError.SOLVENCY, "shares.solvency", 0, count)
         for request_key in waiting:
             if request_key[0] == number:
                 REQUESTS.delete(view, REQUESTS.key(*request_key))
@@ -295,7 +288,7 @@ def redeem_all(ctx: Context, member: int) -> Value:
         _pay(ctx, member, number, share, price, count)
         total += count
     if not total:
-        fail(NOTHING, "shares.redeem_all", 0, 0)
+        fail(SharesError.NOTHING, "shares.redeem_all", 0, 0)
     return total
 
 
@@ -324,7 +317,7 @@ def claim(ctx: Context, account: Address, asset: int) -> Value:
     row = get_account(view, payable)
     amount = 0 if row is None else row[5] - row[3]
     if not amount:
-        fail(NOTHING, "shares.claim", 0, 0)
+        fail(SharesError.NOTHING, "shares.claim", 0, 0)
     leg(ctx, payable, account_key(account, MEMBER_FREE, asset), amount, CODE_CLAIM)
     unbind(view, member, ID)
     return amount
@@ -336,10 +329,10 @@ def refund(ctx: Context, account: Address, number: int) -> Value:
     member, record = get_by_account(view, account)
     share, holding = get_class(view, number), get_holding(view, member, number)
     if record.status != APPLICANT:
-        fail(STANDING, "shares.refund", APPLICANT, record.status)
+        fail(SharesError.STANDING, "shares.refund", APPLICANT, record.status)
     count = holding[1] - holding[3]
     if not count:
-        fail(NOTHING, "shares.refund", 0, 0)
+        fail(SharesError.NOTHING, "shares.refund", 0, 0)
     amount = count * share[3]
     payee = account_key(account, MEMBER_FREE, share[2])
     leg(ctx, capital_key(member, share[2]), payee, amount, CODE_REFUND)

@@ -8,6 +8,7 @@ from typing import Final, TypeAlias
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBER
 from protocol.contracts.members.status import bind, unbind
+from protocol.contracts.shares.errors import SharesError
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context
 from protocol.vm.contract import compute_contract_address
@@ -24,18 +25,6 @@ PAYABLE: Final = 2050
 SHARE_CAPITAL: Final = 3010
 SURPLUS: Final = 3050
 
-UNKNOWN_CLASS: Final = 2301
-MAX_HOLDING: Final = 2302
-STANDING: Final = 2303
-TOO_FEW: Final = 2304
-BELOW_MINIMUM: Final = 2305
-TOO_SOON: Final = 2306
-NOTHING: Final = 2307
-YEARLY_CAP: Final = 2308
-SOLVENCY: Final = 2309
-NO_REQUEST: Final = 2310
-NO_PLEDGE: Final = 2311
-TERMS: Final = 2312
 
 COUNT_MAX: Final = 1_000_000_000
 """Most shares that one member may hold in a class."""
@@ -180,7 +169,7 @@ def get_class(view: View, number: int) -> ClassRow:
     Raises:
         CallFailed: UNKNOWN_CLASS.
     """
-    return CLASSES.need(view, CLASSES.key(number), UNKNOWN_CLASS, "shares.class", number)
+    return CLASSES.need(view, CLASSES.key(number), SharesError.UNKNOWN_CLASS, "shares.class", number)
 
 
 def get_holding(view: View, member: int, number: int) -> HoldingRow:

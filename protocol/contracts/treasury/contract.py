@@ -14,10 +14,9 @@ from protocol.contracts.ledger.books import (
 from protocol.contracts.ledger.months import MONTH, find_closing, list_changes, month_before
 from protocol.contracts.members.records import BOARD, ROLE
 from protocol.contracts.treasury import funds, spending
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
-    ALLOTMENT,
-    BUDGET,
     COST,
     COUNTER,
     FUND,
@@ -26,41 +25,28 @@ from protocol.contracts.treasury.records import (
     ID,
     LINE,
     LINE_FIELDS,
-    LINE_YEAR,
     LINES,
     LINES_OF_FUND,
     NAME,
-    NO_SURPLUS,
-    NOTHING,
     OPEN_PAYMENTS,
     PAYMENT,
     PAYMENT_FIELDS,
     PAYMENTS,
     RATE,
-    RESTRICTED,
-    SECOND_PERSON,
-    STATE,
     STREAM,
     STREAM_FIELDS,
     STREAMS,
     STREAMS_OF_PAYEE,
-    TERMS,
     TIER_FIELDS,
     TIERS,
-    TOO_EARLY,
-    UNKNOWN_FUND,
-    UNKNOWN_LINE,
-    UNKNOWN_PAYMENT,
-    UNKNOWN_STREAM,
     YEAR,
-    YEAR_CLOSED,
     YEARS,
     get_fund,
 )
 from protocol.params import AMOUNT_MAX, QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext
-from protocol.vm.contract import GOV, Contract, ErrorType, Method, Owner, Query, Role, Signed, System
+from protocol.vm.contract import GOV, Contract, Method, Owner, Query, Role, Signed, System
 from protocol.vm.kinds import (
     ADDRESS,
     AMOUNT,
@@ -505,21 +491,5 @@ CONTRACT: Final = Contract(
         spending.DECIDED,
         spending.STREAMED,
     ),
-    errors=(
-        ErrorType(UNKNOWN_FUND, "UNKNOWN_FUND", "No such fund."),
-        ErrorType(UNKNOWN_LINE, "UNKNOWN_LINE", "No such budget line."),
-        ErrorType(UNKNOWN_PAYMENT, "UNKNOWN_PAYMENT", "No such payment."),
-        ErrorType(UNKNOWN_STREAM, "UNKNOWN_STREAM", "No such stream."),
-        ErrorType(ALLOTMENT, "ALLOTMENT", "The lines would be allotted more than the fund has."),
-        ErrorType(BUDGET, "BUDGET", "The budget line has not so much left."),
-        ErrorType(SECOND_PERSON, "SECOND_PERSON", "Somebody else must approve."),
-        ErrorType(STATE, "STATE", "The payment or stream is not in the state for this."),
-        ErrorType(TOO_EARLY, "TOO_EARLY", "The time for this has not come."),
-        ErrorType(NO_SURPLUS, "NO_SURPLUS", "There is not so much surplus."),
-        ErrorType(RESTRICTED, "RESTRICTED", "A restricted fund pays its own lines only."),
-        ErrorType(LINE_YEAR, "LINE_YEAR", "The budget line is of another year."),
-        ErrorType(YEAR_CLOSED, "YEAR_CLOSED", "The year is closed already."),
-        ErrorType(NOTHING, "NOTHING", "There is nothing to pay."),
-        ErrorType(TERMS, "TERMS", "These terms contradict each other."),
-    ),
+    errors=TreasuryError.types(),
 )

@@ -9,25 +9,18 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
 from protocol.contracts.ledger.books import compute_result, find_balance, list_balances
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
-    ALLOTMENT,
-    BUDGET,
     CLOSING_SUB,
     FUND,
     FUNDS,
     ID,
     LINE,
     LINES,
-    NO_SURPLUS,
-    NOTHING,
-    RESTRICTED,
     SURPLUS,
-    TERMS,
     TIERS,
-    TOO_EARLY,
     YEAR,
-    YEAR_CLOSED,
     YEARS,
     FundRow,
     check_deficit,
@@ -86,7 +79,7 @@ def appropriate(ctx: Context, number: int, amount: int, deficit: bool) -> Value:
     balances = list_balances(view, fund[3])
     surplus = find_balance(balances, SURPLUS) + compute_result(balances)
     if amount > surplus and not deficit:
-        fail(NO_SURPLUS, "treasury.surplus", max(0, surplus), amount)
+        fail(TreasuryError.NO_SURPLUS, "treasury.surplus", max(0, surplus), amount)
     leg(ctx, surplus_key(fund[3]), reserve_key(number, fund[3]), amount, CODE_APPROPRIATE)
     ctx.emit(FUNDED, number, amount)
     return amount
@@ -106,7 +99,7 @@ def transfer(ctx: Context, source: int, target: int, amount: int) -> Value:
     view = ctx.view
     giver, taker = get_fund(view, source), get_fund(view, target)
     if giver[4]:
-        fail(RESTRICTED, "treasury.restricted", None, source)
+        fail(TreasuryError.RESTRICTED, "treasury.restricted", None, source)
     leg(ctx, reserve_key(source, giver[3]), reserve_key(target, taker[3]), amount, CODE_TRANSFER)
     _check_allotted(view, source, giver, False)
     ctx.emit(FUNDED, target, amount)
@@ -155,7 +148,7 @@ def change_line(ctx: Context, line: int, amount: int, deficit: bool) -> Value:
     check_deficit(ctx, deficit)
     row = get_line(view, line)
     if amount < row[4] + row[5]:
-        fail(BUDGET, "treasury.line_used", row[4] + row[5], amount)
+        fail(TreasuryError.BUDGET, "treasury.line_used", row[4] + row[5], amount)
     LINES.put(view, LINES.key(line), (*row[:3], amount, *row[4:]))
     _allot(view, row[1], get_fund(view, row[1]), amount - row[3], deficit)
     ctx.emit(ALLOTTED, line, amount)
@@ -168,10 +161,10 @@ def lapse(ctx: Context, line: int) -> Value:
     row = get_line(view, line)
     this_year = date_from_days(ctx.environment.day)[0]
     if row[7] or row[6] >= this_year:
-        fail(TOO_EARLY, "treasury.line_year", None if row[7] else row[6] + 1, this_year)
+        fail(TreasuryError.TOO_EARLY, "treasury.line_year", None if row[7] else row[6] + 1, this_year)
     left = row[3] - row[4] - row[5]
     if not left:
-        fail(NOTHING, "treasury.lapse", 0, 0)
+        fail(TreasuryError.NOTHING, "treasury.lapse", 0, 0)
     LINES.put(view, LINES.key(line), (*row[:3], row[3] - left, *row[4:]))
     _allot(view, row[1], get_fund(view, row[1]), -left, False)
     ctx.emit(ALLOTTED, line, row[3] - left)
@@ -188,7 +181,7 @@ def _allot(view: View, number: int, fund: FundRow, more: int, deficit: bool) -> 
 def _check_allotted(view: View, number: int, fund: FundRow, deficit: bool) -> None:
     balance = fund_balance(view, number, fund)
     if fund[5] > balance and not deficit:
-        fail(ALLOTMENT, "treasury.allotted", balance, fund[5])
+        fail(TreasuryError.ALLOTMENT, "treasury.allotted", balance, fund[5])
 
 
 def fund_balance(view: View, number: int, fund: FundRow) -> int:
@@ -201,7 +194,7 @@ def fund_balance(view: View, number: int, fund: FundRow) -> int:
 def set_tiers(ctx: Context, asset: int, first: int, second: int, delay_seconds: int) -> Value:
     """Set who must approve how much."""
     if first > second:
-        fail(TERMS, "treasury.tiers", second, first)
+        fail(TreasuryError.TERMS, "treasury.tiers", second, first)
     TIERS.put(ctx.view, TIERS.key(asset), (SCHEMA, first, second, delay_seconds))
     return True
 
@@ -215,10 +208,10 @@ def close_year(ctx: Context, asset: int, year: int) -> Value:
     view = ctx.view
     this_year = date_from_days(ctx.environment.day)[0]
     if year >= this_year:
-        fail(TOO_EARLY, "treasury.year", this_year - 1, year)
+        fail(TreasuryError.TOO_EARLY, "treasury.year", this_year - 1, year)
     key = YEARS.key(asset, year)
     if YEARS.get(view, key) is not None:
-        fail(YEAR_CLOSED, "treasury.year_closed", None, year)
+        fail(TreasuryError.YEAR_CLOSED, "treasury.year_closed", None, year)
     surplus = surplus_key(asset)
     open_account(view, surplus)
     balances = list_balances(view, asset)

@@ -8,6 +8,7 @@ from typing import Final, TypeAlias
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.members.records import ROLE
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
@@ -43,21 +44,6 @@ COST: Final = 5020
 CLOSING_SUB: Final = (1 << 32) - 1
 """`sub` of the account that takes a class to zero when a year is closed."""
 
-UNKNOWN_FUND: Final = 2001
-UNKNOWN_LINE: Final = 2002
-UNKNOWN_PAYMENT: Final = 2003
-UNKNOWN_STREAM: Final = 2004
-ALLOTMENT: Final = 2005
-BUDGET: Final = 2006
-SECOND_PERSON: Final = 2007
-STATE: Final = 2008
-TOO_EARLY: Final = 2009
-NO_SURPLUS: Final = 2010
-RESTRICTED: Final = 2011
-LINE_YEAR: Final = 2012
-YEAR_CLOSED: Final = 2013
-NOTHING: Final = 2014
-TERMS: Final = 2015
 
 REQUESTED: Final = 1
 APPROVED: Final = 2
@@ -214,12 +200,12 @@ def next_number(view: View, place: int) -> int:
 
 def get_fund(view: View, number: int) -> FundRow:
     """Return a fund, or fail with UNKNOWN_FUND."""
-    return FUNDS.need(view, FUNDS.key(number), UNKNOWN_FUND, "treasury.fund", number)
+    return FUNDS.need(view, FUNDS.key(number), TreasuryError.UNKNOWN_FUND, "treasury.fund", number)
 
 
 def get_line(view: View, number: int) -> LineRow:
     """Return a budget line, or fail with UNKNOWN_LINE."""
-    return LINES.need(view, LINES.key(number), UNKNOWN_LINE, "treasury.line", number)
+    return LINES.need(view, LINES.key(number), TreasuryError.UNKNOWN_LINE, "treasury.line", number)
 
 
 def reserve_key(fund: int, asset: int) -> bytes:

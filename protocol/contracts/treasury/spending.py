@@ -11,34 +11,26 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_ac
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.members.roles import is_active
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
     APPROVED,
-    BUDGET,
     COST,
     DELAY_SECONDS_DEFAULT,
     FUNDS,
     ID,
     LINE,
-    LINE_YEAR,
     LINES,
-    NOTHING,
     PAID,
     PAYMENT,
     PAYMENT_STATE,
     PAYMENTS,
     REJECTED,
     REQUESTED,
-    SECOND_PERSON,
-    STATE,
     STREAM,
     STREAMS,
-    TERMS,
     TIERS,
-    TOO_EARLY,
     TREASURER,
-    UNKNOWN_PAYMENT,
-    UNKNOWN_STREAM,
     LineRow,
     PaymentRow,
     StreamRow,
@@ -106,10 +98,10 @@ def _check_payee(view: View, payee: Address) -> None:
 def _check_line(ctx: Context, row: LineRow, amount: int) -> None:
     year = date_from_days(ctx.environment.day)[0]
     if year < row[6] or (year > row[6] and not row[7]):
-        fail(LINE_YEAR, "treasury.line_year", row[6], year)
+        fail(TreasuryError.LINE_YEAR, "treasury.line_year", row[6], year)
     left = row[3] - row[4] - row[5]
     if amount > left:
-        fail(BUDGET, "treasury.budget", left, amount)
+        fail(TreasuryError.BUDGET, "treasury.budget", left, amount)
 
 
 def count_approvals_needed(amount: int, first: int, second: int) -> int:
@@ -127,7 +119,7 @@ def approve(ctx: Context, number: int) -> Value:
     view, actor = ctx.view, ctx.actor
     row = _get_payment(view, number)
     if row[6] != REQUESTED:
-        fail(STATE, "treasury.approve", REQUESTED, row[6])
+        fail(TreasuryError.STATE, "treasury.approve", REQUESTED, row[6])
     line = get_line(view, row[1])
     asset = get_fund(view, line[1])[3]
     _, first, second, delay = TIERS.get(view, TIERS.key(asset)) or (SCHEMA, 0, 0, DELAY_SECONDS_DEFAULT)
@@ -140,7 +132,7 @@ def approve(ctx: Context, number: int) -> Value:
             fail(Code.ROLE, "treasury.approver", TREASURER, actor)
         assert actor is not None, "who holds a role is somebody"
         if actor in (row[5], row[2]) or actor in approvals:
-            fail(SECOND_PERSON, "treasury.second_person", None, actor)
+            fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
         approvals = (*approvals, actor)
     if not is_gov and len(approvals) < needed:
         PAYMENTS.put(view, PAYMENTS.key(number), (*row[:7], approvals, 0))
@@ -162,7 +154,7 @@ def reject(ctx: Context, number: int) -> Value:
     view = ctx.view
     row = _get_payment(view, number)
     if row[6] not in (REQUESTED, APPROVED):
-        fail(STATE, "treasury.reject", APPROVED, row[6])
+        fail(TreasuryError.STATE, "treasury.reject", APPROVED, row[6])
     is_own = ctx.actor == row[5] and not ctx.grant
     if not is_own and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.reject", TREASURER, ctx.actor)
@@ -179,9 +171,9 @@ def pay(ctx: Context, number: int) -> Value:
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_payment(view, number)
     if row[6] != APPROVED:
-        fail(STATE, "treasury.pay", APPROVED, row[6])
+        fail(TreasuryError.STATE, "treasury.pay", APPROVED, row[6])
     if now < row[8]:
-        fail(TOO_EARLY, "treasury.due", row[8], now)
+        fail(TreasuryError.TOO_EARLY, "treasury.due", row[8], now)
     PAYMENTS.put(view, PAYMENTS.key(number), (*row[:6], PAID, *row[7:]))
     _spend(ctx, row[1], row[2], row[3])
     ctx.emit(DECIDED, number, PAID)
@@ -211,7 +203,9 @@ def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
 
 
 def _get_payment(view: View, number: int) -> PaymentRow:
-    return PAYMENTS.need(view, PAYMENTS.key(number), UNKNOWN_PAYMENT, "treasury.payment", number)
+    return PAYMENTS.need(
+        view, PAYMENTS.key(number), TreasuryError.UNKNOWN_PAYMENT, "treasury.payment", number
+    )
 
 
 # --- streams
@@ -223,7 +217,7 @@ def open_stream(
     """Promise a payment that grows with every second; all of it is committed. Returns its number."""
     view = ctx.view
     if start >= until or start < ctx.environment.time:
-        fail(TERMS, "treasury.stream_time", until, start)
+        fail(TreasuryError.TERMS, "treasury.stream_time", until, start)
     row = get_line(view, line)
     _check_payee(view, payee)
     whole = check_amount((until - start) * numerator // denominator)
@@ -248,7 +242,7 @@ def claim_stream(ctx: Context, number: int) -> Value:
     row = _get_stream(ctx.view, number)
     due = compute_due(row, int(ctx.environment.time))
     if not due:
-        fail(NOTHING, "treasury.stream", 0, 0)
+        fail(TreasuryError.NOTHING, "treasury.stream", 0, 0)
     _pay_stream(ctx, number, row, due)
     return due
 
@@ -258,7 +252,7 @@ def stop_stream(ctx: Context, number: int) -> Value:
     view = ctx.view
     row = _get_stream(view, number)
     if not row[8]:
-        fail(STATE, "treasury.stream_open", None, number)
+        fail(TreasuryError.STATE, "treasury.stream_open", None, number)
     due = compute_due(row, int(ctx.environment.time))
     if due:
         row = _pay_stream(ctx, number, row, due)
@@ -278,4 +272,6 @@ def _pay_stream(ctx: Context, number: int, row: StreamRow, due: int) -> StreamRo
 
 
 def _get_stream(view: View, number: int) -> StreamRow:
-    return STREAMS.need(view, STREAMS.key(number), UNKNOWN_STREAM, "treasury.stream_number", number)
+    return STREAMS.need(
+        view, STREAMS.key(number), TreasuryError.UNKNOWN_STREAM, "treasury.stream_number", number
+    )

@@ -11,23 +11,17 @@ from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts.members.records import MEMBER, get_by_account
 from protocol.contracts.voting.deadlines import CLOSE_METHOD, call_later, find_end
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     ABSTAIN,
     BALLOTS,
     CHOICE,
     ID,
-    NOT_ALLOWED,
-    NOT_SEALED,
     OPEN,
-    OTHER_BALLOT,
     PROGRAM_KIND,
     PROPOSAL,
-    SEALED,
     SEALED_BALLOTS,
-    STATE,
     TALLIES,
-    TOO_EARLY,
-    VOTED,
     YES,
     Policy,
     Proposal,
@@ -76,9 +70,9 @@ def vote(ctx: Context, account: Address, number: int, choice: int) -> Value:
     """Vote; returns the weight, with what it carries."""
     proposal, policy = find_open(ctx, number)
     if proposal.kind != PROGRAM_KIND:
-        fail(NOT_ALLOWED, "voting.kind", PROGRAM_KIND, proposal.kind)
+        fail(VotingError.NOT_ALLOWED, "voting.kind", PROGRAM_KIND, proposal.kind)
     if policy.sealed:
-        fail(SEALED, "voting.sealed", None, number)
+        fail(VotingError.SEALED, "voting.sealed", None, number)
     member, _ = get_by_account(ctx.view, account)
     before = read_tally(get_tally(ctx.view, number))
     weight = _cast(ctx, number, proposal, policy, member, choice)
@@ -90,7 +84,7 @@ def commit(ctx: Context, account: Address, number: int, commitment: bytes) -> Va
     """Leave a sealed ballot; returns the weight, with what it carries."""
     proposal, policy = find_open(ctx, number)
     if not policy.sealed:
-        fail(NOT_SEALED, "voting.sealed", None, number)
+        fail(VotingError.NOT_SEALED, "voting.sealed", None, number)
     member, _ = get_by_account(ctx.view, account)
     weight = _cast(ctx, number, proposal, policy, member, ABSTAIN)
     SEALED_BALLOTS.put(ctx.view, SEALED_BALLOTS.key(number, member), (SCHEMA, commitment))
@@ -102,15 +96,15 @@ def reveal(ctx: Context, account: Address, number: int, choice: int, salt: bytes
     view, now = ctx.view, int(ctx.environment.time)
     proposal, policy = get_proposal(view, number), get_frozen(view, number)
     if proposal.state != OPEN or now >= closing_time(proposal, policy):
-        fail(STATE, "voting.opening", OPEN, proposal.state)
+        fail(VotingError.STATE, "voting.opening", OPEN, proposal.state)
     if now < proposal.ends:
-        fail(TOO_EARLY, "voting.ends", proposal.ends, now)
+        fail(VotingError.TOO_EARLY, "voting.ends", proposal.ends, now)
     member, _ = get_by_account(view, account)
     key = SEALED_BALLOTS.key(number, member)
     row, genesis_hash = SEALED_BALLOTS.get(view, key), ctx.environment.genesis_hash
     assert genesis_hash is not None, "ballots are opened in a block"
     if row is None or row[1] != compute_commitment(genesis_hash, number, member, choice, salt):
-        fail(OTHER_BALLOT, "voting.commitment", None if row is None else row[1])
+        fail(VotingError.OTHER_BALLOT, "voting.commitment", None if row is None else row[1])
     SEALED_BALLOTS.delete(view, key)
     return _cast(ctx, number, proposal, replace(policy, replace=True), member, choice)
 
@@ -123,9 +117,9 @@ def find_open(ctx: Context, number: int) -> tuple[Proposal, Policy]:
     """
     proposal, now = get_proposal(ctx.view, number), int(ctx.environment.time)
     if proposal.state != OPEN or now >= proposal.ends:
-        fail(STATE, "voting.open", OPEN, proposal.state)
+        fail(VotingError.STATE, "voting.open", OPEN, proposal.state)
     if now < proposal.starts:
-        fail(TOO_EARLY, "voting.starts", proposal.starts, now)
+        fail(VotingError.TOO_EARLY, "voting.starts", proposal.starts, now)
     return proposal, get_frozen(ctx.view, number)
 
 
@@ -140,7 +134,7 @@ def _cast(ctx: Context, number: int, proposal: Proposal, policy: Policy, member:
     old = BALLOTS.get(view, key)
     if old is not None:
         if not policy.replace:
-            fail(VOTED, "voting.replace", None, member)
+            fail(VotingError.VOTED, "voting.replace", None, member)
         _, before, own, carried = old
         _add(ctx, number, before, -own, -carried)
     else:
@@ -169,7 +163,7 @@ def take_part(
     if is_first:
         _add(ctx, number, YES, 1, 0)
     elif not policy.replace:
-        fail(VOTED, "voting.replace", None, member)
+        fail(VotingError.VOTED, "voting.replace", None, member)
     ctx.emit(CAST, number, member, YES, 1)
 
 

@@ -20,19 +20,18 @@ from protocol.contracts.members.records import get_member
 from protocol.contracts.voting.elections import (
     APPROVAL,
     BUNDLES,
-    CANDIDACY,
     CANDIDATE,
     CANDIDATES,
     ELECTED,
     ELECTIONS,
     GRANT_ROLE_METHOD,
-    IN_OFFICE,
     PAPER,
     PREFERENCES_MAX,
     SEATS_MAX,
     get_election,
 )
-from protocol.contracts.voting.records import ID, STATE
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ID
 from protocol.elections.approval import elect_by_approval
 from protocol.elections.stv import (
     CANDIDATES_MAX,
@@ -401,21 +400,21 @@ def make_successor(ctx: Context, number: int, leaver: int) -> tuple[bytes, int] 
     counted = COUNTS.get(view, COUNTS.key(number))
     if counted is not None and counted[2] != COUNTED:
         if counted[1] != leaver:
-            fail(STATE, "voting.counting", counted[1], leaver)
+            fail(VotingError.STATE, "voting.counting", counted[1], leaver)
         go_on(view, number, leaver)  # and no more: whatever is said below, a count comes to its end
         return None
     if leaver not in row[6] or now >= row[7]:
-        fail(IN_OFFICE, "voting.elected", None, leaver)
+        fail(VotingError.IN_OFFICE, "voting.elected", None, leaver)
     member = _member_of(view, number, leaver)
     if holds_role(view, get_member(view, member).account, row[1]):
-        fail(IN_OFFICE, "voting.in_office", None, leaver)
+        fail(VotingError.IN_OFFICE, "voting.in_office", None, leaver)
     CANDIDATES.put(view, CANDIDATES.key(number, leaver), (SCHEMA, member, True))
     elected = go_on(view, number, leaver)
     if elected is None:
         return None
     fresh = [candidate for candidate in elected if candidate not in row[6]]
     if not fresh:
-        fail(CANDIDACY, "voting.countback", 1, 0)
+        fail(VotingError.CANDIDACY, "voting.countback", 1, 0)
     seated = tuple(fresh[0] if candidate == leaver else candidate for candidate in row[6])
     ELECTIONS.put(view, ELECTIONS.key(number), (*row[:6], seated, row[7]))
     ctx.emit(ELECTED, number, (_member_of(view, number, fresh[0]),))

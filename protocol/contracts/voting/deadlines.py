@@ -11,7 +11,8 @@ from typing import Final, TypeAlias
 
 from protocol.codec import Value
 from protocol.contracts import sched
-from protocol.contracts.voting.records import ID, POLICY
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ID
 from protocol.money import SECONDS_PER_DAY, compute_day
 from protocol.vm.context import Context, fail
 from protocol.vm.kinds import U32, Field, Integer, Many
@@ -39,7 +40,7 @@ def set_calendar(ctx: Context, weekdays: tuple[int, ...], holidays: tuple[int, .
     """Name the days on which no vote ends; they take the place of those named before."""
     for days in (weekdays, holidays):
         if tuple(sorted(set(days))) != days:
-            fail(POLICY, "voting.days_ascend")
+            fail(VotingError.POLICY, "voting.days_ascend")
     CALENDAR.put(ctx.view, CALENDAR.key(), (SCHEMA, weekdays, holidays))
     return True
 

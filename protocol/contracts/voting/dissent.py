@@ -22,17 +22,14 @@ from protocol.contracts.members.status import change, check_step, count_eligible
 from protocol.contracts.shares.queue import REDEEM_ALL_METHOD
 from protocol.contracts.shares.records import HOLDINGS, count_issued_at
 from protocol.contracts.shares.records import ID as SHARES_ID
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     BALLOTS,
     BASIS_POINTS,
     COUNTER,
     ID,
-    NOT_ELIGIBLE,
     PASSED,
-    POLICY,
     PROPOSAL,
-    STATE,
-    WEAKENS_ITSELF,
     YES,
     Proposal,
     get_policy,
@@ -47,8 +44,6 @@ from protocol.vm.kinds import U32, U63, Field
 from protocol.vm.program import NO_ACTOR
 from protocol.vm.tables import SCHEMA, Table
 from protocol.vm.view import View
-
-NO_LEAVING: Final = 2224
 
 RetentionRow: TypeAlias = tuple[int, int]
 LeavingRow: TypeAlias = tuple[int, int, int]
@@ -88,12 +83,12 @@ def set_retention(ctx: Context, proposal_type: int, retention_bp: int) -> Value:
     view = ctx.view
     policy = get_policy(view, proposal_type)
     if retention_bp and not policy.timelock:
-        fail(POLICY, "voting.retention_timelock", 1, 0)
+        fail(VotingError.POLICY, "voting.retention_timelock", 1, 0)
     key = RETENTIONS.key(proposal_type)
     old, counter = RETENTIONS.get(view, key), COUNTER.get(view, COUNTER.key())
     is_own = counter is not None and counter[2] and get_proposal(view, counter[2]).type == proposal_type
     if is_own and old is not None and not 0 < retention_bp <= old[1]:
-        fail(WEAKENS_ITSELF, "voting.retention_bp", old[1], retention_bp)
+        fail(VotingError.WEAKENS_ITSELF, "voting.retention_bp", old[1], retention_bp)
     if retention_bp:
         RETENTIONS.put(view, key, (SCHEMA, retention_bp))
     else:
@@ -124,13 +119,13 @@ def begin_leaving(ctx: Context, account: Address, number: int) -> tuple[int, byt
     view, now = ctx.view, int(ctx.environment.time)
     proposal, row = get_proposal(view, number), LEAVING.get(view, LEAVING.key(number))
     if row is None:
-        fail(NO_LEAVING, "voting.retention", None, number)
+        fail(VotingError.NO_LEAVING, "voting.retention", None, number)
     if proposal.state != PASSED or now >= proposal.ready:
-        fail(STATE, "voting.leave", PASSED, proposal.state)
+        fail(VotingError.STATE, "voting.leave", PASSED, proposal.state)
     member, record = get_by_account(view, account)
     ballot = BALLOTS.get(view, BALLOTS.key(number, member))
     if ballot is None or ballot[1] == YES:
-        fail(NOT_ELIGIBLE, "voting.voted_against", None, member)
+        fail(VotingError.NOT_ELIGIBLE, "voting.voted_against", None, member)
     change(ctx, member, record, check_step(record, "exit"))
     shares = 0
     for key, holding in HOLDINGS.page_rows(view, member):

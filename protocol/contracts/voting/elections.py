@@ -23,14 +23,8 @@ from protocol.contracts.members.records import (
     get_by_account,
 )
 from protocol.contracts.voting.ballots import find_open, take_part
-from protocol.contracts.voting.records import (
-    ID,
-    NOT_ELIGIBLE,
-    OPEN,
-    PROPOSAL,
-    STATE,
-    get_proposal,
-)
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ID, OPEN, PROPOSAL, get_proposal
 from protocol.elections.stv import CANDIDATES_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -39,11 +33,6 @@ from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import BOOL, SECONDS, U8, U63, Field, Integer, Many
 from protocol.vm.tables import SCHEMA, Table
 from protocol.vm.view import View
-
-NO_ELECTION: Final = 2218
-CANDIDACY: Final = 2219
-RANKING: Final = 2220
-IN_OFFICE: Final = 2221
 
 STV: Final = 1
 APPROVAL: Final = 2
@@ -138,14 +127,14 @@ def stand(ctx: Context, account: Address, number: int) -> Value:
     view = ctx.view
     proposal, row = get_proposal(view, number), get_election(view, number)
     if proposal.state != OPEN or ctx.environment.time >= proposal.starts:
-        fail(STATE, "voting.candidacy", OPEN, proposal.state)
+        fail(VotingError.STATE, "voting.candidacy", OPEN, proposal.state)
     member, record = get_by_account(view, account)
     if record.status != ACTIVE:
-        fail(NOT_ELIGIBLE, "voting.candidate", ACTIVE, record.status)
+        fail(VotingError.NOT_ELIGIBLE, "voting.candidate", ACTIVE, record.status)
     if _find_candidate(view, number, member) is not None:
-        fail(CANDIDACY, "voting.candidate_once", None, member)
+        fail(VotingError.CANDIDACY, "voting.candidate_once", None, member)
     if row[5] >= CANDIDATES_MAX:
-        fail(CANDIDACY, "voting.candidates", CANDIDATES_MAX, row[5] + 1)
+        fail(VotingError.CANDIDACY, "voting.candidates", CANDIDATES_MAX, row[5] + 1)
     CANDIDATES.put(view, CANDIDATES.key(number, row[5]), (SCHEMA, member, False))
     ELECTIONS.put(view, ELECTIONS.key(number), (*row[:5], row[5] + 1, *row[6:]))
     ctx.emit(STOOD, number, row[5], member)
@@ -157,11 +146,11 @@ def stand_down(ctx: Context, account: Address, number: int) -> Value:
     view = ctx.view
     proposal = get_proposal(view, number)
     if proposal.state != OPEN or ctx.environment.time >= proposal.ends:
-        fail(STATE, "voting.candidacy", OPEN, proposal.state)
+        fail(VotingError.STATE, "voting.candidacy", OPEN, proposal.state)
     member, _ = get_by_account(view, account)
     candidate = _find_candidate(view, number, member)
     if candidate is None:
-        fail(CANDIDACY, "voting.candidate", None, member)
+        fail(VotingError.CANDIDACY, "voting.candidate", None, member)
     CANDIDATES.put(view, CANDIDATES.key(number, candidate), (SCHEMA, member, True))
     return True
 
@@ -172,7 +161,7 @@ def rank(ctx: Context, account: Address, number: int, ranking: tuple[int, ...]) 
     proposal, policy = find_open(ctx, number)
     row = get_election(view, number)
     if len(set(ranking)) != len(ranking) or max(ranking) >= row[5]:
-        fail(RANKING, "voting.ranking", row[5], max(ranking))
+        fail(VotingError.RANKING, "voting.ranking", row[5], max(ranking))
     if row[4] == APPROVAL:
         ranking = tuple(sorted(ranking))
     member, _ = get_by_account(view, account)
@@ -209,7 +198,7 @@ def get_election(view: View, number: int) -> ElectionRow:
     """
     row = find_election(view, number)
     if row is None:
-        fail(NO_ELECTION, "voting.election", None, number)
+        fail(VotingError.NO_ELECTION, "voting.election", None, number)
     return row
 
 

@@ -8,6 +8,7 @@ is, and a time in its discussion at which the one concerned is heard, with so mu
 
 from typing import Final, TypeAlias
 
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import ID, PROPOSAL, Policy
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import EventType
@@ -15,8 +16,6 @@ from protocol.vm.keys import uint_key
 from protocol.vm.kinds import HASH, SECONDS, Field
 from protocol.vm.tables import SCHEMA, Table
 from protocol.vm.view import View
-
-HEARING_TERMS: Final = 2225
 
 NO_DOCUMENT: Final = bytes(32)
 
@@ -43,15 +42,15 @@ def check_hearing(ctx: Context, policy: Policy, document: bytes, time: int) -> N
         CallFailed: HEARING_TERMS.
     """
     if bool(time) is not bool(policy.notice):
-        fail(HEARING_TERMS, "voting.hearing")
+        fail(VotingError.HEARING_TERMS, "voting.hearing")
     if not time:
         return
     if document == NO_DOCUMENT:
-        fail(HEARING_TERMS, "voting.hearing_document")
+        fail(VotingError.HEARING_TERMS, "voting.hearing_document")
     now = int(ctx.environment.time)
     first, last = now + policy.notice, now + policy.discussion
     if not first <= time <= last:
-        fail(HEARING_TERMS, "voting.hearing_time", first if time < first else last, time)
+        fail(VotingError.HEARING_TERMS, "voting.hearing_time", first if time < first else last, time)
 
 
 def keep_hearing(ctx: Context, number: int, document: bytes, time: int) -> None:

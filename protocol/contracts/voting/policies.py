@@ -9,15 +9,14 @@ from protocol.contracts.registry.records import ID as REGISTRY_ID
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.voting.deadlines import set_calendar
 from protocol.contracts.voting.dissent import set_retention
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     BY_SHARES,
     COUNTER,
     EXACT_VERSION,
     ID,
     POLICIES,
-    POLICY,
     TYPE,
-    WEAKENS_ITSELF,
     Policy,
     find_policy,
     get_frozen,
@@ -81,28 +80,28 @@ _CANCELS: Final[dict[tuple[int, int], tuple[int, int]]] = {
 
 def _check(ctx: Context, policy: Policy) -> None:
     if len(set(policy.methods)) != len(policy.methods):
-        fail(POLICY, "voting.method_once")
+        fail(VotingError.POLICY, "voting.method_once")
     for contract, method in policy.methods:
         found = ctx.registry.methods.get((contract, method))
         if found is None or (contract == ID and found[1].run not in _OPEN_TO_VOTES):
-            fail(POLICY, "voting.method", contract, method)
+            fail(VotingError.POLICY, "voting.method", contract, method)
         if policy.weight == BY_SHARES and all(field.kind is not CLASS for field in found[1].arguments):
-            fail(POLICY, "voting.share_class", contract, method)
+            fail(VotingError.POLICY, "voting.share_class", contract, method)
     _check_consensus(policy, EXACT_BYLAW if ctx.contract.version >= EXACT_VERSION else BYLAW)
     if policy.notice > policy.discussion:
-        fail(POLICY, "voting.notice", policy.discussion, policy.notice)
+        fail(VotingError.POLICY, "voting.notice", policy.discussion, policy.notice)
     if policy.notice and policy.sponsors:
-        fail(POLICY, "voting.notice_or_sponsors", 0, policy.sponsors)
+        fail(VotingError.POLICY, "voting.notice_or_sponsors", 0, policy.sponsors)
     if policy.veto_bp and policy.veto_role:
-        fail(POLICY, "voting.veto_once", 0, policy.veto_bp)
+        fail(VotingError.POLICY, "voting.veto_once", 0, policy.veto_bp)
     if (policy.veto_bp or policy.veto_role) and not policy.timelock:
-        fail(POLICY, "voting.veto_timelock", 1, 0)
+        fail(VotingError.POLICY, "voting.veto_timelock", 1, 0)
     if policy.sealed and policy.early:
-        fail(POLICY, "voting.sealed_or_early")
+        fail(VotingError.POLICY, "voting.sealed_or_early")
     if policy.early and policy.replace:
-        fail(POLICY, "voting.early_or_replace")
+        fail(VotingError.POLICY, "voting.early_or_replace")
     if policy.quiet > policy.voting:
-        fail(POLICY, "voting.quiet", policy.voting, policy.quiet)
+        fail(VotingError.POLICY, "voting.quiet", policy.voting, policy.quiet)
 
 
 def _check_consensus(policy: Policy, bylaw: tuple[tuple[str, int], ...]) -> None:
@@ -110,10 +109,10 @@ def _check_consensus(policy: Policy, bylaw: tuple[tuple[str, int], ...]) -> None
     for method in policy.methods:
         for name, least in bylaw if method in _RETURNS else ():
             if getattr(policy, name) < least:
-                fail(POLICY, f"voting.{name}", least, getattr(policy, name))
+                fail(VotingError.POLICY, f"voting.{name}", least, getattr(policy, name))
         decides = _CANCELS.get(method)
         if decides is not None and decides not in policy.methods:
-            fail(POLICY, "voting.cancels", *decides)
+            fail(VotingError.POLICY, "voting.cancels", *decides)
 
 
 def _check_locked(ctx: Context, running: int, proposal_type: int, old: Policy | None, new: Policy) -> None:
@@ -123,7 +122,7 @@ def _check_locked(ctx: Context, running: int, proposal_type: int, old: Policy | 
         _check_not_weaker(old, new)
         for contract, method in new.methods:
             if (contract, method) not in old.methods:
-                fail(WEAKENS_ITSELF, "voting.method", contract, method)
+                fail(VotingError.WEAKENS_ITSELF, "voting.method", contract, method)
     elif any(contract == ID for contract, _ in new.methods):
         _check_not_weaker(get_frozen(ctx.view, running), new)
 
@@ -136,12 +135,12 @@ def _check_not_weaker(old: Policy, new: Policy) -> None:
     for name in names:
         least, asked = getattr(old, name), getattr(new, name)
         if asked < least:
-            fail(WEAKENS_ITSELF, f"voting.{name}", least, asked)
+            fail(VotingError.WEAKENS_ITSELF, f"voting.{name}", least, asked)
     if (old.weight, old.share_class) != (new.weight, new.share_class) or old.cap_bp < new.cap_bp:
-        fail(WEAKENS_ITSELF, "voting.weight", old.weight, new.weight)
+        fail(VotingError.WEAKENS_ITSELF, "voting.weight", old.weight, new.weight)
     if (old.two_readings and not new.two_readings) or (new.early and not old.early):
-        fail(WEAKENS_ITSELF, "voting.two_readings")
+        fail(VotingError.WEAKENS_ITSELF, "voting.two_readings")
     if old.veto_role and old.veto_role != new.veto_role:
-        fail(WEAKENS_ITSELF, "voting.veto_role", old.veto_role, new.veto_role)
+        fail(VotingError.WEAKENS_ITSELF, "voting.veto_role", old.veto_role, new.veto_role)
     if old.veto_bp and not 0 < new.veto_bp <= old.veto_bp:
-        fail(WEAKENS_ITSELF, "voting.veto_bp", old.veto_bp, new.veto_bp)
+        fail(VotingError.WEAKENS_ITSELF, "voting.veto_bp", old.veto_bp, new.veto_bp)

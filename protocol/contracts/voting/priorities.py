@@ -11,6 +11,7 @@ from typing import Final, TypeAlias
 from protocol.codec import Value
 from protocol.contracts.members.records import get_by_account
 from protocol.contracts.voting.ballots import find_open, take_part
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import ID
 from protocol.elections.quadratic import compute_votes
 from protocol.types import Address
@@ -19,9 +20,6 @@ from protocol.vm.keys import uint_key
 from protocol.vm.kinds import U8, U63, Field, Fields, Integer, Many, Text
 from protocol.vm.tables import SCHEMA, Table
 from protocol.vm.view import View
-
-NO_PRIORITIES: Final = 2222
-CREDITS: Final = 2223
 
 OPTIONS_MAX: Final = 32
 CREDITS_MAX: Final = 1_000_000
@@ -73,13 +71,15 @@ def spread(ctx: Context, account: Address, number: int, wanted: tuple[tuple[int,
     """Spread one's credits, or spread them anew where the policy allows it; returns what is left of them."""
     view = ctx.view
     proposal, policy = find_open(ctx, number)
-    row = PRIORITIES.need(view, PRIORITIES.key(number), NO_PRIORITIES, "voting.priorities", number)
+    row = PRIORITIES.need(
+        view, PRIORITIES.key(number), VotingError.NO_PRIORITIES, "voting.priorities", number
+    )
     options = [option for option, _ in wanted]
     if len(set(options)) != len(options) or max(options) >= row[2]:
-        fail(CREDITS, "voting.options", row[2], max(options))
+        fail(VotingError.CREDITS, "voting.options", row[2], max(options))
     spent = sum([amount for _, amount in wanted])
     if spent > row[1]:
-        fail(CREDITS, "voting.credits", row[1], spent)
+        fail(VotingError.CREDITS, "voting.credits", row[1], spent)
     member, _ = get_by_account(view, account)
     key = SPREADS.key(number, member)
     old = SPREADS.get(view, key)

@@ -27,6 +27,7 @@ from protocol.contracts.voting.deadlines import (
 )
 from protocol.contracts.voting.dissent import begin_leaving, carry_terms, freeze_terms, have_too_many_left
 from protocol.contracts.voting.elections import GRANT_ROLE_METHOD, open_election
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.hearings import check_hearing, keep_hearing
 from protocol.contracts.voting.priorities import open_priorities
 from protocol.contracts.voting.records import (
@@ -46,11 +47,8 @@ from protocol.contracts.voting.records import (
     ID,
     LAPSED,
     NO_QUORUM,
-    NOT_ALLOWED,
-    NOT_ELIGIBLE,
     OPEN,
     OPEN_PER_MEMBER_MAX,
-    OPEN_PROPOSALS,
     PASSED,
     PRIORITIES_KIND,
     PROGRAM_KIND,
@@ -59,10 +57,7 @@ from protocol.contracts.voting.records import (
     PROPOSAL_STATE,
     PROPOSALS,
     REJECTED,
-    SPONSORED,
     SPONSORS,
-    STATE,
-    TOO_EARLY,
     TRIES_MAX,
     VETOED,
     WITHDRAWN,
@@ -184,10 +179,10 @@ def call_election(
     """
     policy = get_policy(ctx.view, proposal_type)
     if (MEMBERS_ID, GRANT_ROLE_METHOD) not in policy.methods:
-        fail(NOT_ALLOWED, "voting.election", MEMBERS_ID, GRANT_ROLE_METHOD)
+        fail(VotingError.NOT_ALLOWED, "voting.election", MEMBERS_ID, GRANT_ROLE_METHOD)
     is_plain = not (policy.sealed or policy.early or policy.two_readings)
     if policy.weight != BY_MEMBER or not is_plain or not policy.discussion:
-        fail(NOT_ALLOWED, "voting.election_policy", BY_MEMBER, policy.weight)
+        fail(VotingError.NOT_ALLOWED, "voting.election_policy", BY_MEMBER, policy.weight)
     number = _propose(ctx, account, proposal_type, title, document, b"", ELECTION_KIND)
     open_election(ctx.view, number, role, seats, term, method)
     return number
@@ -209,7 +204,7 @@ def call_priorities(
     """
     policy = get_policy(ctx.view, proposal_type)
     if policy.weight != BY_MEMBER or policy.sealed or policy.early or policy.two_readings:
-        fail(NOT_ALLOWED, "voting.priorities_policy", BY_MEMBER, policy.weight)
+        fail(VotingError.NOT_ALLOWED, "voting.priorities_policy", BY_MEMBER, policy.weight)
     number = _propose(ctx, account, proposal_type, title, document, b"", PRIORITIES_KIND)
     open_priorities(ctx.view, number, names, credit_count)
     return number
@@ -259,10 +254,10 @@ def _propose(
     check_hearing(ctx, policy, document, hearing)
     member, record = get_by_account(view, account)
     if record.status != ACTIVE:
-        fail(NOT_ELIGIBLE, "voting.proposer", ACTIVE, record.status)
+        fail(VotingError.NOT_ELIGIBLE, "voting.proposer", ACTIVE, record.status)
     count = sum([1 for _ in PROPOSALS.scan_index(view, BY_PROPOSER, member)])
     if count >= OPEN_PER_MEMBER_MAX:
-        fail(OPEN_PROPOSALS, "voting.open_proposals", OPEN_PER_MEMBER_MAX, count + 1)
+        fail(VotingError.OPEN_PROPOSALS, "voting.open_proposals", OPEN_PER_MEMBER_MAX, count + 1)
     calls = _check_program(ctx, policy, program)
     check_cooldown(ctx, calls, policy.cooldown)
     snapshot = int(environment.height) - 1
@@ -311,15 +306,15 @@ def _check_program(ctx: Context, policy: Policy, program: bytes) -> tuple[bytes,
         return ()
     template = read_template(ctx, program, 0)
     if template.parameters:
-        fail(NOT_ALLOWED, "voting.no_parameters", 0, len(template.parameters))
+        fail(VotingError.NOT_ALLOWED, "voting.no_parameters", 0, len(template.parameters))
     for step in template.program:
         if not isinstance(step, Call):
             continue
         if (step.contract.id, step.method.id) not in policy.methods:
-            fail(NOT_ALLOWED, "voting.method", step.contract.name, step.method.name)
+            fail(VotingError.NOT_ALLOWED, "voting.method", step.contract.name, step.method.name)
         for field, value in zip(step.method.arguments, step.arguments, strict=True):
             if policy.weight == BY_SHARES and field.kind is CLASS and value != policy.share_class:
-                fail(NOT_ALLOWED, "voting.share_class", policy.share_class)
+                fail(VotingError.NOT_ALLOWED, "voting.share_class", policy.share_class)
     return list_calls(template)
 
 
@@ -340,13 +335,13 @@ def sponsor(ctx: Context, account: Address, number: int) -> Value:
     view = ctx.view
     proposal, policy = get_proposal(view, number), get_frozen(view, number)
     if proposal.state != DRAFT or ctx.environment.time >= proposal.ends:
-        fail(STATE, "voting.draft", DRAFT, proposal.state)
+        fail(VotingError.STATE, "voting.draft", DRAFT, proposal.state)
     member, record = get_by_account(view, account)
     if record.status != ACTIVE:
-        fail(NOT_ELIGIBLE, "voting.sponsor", ACTIVE, record.status)
+        fail(VotingError.NOT_ELIGIBLE, "voting.sponsor", ACTIVE, record.status)
     key = SPONSORS.key(number, member)
     if SPONSORS.get(view, key) is not None:
-        fail(SPONSORED, "voting.sponsor_once", None, member)
+        fail(VotingError.SPONSORED, "voting.sponsor_once", None, member)
     SPONSORS.put(view, key, (SCHEMA,))
     proposal = replace(proposal, sponsors=proposal.sponsors + 1)
     put_proposal(view, number, proposal)
@@ -381,9 +376,9 @@ def withdraw(ctx: Context, account: Address, number: int) -> Value:
     view, now = ctx.view, ctx.environment.time
     proposal = get_proposal(view, number)
     if find_by_account(view, account) != proposal.proposer:
-        fail(NOT_ELIGIBLE, "voting.proposer", proposal.proposer, account)
+        fail(VotingError.NOT_ELIGIBLE, "voting.proposer", proposal.proposer, account)
     if proposal.state not in (DRAFT, OPEN) or (proposal.state == OPEN and now >= proposal.starts):
-        fail(STATE, "voting.withdraw", DRAFT, proposal.state)
+        fail(VotingError.STATE, "voting.withdraw", DRAFT, proposal.state)
     _end(ctx, number, proposal, WITHDRAWN)
     return True
 
@@ -430,8 +425,8 @@ def _wait(ctx: Context, number: int, proposal: Proposal, method: int, due: int) 
     """Say that it is too early; a job that came too early, as the vote takes longer, comes again."""
     if ctx.environment.job is None:
         if proposal.state in (DRAFT, OPEN, PASSED):
-            fail(TOO_EARLY, "voting.due", due, ctx.environment.time)
-        fail(STATE, "voting.close", OPEN, proposal.state)
+            fail(VotingError.TOO_EARLY, "voting.due", due, ctx.environment.time)
+        fail(VotingError.STATE, "voting.close", OPEN, proposal.state)
     if proposal.state in (DRAFT, OPEN, PASSED) and due > ctx.environment.time:
         call_later(ctx, number, method, due)
     return proposal.state

@@ -8,6 +8,7 @@ from typing import Final, TypeAlias
 
 from protocol.contracts.members.records import MEMBER
 from protocol.contracts.stored import program_table
+from protocol.contracts.voting.errors import VotingError
 from protocol.elections.decision import WHOLE_BP, Tally, Threshold
 from protocol.params import ROLE_NAME_BYTES_MAX
 from protocol.types import Address, ContractId
@@ -39,23 +40,6 @@ ID: Final = ContractId(22)
 ADDRESS_OF: Final[Address] = compute_contract_address("voting")
 ESCROW: Final = 2040
 
-NO_POLICY: Final = 2201
-POLICY: Final = 2202
-WEAKENS_ITSELF: Final = 2203
-NO_PROPOSAL: Final = 2204
-STATE: Final = 2205
-NOT_ELIGIBLE: Final = 2206
-VOTED: Final = 2207
-NOT_ALLOWED: Final = 2208
-COOLDOWN: Final = 2209
-TOO_EARLY: Final = 2210
-SPONSORED: Final = 2211
-DELEGATES_FULL: Final = 2212
-NOT_DELEGATED: Final = 2213
-SEALED: Final = 2214
-NOT_SEALED: Final = 2215
-OTHER_BALLOT: Final = 2216
-OPEN_PROPOSALS: Final = 2217
 
 DRAFT: Final = 1
 """It waits for sponsors."""
@@ -394,7 +378,7 @@ def get_policy(view: View, proposal_type: int) -> Policy:
     """
     policy = find_policy(view, proposal_type)
     if policy is None:
-        fail(NO_POLICY, "voting.type", None, proposal_type)
+        fail(VotingError.NO_POLICY, "voting.type", None, proposal_type)
     return policy
 
 
@@ -417,7 +401,7 @@ def get_proposal(view: View, number: int) -> Proposal:
     Raises:
         CallFailed: NO_PROPOSAL.
     """
-    row = PROPOSALS.need(view, PROPOSALS.key(number), NO_PROPOSAL, "voting.proposal", number)
+    row = PROPOSALS.need(view, PROPOSALS.key(number), VotingError.NO_PROPOSAL, "voting.proposal", number)
     return read_record(Proposal, row)
 
 

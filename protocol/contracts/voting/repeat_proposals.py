@@ -12,7 +12,8 @@ A proposal for a smaller amount waits as well.
 from typing import Final, TypeAlias
 
 from protocol import codec, crypto
-from protocol.contracts.voting.records import COOLDOWN, ID
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ID
 from protocol.types import Hash32
 from protocol.vm.context import Context, fail
 from protocol.vm.keys import data_key, uint_key
@@ -86,7 +87,7 @@ def check_cooldown(ctx: Context, calls: tuple[bytes, ...], cooldown: int) -> Non
     for call in calls:
         row = REFUSED.get(ctx.view, REFUSED.key(call))
         if row is not None and ctx.environment.time < row[1] + cooldown:
-            fail(COOLDOWN, "voting.cooldown", row[1] + cooldown, ctx.environment.time)
+            fail(VotingError.COOLDOWN, "voting.cooldown", row[1] + cooldown, ctx.environment.time)
 
 
 def keep_calls(view: View, number: int, calls: tuple[bytes, ...]) -> None:

@@ -12,16 +12,8 @@ from typing import Final, TypeAlias
 
 from protocol.contracts.members.records import MEMBER, get_by_account
 from protocol.contracts.members.status import count_eligible
-from protocol.contracts.voting.records import (
-    ID,
-    PASSED,
-    PROPOSAL,
-    STATE,
-    VOTED,
-    Policy,
-    Proposal,
-    find_roll,
-)
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ID, PASSED, PROPOSAL, Policy, Proposal, find_roll
 from protocol.contracts.voting.weights import find_weight_of_one
 from protocol.elections.decision import count_least, read_part
 from protocol.errors import Code
@@ -72,14 +64,14 @@ def object_to(ctx: Context, account: Address, number: int, proposal: Proposal, p
     if not is_in_office and not policy.veto_bp:
         fail(Code.ROLE, "voting.veto_role", policy.veto_role, account)
     if proposal.state != PASSED:
-        fail(STATE, "voting.veto", PASSED, proposal.state)
+        fail(VotingError.STATE, "voting.veto", PASSED, proposal.state)
     if is_in_office:
         return True
     member, _ = get_by_account(view, account)
     find_weight_of_one(view, policy, proposal, member)
     key = OBJECTIONS.key(number, member)
     if OBJECTIONS.get(view, key) is not None:
-        fail(VOTED, "voting.veto_once", None, member)
+        fail(VotingError.VOTED, "voting.veto_once", None, member)
     OBJECTIONS.put(view, key, (SCHEMA,))
     count = count_objections(view, number) + 1
     OBJECTION_COUNTS.put(view, OBJECTION_COUNTS.key(number), (SCHEMA, count))

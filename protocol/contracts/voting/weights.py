@@ -8,14 +8,12 @@ from protocol.codec import Value
 from protocol.contracts.members.records import ACTIVE, find_member, get_by_account
 from protocol.contracts.members.status import count_eligible, find_standing
 from protocol.contracts.shares.records import count_held_at, count_issued_at
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     BY_MEMBER,
-    DELEGATES_FULL,
     DELEGATIONS,
     DELEGATORS_MAX,
     HEIGHT_LAST,
-    NOT_DELEGATED,
-    NOT_ELIGIBLE,
     SLOTS,
     Policy,
     Proposal,
@@ -47,7 +45,7 @@ def find_weight(view: View, policy: Policy, proposal: Proposal, number: int) -> 
         return 1
     held = count_held_at(view, number, policy.share_class, proposal.snapshot)
     if not held:
-        fail(NOT_ELIGIBLE, "voting.shares_at_snapshot", 1, 0)
+        fail(VotingError.NOT_ELIGIBLE, "voting.shares_at_snapshot", 1, 0)
     return min(held, compute_cap(view, policy, proposal))
 
 
@@ -66,12 +64,17 @@ def find_weight_of_one(view: View, policy: Policy, proposal: Proposal, number: i
         CallFailed: NOT_ELIGIBLE, with the rule that says why.
     """
     if find_standing(view, number, proposal.snapshot) != ACTIVE:
-        fail(NOT_ELIGIBLE, "voting.active_at_snapshot", proposal.snapshot, number)
+        fail(VotingError.NOT_ELIGIBLE, "voting.active_at_snapshot", proposal.snapshot, number)
     member = find_member(view, number)
     assert member is not None, "who has a standing is a member"
     since = member.joined_day + policy.member_days
     if since > proposal.created_day:
-        fail(NOT_ELIGIBLE, "voting.member_days", policy.member_days, proposal.created_day - member.joined_day)
+        fail(
+            VotingError.NOT_ELIGIBLE,
+            "voting.member_days",
+            policy.member_days,
+            proposal.created_day - member.joined_day,
+        )
     return 1
 
 
@@ -102,21 +105,21 @@ def delegate(ctx: Context, account: Address, proposal_type: int, to: Address) ->
     member, _ = get_by_account(view, account)
     other, record = get_by_account(view, to)
     if other == member or record.status != ACTIVE:
-        fail(NOT_ELIGIBLE, "voting.delegate", ACTIVE, record.status)
+        fail(VotingError.NOT_ELIGIBLE, "voting.delegate", ACTIVE, record.status)
     if find_delegate(view, member, proposal_type, HEIGHT_LAST) is not None:
         _leave(ctx, member, proposal_type)
     for slot in range(1, DELEGATORS_MAX + 1):
         if _find_in_slot(view, other, proposal_type, slot, HEIGHT_LAST) is None:
             _put(ctx, member, proposal_type, other, slot)
             return other
-    fail(DELEGATES_FULL, "voting.delegators", DELEGATORS_MAX, DELEGATORS_MAX + 1)
+    fail(VotingError.DELEGATES_FULL, "voting.delegators", DELEGATORS_MAX, DELEGATORS_MAX + 1)
 
 
 def undelegate(ctx: Context, account: Address, proposal_type: int) -> Value:
     """Vote oneself again on proposals that are made from now on."""
     member, _ = get_by_account(ctx.view, account)
     if find_delegate(ctx.view, member, proposal_type, HEIGHT_LAST) is None:
-        fail(NOT_DELEGATED, "voting.delegation", None, proposal_type)
+        fail(VotingError.NOT_DELEGATED, "voting.delegation", None, proposal_type)
     _leave(ctx, member, proposal_type)
     return True
 

@@ -13,6 +13,7 @@ from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.retirement import find_holding
 from protocol.errors import Code, Rejected
 from protocol.params import UPGRADE_DELAY_BLOCKS
@@ -92,7 +93,7 @@ def test_add_use_upgrade_take_out_and_replay(versions: tuple[Contract, Contract]
     assert chain.code(NORTH, 2, NORTH.address, 1) == FULL
     assert chain.do(ALICE, 3, ALICE.address, 1) == 1
     assert chain.code(ALICE, 3, ALICE.address, 1) == PAID
-    assert chain.retire() == registry.STILL_HOLDS, "a pot and a job wait"
+    assert chain.retire() == RegistryError.STILL_HOLDS, "a pot and a job wait"
     assert chain.code(BOB, 4, 1) == TOO_EARLY
     assert chain.do(BOB, 3, BOB.address, 1) == 1
     assert (chain.free(ALICE), chain.free(BOB)) == (900, 900)

@@ -18,7 +18,7 @@ from node.rpc.request_resources import Work
 from node.rpc.service import Call
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.credit.records import PART_POINTS
-from protocol.contracts.members.records import UNKNOWN_MEMBER
+from protocol.contracts.members.errors import MembersError
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.protocol.contracts.coop_world import DAY, Coop
@@ -41,7 +41,7 @@ def test_parts_have_one_name_everywhere() -> None:
 
 def test_who_is_no_member_has_no_score(gateway: Caller) -> None:
     nobody = format_address(demo_address("nobody"), HRP_TEST)
-    assert gateway.call("member_getCredit", address=nobody)["code"] == UNKNOWN_MEMBER
+    assert gateway.call("member_getCredit", address=nobody)["code"] == MembersError.UNKNOWN_MEMBER
 
 
 class StateOnly:

@@ -5,7 +5,7 @@ import pytest
 from node.rpc.failure import failure_of_receipt
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt
-from protocol.contracts.assets.records import DAILY_LIMIT
+from protocol.contracts.assets.errors import AssetsError
 from protocol.errors import Code, Reason
 from protocol.types import Gas, Height, TxId
 
@@ -15,7 +15,7 @@ from protocol.types import Gas, Height, TxId
 )
 def test_a_limit_that_was_passed_before_leaves_nothing_and_not_less(limit: int | None, shown: str) -> None:
     reason = Reason("assets.daily_limit", limit, 150_000)
-    receipt = Receipt(TxId(bytes(32)), Height(1), 0, DAILY_LIMIT, Gas(9), (), (), 0, reason)
+    receipt = Receipt(TxId(bytes(32)), Height(1), 0, AssetsError.DAILY_LIMIT, Gas(9), (), (), 0, reason)
     assert failure_of_receipt(receipt, REGISTRY).params["limit"] == shown
 
 

@@ -10,7 +10,8 @@ from node.rpc.methods import loans
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import VERSION_2
-from protocol.contracts.members.records import UNKNOWN_MEMBER
+from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.members.errors import MembersError
 from protocol.errors import Rejected
 from tests.node.rpc.test_credit import StateOnly
 from tests.protocol.contracts.coop_world import DAY
@@ -88,7 +89,7 @@ def test_a_loan_is_shown_from_its_application_until_it_is_lost() -> None:
     assert shown.owed is not None and int(shown.owed) > 12_000
     with pytest.raises(Rejected) as refused:
         get_one(lender, 3)
-    assert refused.value.code == l.NO_LOAN
+    assert refused.value.code == LendingError.NO_LOAN
 
 
 def test_loans_are_listed_page_by_page_or_of_a_member() -> None:
@@ -120,7 +121,7 @@ def test_a_quote_has_the_rows_that_the_loan_then_has() -> None:
     for principal, count in (("1999", 12), ("1000001", 12), ("120000", 61), ("9" * 19, 12)):
         with pytest.raises(Rejected) as refused:
             asyncio.run(loans.quote(call, loans.QuoteParams(1, principal, count)))
-        assert refused.value.code == l.TERMS
+        assert refused.value.code == LendingError.TERMS
 
 
 def test_a_quote_for_a_member_says_what_would_be_decided() -> None:
@@ -144,7 +145,7 @@ def test_a_quote_for_a_member_says_what_would_be_decided() -> None:
     assert (refused.outcome, refused.rule, refused.limit) == ("refused", "lending.dsr_bp", 3_000)
     with pytest.raises(Rejected) as unknown:
         ask("120000", "1", person("nobody"))
-    assert unknown.value.code == UNKNOWN_MEMBER
+    assert unknown.value.code == MembersError.UNKNOWN_MEMBER
     assert lender.state.items() == before, "nothing is kept of the trial"
 
 

@@ -8,8 +8,9 @@ import pytest
 
 from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts.members.records import UNKNOWN_MEMBER
-from protocol.contracts.savings.records import ADDRESS_OF, NO_ACCOUNT, SAVINGS
+from protocol.contracts.members.errors import MembersError
+from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 
@@ -39,7 +40,7 @@ def test_a_member_sees_what_is_saved_and_what_of_it_is_free(gateway: Caller) -> 
     early = gateway.call("savings_get", address=format_address(ADA, HRP_TEST), at=1)
     assert [one["balance"] for one in early["accounts"]] == ["50000"]
     nobody = format_address(demo_address("nobody"), HRP_TEST)
-    assert gateway.call("savings_get", address=nobody)["code"] == UNKNOWN_MEMBER
+    assert gateway.call("savings_get", address=nobody)["code"] == MembersError.UNKNOWN_MEMBER
 
 
 def test_a_statement_is_that_of_the_ledger(gateway: Caller) -> None:
@@ -52,5 +53,5 @@ def test_a_statement_is_that_of_the_ledger(gateway: Caller) -> None:
     ]
     assert gateway.call("savings_getStatement", account=1, first=2)["opening"] == "50000"
     assert gateway.call("savings_getStatement", account=2)["closing"] == "20000"
-    assert gateway.call("savings_getStatement", account=3)["code"] == NO_ACCOUNT
+    assert gateway.call("savings_getStatement", account=3)["code"] == SavingsError.NO_ACCOUNT
     assert gateway.call("savings_getStatement", account=1, fromDay="never")["code"] == -32602

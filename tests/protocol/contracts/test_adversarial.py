@@ -28,7 +28,7 @@ import pytest
 from node.rpc.values import kind_value
 from node.typed_input import BadInput, read_amount
 from protocol.codec import Value, decode
-from protocol.contracts.treasury import records as t
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code, Rejected
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Gas
@@ -94,7 +94,7 @@ def test_claims_of_dust_are_never_more_than_was_earned(coop: Coop) -> None:
         receipt = coop.run(coop.tx((TREASURY, 13, 0, (1,)), actors=(CAROL,))).receipts[0]
         paid += receipt.code == Code.OK
         earned = min(max(coop.time_ms // 1_000 - start, 0), 70) // 7
-        assert receipt.code in (Code.OK, t.NOTHING) and paid == earned
+        assert receipt.code in (Code.OK, TreasuryError.NOTHING) and paid == earned
     assert coop.free(BOB) == 1_010
     check_books(coop)
 

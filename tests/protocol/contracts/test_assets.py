@@ -5,7 +5,7 @@ import pytest
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.assets import records as assets
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.ledger import accounts as ledger
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -75,7 +75,7 @@ def founding_code(*programs: Value) -> int:
 
 @pytest.mark.parametrize("symbol", ["", "coop", "CO OP", "CO-OP", "\u0410BC"])
 def test_symbol_form(symbol: str) -> None:
-    assert founding_code(create_asset(symbol)) == assets.SYMBOL_FORM
+    assert founding_code(create_asset(symbol)) == AssetsError.SYMBOL_FORM
 
 
 def test_symbol_at_the_limit_and_one_beyond() -> None:
@@ -87,7 +87,7 @@ def test_symbol_at_the_limit_and_one_beyond() -> None:
 
 
 def test_symbol_is_unique() -> None:
-    assert founding_code(create_asset("COOP")) == assets.SYMBOL_TAKEN
+    assert founding_code(create_asset("COOP")) == AssetsError.SYMBOL_TAKEN
     World((*founding(), create_asset("COO"), create_asset("COOPS")))
 
 
@@ -106,8 +106,8 @@ def test_creation_needs_gov(world: World) -> None:
 
 def test_paused_asset_moves_no_more() -> None:
     world = World((*founding(), program((ASSETS, 2, NONE, (COOP, 2)))))
-    assert world.failed(world.cash_in(ALICE, 5)).code == assets.ASSET_PAUSED
-    assert world.failed(world.pay(ALICE, BOB, 5)).code == assets.ASSET_PAUSED
+    assert world.failed(world.cash_in(ALICE, 5)).code == AssetsError.ASSET_PAUSED
+    assert world.failed(world.pay(ALICE, BOB, 5)).code == AssetsError.ASSET_PAUSED
 
 
 def test_unknown_asset(world: World) -> None:
@@ -134,7 +134,7 @@ def test_cash_in_opens_the_member_and_counts_what_is_issued(world: World) -> Non
 
 def test_reference_is_used_once(world: World) -> None:
     world.ok(by_till(world, cash_in(1, b"r")))
-    assert world.failed(by_till(world, cash_in(1, b"r"))).code == assets.REF_USED
+    assert world.failed(by_till(world, cash_in(1, b"r"))).code == AssetsError.REF_USED
     world.ok(by_till(world, cash_in(1, b"r", cashier=TILL2), cashier=TILL2))
 
 
@@ -149,7 +149,7 @@ def test_only_cashiers_take_cash(world: World) -> None:
 def test_daily_limit_at_the_limit_and_one_beyond() -> None:
     world = World((*founding(), set_cashier(TILL, AMOUNT_MAX, 100, AMOUNT_MAX)))
     world.ok(world.cash_in(ALICE, 60), world.cash_in(ALICE, 40))
-    assert world.failed(world.cash_in(ALICE, 1)).code == assets.DAILY_LIMIT
+    assert world.failed(world.cash_in(ALICE, 1)).code == AssetsError.DAILY_LIMIT
     world.run(seconds=86_400)
     world.ok(world.cash_in(ALICE, 100))
 
@@ -158,13 +158,15 @@ def test_float_limit_at_the_limit_and_one_beyond() -> None:
     world = World((*founding(), set_cashier(TILL, 100, AMOUNT_MAX, AMOUNT_MAX)))
     world.ok(world.cash_in(ALICE, 100))
     receipt = world.failed(world.cash_in(ALICE, 1))
-    assert receipt.code == assets.FLOAT_LIMIT and receipt.reason is not None and receipt.reason.limit == 0
+    assert (
+        receipt.code == AssetsError.FLOAT_LIMIT and receipt.reason is not None and receipt.reason.limit == 0
+    )
 
 
 def test_supply_cap_at_the_limit_and_one_beyond() -> None:
     world = World((create_asset(cap=100), *founding()[1:]))
     world.ok(world.cash_in(ALICE, 100))
-    assert world.failed(world.cash_in(ALICE, 1)).code == assets.SUPPLY_CAP
+    assert world.failed(world.cash_in(ALICE, 1)).code == AssetsError.SUPPLY_CAP
 
 
 # --- four eyes
@@ -179,7 +181,7 @@ def test_large_cash_in_waits_for_a_second_cashier(world: World) -> None:
     (receipt,) = world.ok(world.cash_in(BOB, EYES + 1))
     assert receipt.results == (1,)
     assert balance(world, BOB) == (EYES, EYES, 0, EYES + 1)
-    assert world.failed(confirm(world, 1, TILL)).code == assets.SECOND_CASHIER
+    assert world.failed(confirm(world, 1, TILL)).code == AssetsError.SECOND_CASHIER
     assert world.failed(confirm(world, 1, ALICE)).code == Code.ROLE
     (receipt,) = world.ok(confirm(world, 1, TILL2))
     assert receipt.results == (EYES + 1,)
@@ -191,7 +193,7 @@ def test_large_cash_in_waits_for_a_second_cashier(world: World) -> None:
 def test_confirmation_checks_the_cap_again() -> None:
     world = World((create_asset(cap=2 * EYES), *founding()[1:]))
     world.ok(world.cash_in(BOB, EYES + 1), world.cash_in(ALICE, EYES))
-    assert world.failed(confirm(world, 1, TILL2)).code == assets.SUPPLY_CAP
+    assert world.failed(confirm(world, 1, TILL2)).code == AssetsError.SUPPLY_CAP
 
 
 def test_unconfirmed_cash_in_goes_back_in_its_last_second(world: World) -> None:

@@ -9,9 +9,9 @@ from protocol.chain.evidence import Evidence, EvidenceKind
 from protocol.chain.receipt import Receipt
 from protocol.chain.validators import EngineKind, EpochRecord
 from protocol.codec import Value
-from protocol.contracts import conduct
 from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.epochs import compute_ready_digest
+from protocol.contracts.registry.errors import RegistryError
 from protocol.crypto import SecretKey
 from protocol.errors import Code, Rejected
 from protocol.params import BLOCK_EVIDENCE_MAX, EVIDENCE_BLOCKS_MAX
@@ -156,7 +156,7 @@ def test_a_suspended_operator_is_in_no_next_epoch(key: str, operator: str, node:
     _ready(world, key, operator, node)
     _convict(world, double_vote("v1", world.rules.genesis_hash))
     refused = _propose(world, "v0", key)
-    assert refused.code == conduct.SUSPENDED
+    assert refused.code == RegistryError.SUSPENDED
     assert refused.reason is not None and refused.reason.actual == operator
     assert _propose(world, "v0").is_ok, "the others go on"
 
@@ -166,16 +166,16 @@ def test_the_council_lifts_what_stands_and_only_what_comes_after_counts_again() 
     _ready(world, "v1", "v1", "node-v1")
     _convict(world, double_vote("v1", chain, height=2), forget("v1", chain))
     assert _lift(world, "v1", BOB).code == Code.ROLE
-    assert _lift(world, "v2").code == conduct.NOT_SUSPENDED
+    assert _lift(world, "v2").code == RegistryError.NOT_SUSPENDED
     lifted = _lift(world, "v1")
     assert lifted.is_ok and lifted.results == (2,)
-    assert _lift(world, "v1").code == conduct.NOT_SUSPENDED
+    assert _lift(world, "v1").code == RegistryError.NOT_SUSPENDED
     assert _propose(world, "v1").is_ok
     assert _one(world, (REGISTRY, 3, 0, ()), ALICE).is_ok
     old = double_vote("v1", chain, height=lifted.height, salt=3)
     assert _refusal(world, old).code == Code.EXISTS
     _convict(world, double_vote("v1", chain, height=lifted.height + 1))
-    assert _propose(world, "v1").code == conduct.SUSPENDED
+    assert _propose(world, "v1").code == RegistryError.SUSPENDED
 
 
 def test_nothing_changes_by_itself() -> None:

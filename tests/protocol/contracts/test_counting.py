@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.elections.approval import elect_by_approval
 from protocol.elections.stv import UNIT, Action, Ballots, MemoryPiles, Stage, count_votes
 from protocol.vm.tables import SCHEMA
@@ -145,7 +146,7 @@ def test_an_election_is_seen_to_be_counted_and_nobody_is_in_office_before(
     hall = Assembly()
     number = held(hall, 1, FEW)
     blocks = 0
-    assert hall.code(EVE, (VOTING, 17, 0, (number, 1))) == v.STATE
+    assert hall.code(EVE, (VOTING, 17, 0, (number, 1))) == VotingError.STATE
     while hall.state_of(number) == v.COUNTING:
         assert not any(hall.holds(who) for who in PEOPLE)
         hall.run()
@@ -205,14 +206,14 @@ def test_a_vacant_seat_is_filled_over_several_runs_one_seat_at_a_time(
         hall.gov((MEMBERS, 21, NONE, (PEOPLE[seat].address, "auditor")))
     monkeypatch.setattr(c, "RUN_GAS", 1)
     assert hall.do(EVE, (VOTING, 17, 0, (number, first))) == (None,)
-    assert hall.code(EVE, (VOTING, 17, 0, (number, second))) == v.STATE
+    assert hall.code(EVE, (VOTING, 17, 0, (number, second))) == VotingError.STATE
     assert hall.do(EVE, (VOTING, 17, 0, (number, first))) == (None,)
     assert not any(hall.holds(who) for who in PEOPLE)
     for _ in range(60):
         hall.run()
     (holder,) = [who for who in PEOPLE if hall.holds(who)]
     assert PEOPLE.index(holder) not in (first, second)
-    assert hall.code(EVE, (VOTING, 17, 0, (number, first))) == e.IN_OFFICE
+    assert hall.code(EVE, (VOTING, 17, 0, (number, first))) == VotingError.IN_OFFICE
     assert hall.do(EVE, (VOTING, 17, 0, (number, second))) == (None,)
 
 

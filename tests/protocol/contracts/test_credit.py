@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.credit import api
 from protocol.contracts.credit import records as r
+from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.credit.parts import (
     DECAY,
     LATENESS,
@@ -300,7 +301,7 @@ def test_so_many_loans_are_looked_at() -> None:
         api.note_loan(ctx, bureau.numbers[BOB], 1, COOP, 10, 9, 360)
         with pytest.raises(CallFailed) as failed:
             api.note_loan(ctx, bureau.numbers[BOB], 1_000, COOP, 10, 10, 360)
-    assert failed.value.code == r.TOO_MANY
+    assert failed.value.code == CreditError.TOO_MANY
 
 
 def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
@@ -344,7 +345,7 @@ def test_an_assessor_attests_until_a_day_and_never_for_himself() -> None:
     bureau = Bureau()
     number, today = bureau.numbers[ALICE], int(bureau.time) // DAY
     assert bureau.code(BOB, attest(number, r.INCOME, today)) == Code.ROLE
-    assert bureau.code(ASSESSOR, attest(bureau.numbers[ASSESSOR], 1, today)) == r.OWN_CASE
+    assert bureau.code(ASSESSOR, attest(bureau.numbers[ASSESSOR], 1, today)) == CreditError.OWN_CASE
     for kind in (r.INCOME, r.COMMUNITY, r.COURSES):
         bureau.do(ASSESSOR, attest(number, kind, today + 10))
     assert bureau.score(ALICE)[1][6] == 50
@@ -362,18 +363,18 @@ def test_a_dispute_is_answered_once_and_can_give_points_back_for_a_time() -> Non
         return (CREDIT, 4, 0, (dispute, HASH, relief, days))
 
     assert bureau.code(ALICE, answer(1, 1)) == Code.ROLE
-    assert bureau.code(ASSESSOR, answer(1, 1, 99)) == r.NO_DISPUTE
-    assert bureau.code(ASSESSOR, answer(351, 1)) == r.TERMS
-    assert bureau.code(ASSESSOR, answer(350, 0)) == r.TERMS
+    assert bureau.code(ASSESSOR, answer(1, 1, 99)) == CreditError.NO_DISPUTE
+    assert bureau.code(ASSESSOR, answer(351, 1)) == CreditError.TERMS
+    assert bureau.code(ASSESSOR, answer(350, 0)) == CreditError.TERMS
     bureau.do(ASSESSOR, answer(60, r.RELIEF_DAYS_MAX))
-    assert bureau.code(ASSESSOR, answer(60, 1)) == r.ANSWERED
+    assert bureau.code(ASSESSOR, answer(60, 1)) == CreditError.ANSWERED
     assert bureau.score(ALICE)[1][0] == 200
     assert bureau.ask("credit", "dispute", number) == (bureau.numbers[ALICE], 1, HASH, HASH, 60)
     assert bureau.ask("credit", "dispute", 99) is None
     bureau.run(seconds=(r.RELIEF_DAYS_MAX + 1) * DAY)
     assert bureau.score(ALICE)[1][0] == 140
     (own,) = bureau.do(ASSESSOR, (CREDIT, 3, 0, (ASSESSOR.address, 1, HASH)))
-    assert bureau.code(ASSESSOR, answer(1, 1, own)) == r.OWN_CASE
+    assert bureau.code(ASSESSOR, answer(1, 1, own)) == CreditError.OWN_CASE
 
 
 def test_a_member_has_so_many_open_disputes() -> None:
@@ -381,7 +382,7 @@ def test_a_member_has_so_many_open_disputes() -> None:
     ask: Value = (CREDIT, 3, 0, (ALICE.address, 1, HASH))
     for _ in range(r.DISPUTES_OPEN_MAX):
         bureau.do(ALICE, ask)
-    assert bureau.code(ALICE, ask) == r.TOO_MANY
+    assert bureau.code(ALICE, ask) == CreditError.TOO_MANY
     bureau.do(ASSESSOR, (CREDIT, 4, 0, (1, HASH, 0, 1)))
     bureau.do(ALICE, ask)
 
@@ -393,8 +394,11 @@ def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     score = bureau.score(ALICE)[0]
     bands: Value = ((0, 0, 9), (score, 30_000, 5), (score + 1, 40_000, 1))
     bad = bureau.gov_outcome((CREDIT, 1, NONE, (COOP, literal(((1, 0, 0),)), 0)))
-    assert bad.code == r.TERMS
-    assert bureau.gov_outcome((CREDIT, 1, NONE, (COOP, literal(((0, 0, 0), (0, 0, 0))), 0))).code == r.TERMS
+    assert bad.code == CreditError.TERMS
+    assert (
+        bureau.gov_outcome((CREDIT, 1, NONE, (COOP, literal(((0, 0, 0), (0, 0, 0))), 0))).code
+        == CreditError.TERMS
+    )
     bureau.gov((CREDIT, 1, NONE, (COOP, literal(bands), 1_501)))
     assert bureau.ask("credit", "bands", COOP) == (bands, 1_501)
     assert bureau.ask("credit", "offer", number, COOP) == (1_501, 30_000, 5)

@@ -6,6 +6,7 @@ import pytest
 
 from protocol.codec import Value
 from protocol.contracts.assets import records as assets
+from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.freezes import LIFT_METHOD
 from protocol.contracts.ledger.accounts import (
     COMPLIANCE,
@@ -105,8 +106,8 @@ def test_a_custodian_cannot_receive_what_no_cashier_has(world: World) -> None:
 
 def test_a_reference_counts_once_and_only_custodians_receive(world: World) -> None:
     settle(world)
-    refused(world, BANK, assets.REF_USED, 10, (BANK.address, TILL.address, COOP, 1, b"s1"))
-    refused(world, BOB, assets.NO_CUSTODIAN, 10, (BOB.address, TILL.address, COOP, 1, b"s2"))
+    refused(world, BANK, AssetsError.REF_USED, 10, (BANK.address, TILL.address, COOP, 1, b"s1"))
+    refused(world, BOB, AssetsError.NO_CUSTODIAN, 10, (BOB.address, TILL.address, COOP, 1, b"s2"))
 
 
 def test_an_asset_has_so_many_custodians_and_not_one_more() -> None:
@@ -127,7 +128,7 @@ def test_a_short_attestation_stops_issuing_at_once_and_nothing_else(world: World
     assert done(world, BANK, 12, BANK.address, COOP, 589, PAPER2, now) is False
     assert status(world) == assets.MINT_PAUSED
     receipt = world.failed(world.cash_in(BOB, 5))
-    assert receipt.code == assets.MINTING_PAUSED
+    assert receipt.code == AssetsError.MINTING_PAUSED
     world.ok(world.pay(ALICE, BOB, 5))
     assert done(world, ALICE, 5, ALICE.address, TILL.address, COOP, 5, b"out")
 
@@ -137,11 +138,11 @@ def test_issuing_goes_on_when_an_auditor_has_seen_enough(world: World) -> None:
     done(world, BANK, 12, BANK.address, COOP, 0, PAPER, world.time)
     confirm = (AUDITOR.address, BANK.address, COOP)
     assert done(world, AUDITOR, 13, *confirm, PAPER) is False
-    refused(world, AUDITOR, assets.NO_ATTESTATION, 13, (*confirm, PAPER))
+    refused(world, AUDITOR, AssetsError.NO_ATTESTATION, 13, (*confirm, PAPER))
     assert done(world, BANK, 12, BANK.address, COOP, 600, PAPER2, world.time) is True
     assert status(world) == assets.MINT_PAUSED
     refused(world, BOB, Code.ROLE, 13, (BOB.address, BANK.address, COOP, PAPER2))
-    refused(world, AUDITOR, assets.NO_ATTESTATION, 13, (*confirm, PAPER))
+    refused(world, AUDITOR, AssetsError.NO_ATTESTATION, 13, (*confirm, PAPER))
     assert done(world, AUDITOR, 13, *confirm, PAPER2) is True
     assert status(world) == assets.ACTIVE
 
@@ -170,9 +171,9 @@ def test_a_pause_by_the_members_outlasts_any_attestation() -> None:
 
 def test_a_statement_is_newer_than_the_last_and_not_of_the_future(world: World) -> None:
     now = world.time
-    refused(world, BANK, assets.NOT_NEWER, 12, (BANK.address, COOP, 0, PAPER, now + 1))
+    refused(world, BANK, AssetsError.NOT_NEWER, 12, (BANK.address, COOP, 0, PAPER, now + 1))
     assert done(world, BANK, 12, BANK.address, COOP, 0, PAPER, now + 1) is True
-    refused(world, BANK, assets.NOT_NEWER, 12, (BANK.address, COOP, 0, PAPER, now + 1))
+    refused(world, BANK, AssetsError.NOT_NEWER, 12, (BANK.address, COOP, 0, PAPER, now + 1))
 
 
 def test_nobody_confirms_his_own_attestation() -> None:
@@ -181,7 +182,7 @@ def test_nobody_confirms_his_own_attestation() -> None:
     )
     world = World((*founding(), roles))
     done(world, BANK, 12, BANK.address, COOP, 0, PAPER, world.time)
-    refused(world, BANK, assets.NOT_PARTY, 13, (BANK.address, BANK.address, COOP, PAPER))
+    refused(world, BANK, AssetsError.NOT_PARTY, 13, (BANK.address, BANK.address, COOP, PAPER))
 
 
 # --- escrow
@@ -195,7 +196,7 @@ def escrow(world: World, amount: int = 100, seconds: int = 50) -> Value:
 def test_payer_or_arbiter_releases(world: World) -> None:
     for who in (ALICE, CAROL):
         number = escrow(world)
-        refused(world, BOB, assets.NOT_PARTY, 15, (BOB.address, number))
+        refused(world, BOB, AssetsError.NOT_PARTY, 15, (BOB.address, number))
         assert done(world, who, 15, who.address, number) == 100
     assert balance(world, BOB) == (200, 200) and balance(world, ALICE) == (800, 800)
 
@@ -204,7 +205,7 @@ def test_payee_or_arbiter_gives_back(world: World) -> None:
     for who in (BOB, CAROL):
         number = escrow(world)
         assert balance(world, ALICE) == (1_000, 900)
-        refused(world, ALICE, assets.NOT_PARTY, 16, (ALICE.address, number))
+        refused(world, ALICE, AssetsError.NOT_PARTY, 16, (ALICE.address, number))
         assert done(world, who, 16, who.address, number) == 100
     assert balance(world, ALICE) == (1_000, 1_000)
 
@@ -220,13 +221,13 @@ def test_the_deadline_gives_back_by_itself(world: World) -> None:
 def test_an_escrow_is_not_cash_that_its_payee_could_confirm(world: World) -> None:
     number = escrow(world)
     refused(world, BOB, Code.HOLD_STATE, 6, (number,))
-    refused(world, ALICE, assets.NO_ESCROW, 15, (ALICE.address, number + 1))  # type: ignore[operator]
+    refused(world, ALICE, AssetsError.NO_ESCROW, 15, (ALICE.address, number + 1))  # type: ignore[operator]
 
 
 @pytest.mark.parametrize("arbiter", [ALICE, BOB])
 def test_an_arbiter_is_a_third_person(world: World, arbiter: Person) -> None:
     terms = (ALICE.address, BOB.address, COOP, 1, arbiter.address, world.time + 9, PAPER)
-    refused(world, ALICE, assets.TERMS, 14, terms)
+    refused(world, ALICE, AssetsError.TERMS, 14, terms)
 
 
 @pytest.mark.parametrize(("seconds", "code"), [(HOLD_SECONDS_MAX, 0), (HOLD_SECONDS_MAX + 1, Code.LIMIT)])
@@ -274,15 +275,17 @@ def test_the_end_of_an_order_leaves_other_freezes_alone() -> None:
 def test_the_role_orders_at_most_thirty_days_and_pauses_as_long(world: World) -> None:
     most = assets.FREEZE_SECONDS_MAX
     order = (ALICE.address, COOP, PAPER)
-    refused(world, OFFICER, assets.TERMS, 17, (*order, world.time + most + 1), rule="assets.freeze_until")
-    refused(world, OFFICER, assets.TERMS, 17, (*order, world.time), rule="assets.freeze_until")
+    refused(
+        world, OFFICER, AssetsError.TERMS, 17, (*order, world.time + most + 1), rule="assets.freeze_until"
+    )
+    refused(world, OFFICER, AssetsError.TERMS, 17, (*order, world.time), rule="assets.freeze_until")
     until = world.time + most
     done(world, OFFICER, 17, *order, until)
     world.run(seconds=most)
     again = (ALICE.address, COOP, PAPER2)
-    refused(world, OFFICER, assets.TERMS, 17, (*again, world.time + 9), rule="assets.freeze_again")
+    refused(world, OFFICER, AssetsError.TERMS, 17, (*again, world.time + 9), rule="assets.freeze_again")
     world.run(seconds=until + most - int(world.time) - 1)
-    refused(world, OFFICER, assets.TERMS, 17, (*again, world.time + 9), rule="assets.freeze_again")
+    refused(world, OFFICER, AssetsError.TERMS, 17, (*again, world.time + 9), rule="assets.freeze_again")
     done(world, OFFICER, 17, *again, world.time + 9)
 
 
@@ -295,4 +298,4 @@ def test_nobody_lifts_an_order_but_the_chain_and_the_members(world: World) -> No
 
 def test_what_no_order_has_frozen_is_not_lifted() -> None:
     outcome = Coop().gov_outcome((ASSETS, LIFT_METHOD, NONE, (ALICE.address, COOP)))
-    assert outcome.code == assets.NOT_FROZEN
+    assert outcome.code == AssetsError.NOT_FROZEN

@@ -3,7 +3,7 @@
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts import documents
+from protocol.contracts.documents import DocumentsError
 from protocol.params import QUERY_ITEMS_MAX
 from tests.protocol.ledger_world import ALICE, BOB, Person, World
 
@@ -37,8 +37,8 @@ def test_a_document_is_on_record_with_its_time_and_can_be_found(world: World) ->
 
 def test_one_commitment_is_registered_once_by_anybody(world: World) -> None:
     world.ok(world.tx(register()))
-    refused(world, register(), documents.REGISTERED)
-    refused(world, register(BOB), documents.REGISTERED, BOB)
+    refused(world, register(), DocumentsError.REGISTERED)
+    refused(world, register(BOB), DocumentsError.REGISTERED, BOB)
 
 
 def test_a_document_is_erased_after_its_time_and_not_a_second_before(world: World) -> None:
@@ -46,26 +46,26 @@ def test_a_document_is_erased_after_its_time_and_not_a_second_before(world: Worl
     world.ok(world.tx(register(keep=keep)))
     erase = (DOCS, 3, 0, (ALICE.address, 1))
     assert world.time == keep - 1
-    refused(world, erase, documents.RETAINED)
+    refused(world, erase, DocumentsError.RETAINED)
     assert world.time == keep
-    refused(world, erase, documents.RETAINED)
+    refused(world, erase, DocumentsError.RETAINED)
     world.ok(world.tx(erase))
     assert world.ask("docs", "document", 1) == (1, ALICE.address, PAPER, "bylaws", keep - 2, keep, keep + 1)
-    refused(world, erase, documents.ERASED)
-    refused(world, (DOCS, 2, 0, (ALICE.address, 1, keep + 9)), documents.ERASED)
+    refused(world, erase, DocumentsError.ERASED)
+    refused(world, (DOCS, 2, 0, (ALICE.address, 1, keep + 9)), DocumentsError.ERASED)
 
 
 def test_retention_only_grows(world: World) -> None:
     world.ok(world.tx(register(keep=100)))
     for keep in (99, 100):
-        refused(world, (DOCS, 2, 0, (ALICE.address, 1, keep)), documents.SHORTER)
+        refused(world, (DOCS, 2, 0, (ALICE.address, 1, keep)), DocumentsError.SHORTER)
     world.ok(world.tx((DOCS, 2, 0, (ALICE.address, 1, 101))))
 
 
 def test_only_the_owner_touches_a_document(world: World) -> None:
     world.ok(world.tx(register()))
-    refused(world, (DOCS, 3, 0, (BOB.address, 1)), documents.NO_DOCUMENT, BOB)
-    refused(world, (DOCS, 2, 0, (ALICE.address, 2, 5)), documents.NO_DOCUMENT)
+    refused(world, (DOCS, 3, 0, (BOB.address, 1)), DocumentsError.NO_DOCUMENT, BOB)
+    refused(world, (DOCS, 2, 0, (ALICE.address, 2, 5)), DocumentsError.NO_DOCUMENT)
 
 
 def test_documents_of_an_account_come_in_pages(world: World) -> None:
@@ -79,7 +79,7 @@ def test_documents_of_an_account_come_in_pages(world: World) -> None:
 
 
 def test_a_view_key_is_a_key_and_can_be_taken_back(world: World) -> None:
-    refused(world, (DOCS, 4, 0, (ALICE.address, b"\x02" + b"\xff" * 32)), documents.NOT_A_KEY)
+    refused(world, (DOCS, 4, 0, (ALICE.address, b"\x02" + b"\xff" * 32)), DocumentsError.NOT_A_KEY)
     world.ok(world.tx((DOCS, 4, 0, (ALICE.address, BOB.key))))
     assert world.ask("docs", "view_key", ALICE.address) == BOB.key
     world.ok(world.tx((DOCS, 4, 0, (ALICE.address, None))))

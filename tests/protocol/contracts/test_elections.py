@@ -13,6 +13,7 @@ from protocol.contracts.members import contract as members
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.elections.stv import CANDIDATES_MAX
 from protocol.vm.view import View
 from tests.protocol.contracts.coop_world import HASH, MEMBERS
@@ -94,7 +95,7 @@ def test_nobody_stands_and_nothing_breaks() -> None:
     hall = Assembly()
     number = hall.call()
     hall.run(seconds=60)
-    assert hall.code(ALICE, rank(ALICE, number, 0)) == e.RANKING
+    assert hall.code(ALICE, rank(ALICE, number, 0)) == VotingError.RANKING
     hall.run(seconds=1_000)
     assert hall.state_of(number) == v.NO_QUORUM
 
@@ -103,11 +104,11 @@ def test_standing_ends_when_the_vote_starts_and_standing_down_when_it_ends() -> 
     hall = Assembly()
     number = hall.call()
     hall.do(ALICE, stand(ALICE, number))
-    assert hall.code(ALICE, stand(ALICE, number)) == e.CANDIDACY
+    assert hall.code(ALICE, stand(ALICE, number)) == VotingError.CANDIDACY
     hall.do(BOB, stand(BOB, number))
     hall.run(seconds=60)
-    assert hall.code(CAROL, stand(CAROL, number)) == v.STATE
-    assert hall.code(CAROL, (VOTING, 15, 0, (CAROL.address, number))) == e.CANDIDACY
+    assert hall.code(CAROL, stand(CAROL, number)) == VotingError.STATE
+    assert hall.code(CAROL, (VOTING, 15, 0, (CAROL.address, number))) == VotingError.CANDIDACY
     for who in (CAROL, DAN, EVE):
         hall.do(who, rank(who, number, 0, 1))
     hall.do(ALICE, (VOTING, 15, 0, (ALICE.address, number)))
@@ -122,7 +123,7 @@ def test_a_paper_names_candidates_each_once(ranking: tuple[int, ...]) -> None:
     for who in PEOPLE:
         hall.do(who, stand(who, number))
     hall.run(seconds=60)
-    assert hall.code(ALICE, rank(ALICE, number, *ranking)) == e.RANKING
+    assert hall.code(ALICE, rank(ALICE, number, *ranking)) == VotingError.RANKING
     hall.do(ALICE, rank(ALICE, number, 4))
 
 
@@ -141,7 +142,7 @@ def test_a_paper_is_replaced_whole() -> None:
     strict.do(ALICE, stand(ALICE, number))
     strict.run(seconds=60)
     strict.do(BOB, rank(BOB, number, 0))
-    assert strict.code(BOB, rank(BOB, number, 0)) == v.VOTED
+    assert strict.code(BOB, rank(BOB, number, 0)) == VotingError.VOTED
 
 
 def test_an_election_is_not_voted_on_and_a_proposal_not_ranked() -> None:
@@ -150,8 +151,8 @@ def test_an_election_is_not_voted_on_and_a_proposal_not_ranked() -> None:
     hall.do(ALICE, stand(ALICE, number))
     plain = hall.propose(BOB, b"")
     hall.run(seconds=60)
-    assert hall.code(ALICE, vote(ALICE, number, 1)) == v.NOT_ALLOWED
-    assert hall.code(ALICE, rank(ALICE, plain, 0)) == e.NO_ELECTION
+    assert hall.code(ALICE, vote(ALICE, number, 1)) == VotingError.NOT_ALLOWED
+    assert hall.code(ALICE, rank(ALICE, plain, 0)) == VotingError.NO_ELECTION
 
 
 @pytest.mark.parametrize(
@@ -166,7 +167,7 @@ def test_an_election_is_not_voted_on_and_a_proposal_not_ranked() -> None:
 )
 def test_not_every_type_elects(changes: dict[str, Any]) -> None:
     hall = Assembly(**changes)
-    assert hall.code(ALICE, election()) == v.NOT_ALLOWED
+    assert hall.code(ALICE, election()) == VotingError.NOT_ALLOWED
 
 
 def test_the_elected_get_the_office_whatever_version_of_members_is_in_force(
@@ -192,13 +193,13 @@ def test_a_vacant_seat_goes_to_whom_the_same_papers_name_next() -> None:
     hall = Assembly()
     number = held(hall, 1, {ALICE: (1, 2), BOB: (1, 2), CAROL: (1, 3), DAN: (3,), EVE: (2,)})
     back = (VOTING, 17, 0, (number, 1))
-    assert hall.code(EVE, back) == e.IN_OFFICE
-    assert hall.code(EVE, (VOTING, 17, 0, (number, 3))) == e.IN_OFFICE
+    assert hall.code(EVE, back) == VotingError.IN_OFFICE
+    assert hall.code(EVE, (VOTING, 17, 0, (number, 3))) == VotingError.IN_OFFICE
     hall.gov((MEMBERS, 21, NONE, (BOB.address, "auditor")))
     assert not hall.holds(BOB)
     assert hall.do(EVE, back) == (2,)
     assert hall.holds(CAROL) and not hall.holds(DAN)
-    assert hall.code(EVE, back) == e.IN_OFFICE
+    assert hall.code(EVE, back) == VotingError.IN_OFFICE
 
 
 def test_a_real_ward_is_counted_on_the_chain() -> None:
@@ -233,7 +234,7 @@ def test_so_many_stand_and_not_one_more() -> None:
     e.ELECTIONS.put(view, e.ELECTIONS.key(number), (*row[:5], CANDIDATES_MAX - 1, *row[6:]))
     hall.state.apply(view.collect_writes())
     hall.do(ALICE, stand(ALICE, number))
-    assert hall.code(BOB, stand(BOB, number)) == e.CANDIDACY
+    assert hall.code(BOB, stand(BOB, number)) == VotingError.CANDIDACY
 
 
 def test_who_came_after_the_snapshot_neither_ranks_nor_is_kept_from_standing() -> None:
@@ -243,4 +244,4 @@ def test_who_came_after_the_snapshot_neither_ranks_nor_is_kept_from_standing() -
     hall.join(late)
     hall.do(late, stand(late, number))
     hall.run(seconds=60)
-    assert hall.code(late, rank(late, number, 0)) == v.NOT_ELIGIBLE
+    assert hall.code(late, rank(late, number, 0)) == VotingError.NOT_ELIGIBLE

@@ -44,7 +44,7 @@ def find_unasked(sources: list[str]) -> list[str]:
     """Return what no source asks for, as `contract.NAME`."""
     values = [value for source in sources for value in list_named(source)]
     kernel = {value for value in values if isinstance(value, Code)}
-    named = {value for value in values if type(value) is int}
+    named = {value for value in values if isinstance(value, int)}
     kernel |= {Code.OK, *([Code.ASSERT] if USER_ASSERT_BASE in named else [])}
     unasked = [f"kernel.{code.name}" for code in Code if code not in kernel]
     for contract in BUILTINS:
@@ -57,8 +57,8 @@ def test_every_code_is_asked_for() -> None:
 
 
 def test_a_code_that_nobody_asks_for_is_seen() -> None:
-    source = "from protocol.contracts.shares import records as s\nassert code == s.SOLVENCY"
+    source = "from protocol.contracts.shares.errors import SharesError\nassert code == SharesError.SOLVENCY"
     unasked = find_unasked([source])
     assert "shares.SOLVENCY" not in unasked and "shares.YEARLY_CAP" in unasked
-    imported = "from protocol.contracts.shares.records import YEARLY_CAP"
+    imported = "from protocol.contracts.shares.errors import SharesError"
     assert "shares.YEARLY_CAP" in find_unasked([imported])

@@ -8,7 +8,8 @@ from hypothesis import strategies as st
 
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, encode
-from protocol.contracts import auth, grants
+from protocol.contracts import auth
+from protocol.contracts.grants import GrantsError
 from protocol.contracts.periods import DAYS, MONTHS, ONCE
 from protocol.errors import Code, Rejected
 from protocol.money import days_from_date
@@ -213,7 +214,7 @@ def test_money_of_others_stays_out_of_reach() -> None:
 def test_methods_of_the_kernel_and_those_that_need_more_than_an_owner(method: Value) -> None:
     world = World()
     receipt = world.failed(world.tx(grant_call(methods=(method,))))
-    assert receipt.code == grants.NOT_GRANTABLE
+    assert receipt.code == GrantsError.NOT_GRANTABLE
 
 
 def test_a_method_that_is_not_there() -> None:
@@ -245,9 +246,9 @@ def test_only_the_owner_gives_and_both_may_end() -> None:
     world = granted()
     assert world.failed(world.tx(grant_call(), actors=(BOB,))).code == Code.POLICY_UNMET
     revoke = (GRANTS, 2, 0, ((3, "actor", 0), 1))
-    assert world.failed(world.tx(revoke, actors=(CAROL,))).code == grants.NO_GRANT
+    assert world.failed(world.tx(revoke, actors=(CAROL,))).code == GrantsError.NO_GRANT
     world.ok(world.tx(revoke, actors=(BOB,)))
-    assert world.failed(world.tx(revoke)).code == grants.NO_GRANT
+    assert world.failed(world.tx(revoke)).code == GrantsError.NO_GRANT
     exceeded(world, pull(world, 1), "grants.unknown")
     world.ok(world.tx(grant_call()), world.tx((GRANTS, 2, 0, (ALICE.address, 2))))
     assert world.ask("grants", "grant", 2) is None
@@ -275,7 +276,7 @@ def test_revoked_within_a_program_it_is_gone_at_once() -> None:
 )
 def test_terms_that_contradict_themselves(terms: dict[str, Any], rule: str) -> None:
     world = World()
-    exceeded(world, world.tx(grant_call(**terms)), rule, grants.TERMS)
+    exceeded(world, world.tx(grant_call(**terms)), rule, GrantsError.TERMS)
 
 
 def test_sizes_at_the_limit_and_one_beyond() -> None:
@@ -367,7 +368,7 @@ def test_who_is_not_sponsored() -> None:
 
 def test_a_second_sponsoring_grant_is_refused_until_the_first_ends() -> None:
     world = granted(methods=(), gas=60_000)
-    assert world.failed(world.tx(grant_call(gas=1))).code == grants.SPONSORED
+    assert world.failed(world.tx(grant_call(gas=1))).code == GrantsError.SPONSORED
     world.ok(world.tx((GRANTS, 2, 0, (ALICE.address, 1)), grant_call(gas=70_000)))
     world.ok(sponsored(world, 70_000))
 

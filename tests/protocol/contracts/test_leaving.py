@@ -4,8 +4,9 @@ import pytest
 
 from protocol.codec import Value
 from protocol.contracts.members import records as m
-from protocol.contracts.voting import dissent
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
 from tests.protocol.contracts.coop_world import SHARES, check_books
 from tests.protocol.contracts.test_shares import PAR, create
@@ -87,12 +88,12 @@ def test_capital_counts_as_well_as_members() -> None:
 def test_only_those_against_and_only_in_the_time_lock() -> None:
     hall = Split()
     number = hall.pass_against((ALICE, NO), (BOB, NO))
-    assert hall.code(CAROL, leave(CAROL, number)) == v.NOT_ELIGIBLE
+    assert hall.code(CAROL, leave(CAROL, number)) == VotingError.NOT_ELIGIBLE
     hall.do(ALICE, leave(ALICE, number))
-    assert hall.code(ALICE, leave(ALICE, number)) == m.STANDING
+    assert hall.code(ALICE, leave(ALICE, number)) == MembersError.STANDING
     hall.run(seconds=100)
-    assert hall.code(BOB, leave(BOB, number)) == v.STATE
-    assert hall.code(BOB, leave(BOB, 99)) == v.NO_PROPOSAL
+    assert hall.code(BOB, leave(BOB, number)) == VotingError.STATE
+    assert hall.code(BOB, leave(BOB, 99)) == VotingError.NO_PROPOSAL
 
 
 def test_terms_are_those_of_the_day_on_which_it_was_made() -> None:
@@ -104,7 +105,7 @@ def test_terms_are_those_of_the_day_on_which_it_was_made() -> None:
     assert hall.ask("voting", "leaving", other) is None
     hall.vote(other, *[(who, YES) for who in (CAROL, DAN, EVE)], (BOB, NO))
     hall.run(seconds=1_000)
-    assert hall.code(BOB, leave(BOB, other)) == dissent.NO_LEAVING
+    assert hall.code(BOB, leave(BOB, other)) == VotingError.NO_LEAVING
 
 
 def test_a_second_reading_has_the_terms_of_the_first() -> None:
@@ -127,7 +128,8 @@ def test_pledged_shares_stay_and_a_queued_request_is_paid_with_the_rest() -> Non
 
 
 @pytest.mark.parametrize(
-    ("asked", "code"), [(4_000, 0), (3_999, 0), (4_001, v.WEAKENS_ITSELF), (0, v.WEAKENS_ITSELF)]
+    ("asked", "code"),
+    [(4_000, 0), (3_999, 0), (4_001, VotingError.WEAKENS_ITSELF), (0, VotingError.WEAKENS_ITSELF)],
 )
 def test_a_vote_never_lets_more_leave_before_it_fails(asked: int, code: int) -> None:
     hall = Split()
@@ -142,5 +144,5 @@ def test_a_vote_never_lets_more_leave_before_it_fails(asked: int, code: int) -> 
 
 def test_nobody_leaves_over_what_does_not_wait() -> None:
     hall = Hall(timelock=0)
-    assert hall.gov_outcome(set_retention(4_000)).code == v.POLICY
+    assert hall.gov_outcome(set_retention(4_000)).code == VotingError.POLICY
     assert hall.gov_outcome(set_retention(0)).code == Code.OK

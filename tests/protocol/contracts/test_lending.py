@@ -11,9 +11,10 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import Findings, find_referral, find_refusal
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import OWN_CLASSES
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.members import records as m
+from protocol.contracts.members.errors import MembersError
 from protocol.errors import Code
 from protocol.finance.allocation import DEFAULT_ORDER, FutureRule
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
@@ -266,7 +267,7 @@ def test_a_decision_can_be_made_again_from_its_record() -> None:
 def test_debt_is_what_is_out_of_other_loans_and_the_new_one() -> None:
     bank = Lender(auto_max=199_999)
     bank.borrow(ALICE, 100_000)
-    assert bank.code(ALICE, call(4, bank.ask_for(ALICE, 100_000))) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, bank.ask_for(ALICE, 100_000))) == LendingError.COMMITTEE
     loan = bank.ask_for(ALICE, 99_999)
     assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
     assert bank.ask("lending", "decision", loan)[4] == 199_999  # type: ignore[index]
@@ -285,7 +286,7 @@ def test_who_is_not_eligible_hears_why(changes: dict[str, Any], rule: str, limit
     bank = Lender(**changes)
     asked = bank.tx(call(3, ALICE.address, 1, 120_000, 12, 1_000_000, ""), actors=(ALICE,))
     receipt = bank.failed(asked)
-    assert receipt.code == l.NOT_ELIGIBLE
+    assert receipt.code == LendingError.NOT_ELIGIBLE
     assert receipt.reason is not None and (receipt.reason.rule, receipt.reason.limit) == (rule, limit)
 
 
@@ -298,22 +299,22 @@ def test_as_many_loans_as_the_product_lets_and_one_more() -> None:
     bank = Lender(loans_max=1)
     bank.borrow(ALICE)
     refused = call(3, ALICE.address, 1, 120_000, 12, 1_000_000, "")
-    assert bank.code(ALICE, refused) == l.NOT_ELIGIBLE
+    assert bank.code(ALICE, refused) == LendingError.NOT_ELIGIBLE
 
 
 def test_who_is_suspended_gets_no_new_loan() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
     bank.do(BOARD1, (17, 8, 0, (bank.numbers[ALICE], HASH)))
-    assert bank.code(ALICE, call(3, ALICE.address, 1, 2_000, 12, 2_000, "")) == l.NOT_ELIGIBLE
-    assert bank.code(ALICE, call(4, loan)) == l.NOT_ELIGIBLE
+    assert bank.code(ALICE, call(3, ALICE.address, 1, 2_000, 12, 2_000, "")) == LendingError.NOT_ELIGIBLE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.NOT_ELIGIBLE
 
 
 def test_who_owes_cannot_leave() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     bank.do(ALICE, (17, 13, 0, (ALICE.address,)))
-    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == m.OBLIGED
+    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == MembersError.OBLIGED
     bank.pay(BOB, loan, 130_000)
     bank.do(BOB, (17, 14, 0, (bank.numbers[ALICE],)))
 
@@ -321,10 +322,10 @@ def test_who_owes_cannot_leave() -> None:
 def test_beyond_the_policy_a_committee_decides_without_the_borrower() -> None:
     bank = Lender(auto_max=119_999)
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
-    assert bank.code(BOB, call(5, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
+    assert bank.code(BOB, call(5, loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPLIED,)
-    assert bank.code(COMMITTEE1, call(5, loan)) == l.COMMITTEE
+    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE2, call(5, loan)) == (l.APPROVED,)
     bank.accept(ALICE, loan)
     assert bank.ask("lending", "decision", loan)[-1] is False  # type: ignore[index]
@@ -334,20 +335,20 @@ def test_an_insider_is_decided_on_by_others() -> None:
     bank = Lender(approvals=1)
     bank.gov((AUTH, 4, NONE, (ALICE.address, "credit")))
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
-    assert bank.code(ALICE, call(5, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
+    assert bank.code(ALICE, call(5, loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPROVED,)
 
 
 def test_own_savings_carry_what_the_policy_decides() -> None:
     bank = Lender(savings_multiple_bp=30_000)
     loan = bank.ask_for(ALICE, 3_000)
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
     from tests.protocol.contracts.test_savings import product as savings_product
 
     bank.gov(savings_product())
     bank.do(ALICE, (30, 3, 0, (ALICE.address, 1, 999)))
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
     bank.do(ALICE, (30, 4, 0, (ALICE.address, 1, 1)))
     assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
 
@@ -355,11 +356,11 @@ def test_own_savings_carry_what_the_policy_decides() -> None:
 def test_rejected_and_taken_back() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
-    assert bank.code(BOB, call(6, loan)) == l.COMMITTEE
+    assert bank.code(BOB, call(6, loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE1, call(6, loan)) == (l.REJECTED,)
-    assert bank.code(ALICE, call(7, ALICE.address, loan)) == l.STATUS
+    assert bank.code(ALICE, call(7, ALICE.address, loan)) == LendingError.STATUS
     other = bank.ask_for(ALICE)
-    assert bank.code(BOB, call(7, BOB.address, other)) == l.NO_LOAN
+    assert bank.code(BOB, call(7, BOB.address, other)) == LendingError.NO_LOAN
     assert bank.do(ALICE, call(7, ALICE.address, other)) == (l.WITHDRAWN,)
 
 
@@ -368,12 +369,12 @@ def test_only_the_exact_terms_of_the_day_are_accepted() -> None:
     loan = bank.ask_for(ALICE)
     bank.do(ALICE, call(4, loan))
     terms = bank.terms(loan)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, HASH, 1)) == l.TERMS_CHANGED
+    assert bank.code(ALICE, call(8, ALICE.address, loan, HASH, 1)) == LendingError.TERMS_CHANGED
     bank.days(1)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == l.TERMS_CHANGED
+    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == LendingError.TERMS_CHANGED
     bank.days(l.OFFER_DAYS, 10)
     terms = bank.terms(loan)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == l.STATUS
+    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == LendingError.STATUS
 
 
 def test_no_more_is_lent_than_is_liquid() -> None:
@@ -381,17 +382,17 @@ def test_no_more_is_lent_than_is_liquid() -> None:
     loan = bank.ask_for(ALICE, 5_000_031)
     bank.do(ALICE, call(4, loan))
     terms = bank.terms(loan)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == l.NO_FUNDS
+    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == LendingError.NO_FUNDS
     bank.borrow(BOB, 5_000_030)
 
 
 def test_a_closed_product_and_what_a_product_does_not_lend() -> None:
     bank = Lender(cap_bp=100)
     for principal, rows in ((1_999, 12), (1_000_001, 12), (2_000, 61), (120_000, 12)):
-        assert bank.code(ALICE, call(3, ALICE.address, 1, principal, rows, 0, "")) == l.TERMS
+        assert bank.code(ALICE, call(3, ALICE.address, 1, principal, rows, 0, "")) == LendingError.TERMS
     bank.gov((LENDING, 2, NONE, (1,)))
-    assert bank.code(ALICE, call(3, ALICE.address, 1, 2_000, 1, 0, "")) == l.NO_PRODUCT
-    assert bank.code(ALICE, call(4, 1)) == l.NO_LOAN
+    assert bank.code(ALICE, call(3, ALICE.address, 1, 2_000, 1, 0, "")) == LendingError.NO_PRODUCT
+    assert bank.code(ALICE, call(4, 1)) == LendingError.NO_LOAN
 
 
 # --- paying
@@ -408,7 +409,7 @@ def test_every_instalment_on_its_day_closes_the_loan() -> None:
     assert bank.loan(loan).status == l.CLOSED
     assert -bank.balance(l.INTEREST_INCOME) == bank.loan(loan).interest
     assert all(not bank.balance(c) for c in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.ALLOWANCE))
-    assert bank.code(ALICE, call(10, ALICE.address, loan, 1)) == l.STATUS
+    assert bank.code(ALICE, call(10, ALICE.address, loan, 1)) == LendingError.STATUS
 
 
 def test_interest_is_income_every_day() -> None:
@@ -431,7 +432,7 @@ def test_too_much_pays_it_off_and_the_rest_goes_back(rule: FutureRule) -> None:
     before = bank.free(ALICE)
     assert bank.do(ALICE, call(12, ALICE.address, loan)) == (77,)
     assert bank.free(ALICE) == before + 77
-    assert bank.code(ALICE, call(12, ALICE.address, loan)) == l.NOTHING
+    assert bank.code(ALICE, call(12, ALICE.address, loan)) == LendingError.NOTHING
     check_lending(bank)
 
 
@@ -544,9 +545,9 @@ def test_penalties_are_forgiven_within_a_limit() -> None:
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0][0] - bank.day + 2)
     assert bank.code(ALICE, call(13, loan, False, 1)) == Code.ROLE
-    assert bank.code(OFFICER, call(13, loan, False, 1_001)) == l.TOO_MUCH
+    assert bank.code(OFFICER, call(13, loan, False, 1_001)) == LendingError.TOO_MUCH
     assert bank.do(OFFICER, call(13, loan, False, 1_000)) == (500,)
-    assert bank.code(OFFICER, call(13, loan, False, 501)) == l.TOO_MUCH
+    assert bank.code(OFFICER, call(13, loan, False, 501)) == LendingError.TOO_MUCH
     assert bank.balance(l.PENALTY_INCOME) == -500
     check_lending(bank)
 
@@ -594,8 +595,8 @@ def test_a_reversal_gives_the_history_without_the_payment() -> None:
     bank.do(OFFICER, call(14, loan, 1))
     assert bank.free(BOB) == before + 10_662
     other.run()
-    assert bank.code(OFFICER, call(14, loan, 1)) == l.NO_EVENT
-    assert bank.code(OFFICER, call(14, loan, 9)) == l.NO_EVENT
+    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NO_EVENT
+    assert bank.code(OFFICER, call(14, loan, 9)) == LendingError.NO_EVENT
     for world in (bank, other):
         world.days(1)
     assert replace(bank.stored(loan), events=0, as_of=0, notices=0) == replace(
@@ -612,7 +613,7 @@ def test_the_payment_that_closed_a_loan_is_reversed() -> None:
     bank.pay(BOB, loan, 125_000)
     assert bank.loan(loan).status == l.CLOSED
     bank.do(ALICE, call(12, ALICE.address, loan))
-    assert bank.code(OFFICER, call(14, loan, 1)) == l.NOT_REVERSIBLE
+    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NOT_REVERSIBLE
     other = bank.borrow(BOB)
     bank.pay(BOB, other, 125_000)
     bank.do(OFFICER, call(14, other, 1))

@@ -6,6 +6,7 @@ import pytest
 
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import CONTRACT, VERSION_2
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.security.records import MARGIN_DAYS, list_collateral
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
@@ -274,19 +275,22 @@ def test_a_payoff_that_is_dated_back_closes_the_loan() -> None:
 
 def test_who_dates_back_and_how_far() -> None:
     bank = Borrowed(2)
-    assert bank.code(OFFICER, call(20, 1, 0, START)) == l.NO_EVENT
+    assert bank.code(OFFICER, call(20, 1, 0, START)) == LendingError.NO_EVENT
     bank.pay_on(0, 5, 100)
     assert [bank.code(OFFICER, call(20, 1, 1, START + n)) for n in (-1, 6, 0)] == [
-        l.VALUE_DAY,
-        l.VALUE_DAY,
+        LendingError.VALUE_DAY,
+        LendingError.VALUE_DAY,
         0,
     ]
     bank.pay_on(2, 0, 100)
     first = bank.day - l.BACKDATE_DAYS_MAX
     assert bank.code(BOB, call(20, 1, 2, first)) == Code.ROLE
     bank.gov((AUTH, 4, NONE, (ALICE.address, l.LOAN_OFFICER)))
-    assert bank.code(ALICE, call(20, 1, 2, first)) == l.COMMITTEE
-    assert [bank.code(OFFICER, call(20, 1, 2, day)) for day in (first, first - 1)] == [0, l.VALUE_DAY]
+    assert bank.code(ALICE, call(20, 1, 2, first)) == LendingError.COMMITTEE
+    assert [bank.code(OFFICER, call(20, 1, 2, day)) for day in (first, first - 1)] == [
+        0,
+        LendingError.VALUE_DAY,
+    ]
 
 
 # --- loans that are running
@@ -347,4 +351,4 @@ def test_nothing_is_done_over_on_a_loan_that_was_called_in(version: int, payment
     bank.days(MARGIN_DAYS + 1)
     bank.do(OFFICER, call(19, 1))
     bank.pay(ALICE, 1, 100)
-    assert bank.code(OFFICER, call(14, 1, payments + 1)) == l.NOT_REVERSIBLE
+    assert bank.code(OFFICER, call(14, 1, payments + 1)) == LendingError.NOT_REVERSIBLE

@@ -3,6 +3,7 @@
 from protocol.codec import encode
 from protocol.contracts import multisig
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code
 from protocol.vm.program import literal
@@ -28,10 +29,10 @@ def test_a_committee_with_a_delay_decides_by_what_has_waited() -> None:
     bank, who = found_slow(), COMMITTEE1.address
     bank.ok(bank.tx((MULTISIG, 7, 0, (who, literal(single_key_policy(COMMITTEE1.key))))))
     loan = bank.ask_for(BOB)
-    assert bank.code(COMMITTEE1, call(5, loan)) == l.COMMITTEE
+    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
     raw = encode((((LENDING, 1),), (call(5, loan),)))
     proposed = bank.do(COMMITTEE1, (MULTISIG, 1, 0, (who, who, raw, bank.time + 5 * DAY)))
-    assert proposed == ((1, multisig.OPEN, l.COMMITTEE),)
+    assert proposed == ((1, multisig.OPEN, LendingError.COMMITTEE),)
     bank.wait(DAY)
     assert bank.do(COMMITTEE1, (MULTISIG, 5, 0, (who, 1))) == ((multisig.EXECUTED, Code.OK),)
     assert bank.loan(loan).status == l.APPROVED
@@ -40,6 +41,6 @@ def test_a_committee_with_a_delay_decides_by_what_has_waited() -> None:
 def test_who_decides_with_a_delay_is_an_insider_all_the_same() -> None:
     bank = found_slow()
     loan = bank.ask_for(ALICE, 2_000)
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
     bank.gov((AUTH, 5, NONE, (ALICE.address, "credit")))
     assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)

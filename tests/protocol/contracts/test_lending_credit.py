@@ -6,6 +6,7 @@ from protocol.contracts.credit import records as c
 from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.credit.parts import Facts
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.errors import LendingError
 from protocol.vm.view import View
 from tests.protocol.contracts.coop_world import DAY, HASH
 from tests.protocol.contracts.test_lending import OFFICER, Lender, call, check_lending
@@ -73,7 +74,7 @@ def test_a_loan_that_was_closed_with_security_is_not_opened_again() -> None:
     loan = bank.borrow_with((BOB, 6_000))
     bank.pay(BOB, loan, 130_000)
     assert bank.loan(loan).status == l.CLOSED
-    assert bank.code(OFFICER, call(14, loan, 1)) == l.NOT_REVERSIBLE
+    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NOT_REVERSIBLE
     other = bank.ask_for(ALICE)
     bank.do(ALICE, secure(8, ALICE, other, HASH))
     bank.do(ALICE, call(4, other))

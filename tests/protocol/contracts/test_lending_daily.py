@@ -8,6 +8,7 @@ import pytest
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Event
 from protocol.contracts.credit import records as c
+from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
@@ -125,7 +126,7 @@ def test_a_loan_that_fails_holds_up_no_other_and_is_looked_at_again(failing: int
     bank.days(bank.rows_of(first)[0][0] - bank.day - 1)
     told = [event for _ in range(3) for event in run_day(bank)]
     put_off = [event.fields for event in told if event.event == daily_job.PUT_OFF.id]
-    assert put_off and set(put_off) == {(failing, member, c.TOO_MANY)}
+    assert put_off and set(put_off) == {(failing, member, CreditError.TOO_MANY)}
     assert [bank.stored(n).due_n for n in range(1, 6)] == [int(n != failing) for n in range(1, 6)]
     assert bank.stored(failing).next_day == bank.day + 1
     check_lending(bank)

@@ -7,16 +7,11 @@ import pytest
 from protocol.contracts.lending import daily_job, expired_offers
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_missing, is_secured
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE, get_product
 from protocol.contracts.savings.records import get_savings
-from protocol.contracts.security.records import (
-    COLLATERAL_MAX,
-    GUARANTEES_MAX,
-    KINDS_MAX,
-    NO_GUARANTEE,
-    PAPER,
-    TERMS,
-)
+from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX, KINDS_MAX, PAPER
 from protocol.errors import Rejected
 from protocol.vm.view import View
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
@@ -53,13 +48,13 @@ def test_a_product_asks_for_so_many_guarantors() -> None:
     bank = Strict(guarantors_min=2)
     loan = bank.ask_for(ALICE)
     for who in (BOB, CAROL):
-        assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
+        assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
         bank.do(who, offer(who, bank.savings[who], 1, loan))
     assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
     assert accept(bank, ALICE, loan) == (0, "")
     record = bank.ask("lending", "decision", loan)
     assert type(record) is tuple and record[9:11] == (2, 2), "cover, and who gives it"
-    assert bank.gov_outcome(product(guarantors_min=4, guarantors_max=3)).code == l.TERMS
+    assert bank.gov_outcome(product(guarantors_min=4, guarantors_max=3)).code == LendingError.TERMS
     bank.gov(product(guarantors_min=3, guarantors_max=3))
 
 
@@ -90,7 +85,7 @@ def test_a_product_takes_the_collateral_that_it_names() -> None:
     bank.gov(product(collateral=(PAPER, COOP)))
     bank.gov((SECURITY, 2, NONE, (COOP, 0, 9_000)))
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, secure(8, ALICE, loan, HASH)) == TERMS
+    assert bank.code(ALICE, secure(8, ALICE, loan, HASH)) == SecurityError.TERMS
     bank.do(ALICE, secure(7, ALICE, loan, COOP, 500))
     other = bank.ask_for(BOB, number=2)
     bank.do(BOB, secure(8, BOB, other, HASH))
@@ -109,7 +104,7 @@ def test_a_guarantor_who_leaves_before_the_loan_takes_the_approval_with_him() ->
     bank.do(BOB, offer(BOB, bank.savings[BOB], 60_000, loan))
     bank.do(ALICE, call(4, loan))
     bank.do(BOB, secure(4, BOB, loan))
-    assert accept(bank, ALICE, loan) == (l.COMMITTEE, "lending.coverage_bp")
+    assert accept(bank, ALICE, loan) == (LendingError.COMMITTEE, "lending.coverage_bp")
     assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPROVED,), "people can want it all the same"
     assert accept(bank, ALICE, loan) == (0, "")
     assert bank.ask("lending", "decision", loan)[-1] is False  # type: ignore[index]
@@ -122,7 +117,7 @@ def test_two_approvals_of_the_policy_are_not_twice_its_limit() -> None:
     for loan in loans:
         assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
     assert accept(bank, ALICE, loans[0]) == (0, "")
-    assert accept(bank, ALICE, loans[1]) == (l.COMMITTEE, "lending.auto_max")
+    assert accept(bank, ALICE, loans[1]) == (LendingError.COMMITTEE, "lending.auto_max")
     bank.pay(ALICE, loans[0], 50_000 + 1_000)
     bank.pay(ALICE, loans[0], 60_000)
     assert accept(bank, ALICE, loans[1]) == (0, "")
@@ -138,10 +133,10 @@ def test_what_the_committee_has_seen_stands_there_as_the_loan_is_paid_out() -> N
     bank.do(BOARD2, worth(loan, 1, 1_000))
     bank.do(COMMITTEE1, call(5, loan))
     bank.do(BOARD2, worth(loan, 1, 999))
-    assert accept(bank, ALICE, loan) == (l.NOT_ELIGIBLE, "lending.cover_seen")
+    assert accept(bank, ALICE, loan) == (LendingError.NOT_ELIGIBLE, "lending.cover_seen")
     bank.do(BOARD2, worth(loan, 1, 2_000))
     bank.do(BOB, secure(4, BOB, loan))
-    assert accept(bank, ALICE, loan) == (l.NOT_ELIGIBLE, "lending.guarantors_seen")
+    assert accept(bank, ALICE, loan) == (LendingError.NOT_ELIGIBLE, "lending.guarantors_seen")
     bank.do(BOB, offer(BOB, bank.savings[BOB], 1, loan))
     assert accept(bank, ALICE, loan) == (0, "")
 
@@ -154,8 +149,8 @@ def test_what_the_committee_has_seen_stands_there_as_the_loan_is_paid_out() -> N
     [
         (BY_COMMITTEE, True, 0),
         (INSIDERS_BY_VOTE, False, 0),
-        (INSIDERS_BY_VOTE, True, l.COMMITTEE),
-        (BY_VOTE, False, l.COMMITTEE),
+        (INSIDERS_BY_VOTE, True, LendingError.COMMITTEE),
+        (BY_VOTE, False, LendingError.COMMITTEE),
     ],
 )
 def test_members_vote_on_what_the_product_leaves_to_them(
@@ -187,11 +182,11 @@ def vote_for(method: int, loan: int) -> tuple[Any, ...]:
 
 def test_a_product_without_a_committee_is_decided_by_a_vote() -> None:
     bank = Lender(auto_max=1)
-    assert bank.gov_outcome(product(committee="")).code == l.TERMS
-    assert bank.gov_outcome(product(committee="", decided_by=INSIDERS_BY_VOTE)).code == l.TERMS
+    assert bank.gov_outcome(product(committee="")).code == LendingError.TERMS
+    assert bank.gov_outcome(product(committee="", decided_by=INSIDERS_BY_VOTE)).code == LendingError.TERMS
     bank.gov(product(committee="", decided_by=BY_VOTE, auto_max=1))
     loan = bank.ask_for(ALICE, number=2)
-    assert bank.code(COMMITTEE1, call(5, loan)) == l.COMMITTEE
+    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
     bank.gov(vote_for(5, loan))
     assert accept(bank, ALICE, loan) == (0, "")
 
@@ -212,7 +207,10 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
         (loan, member, l.LAPSED)
     ]
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 0)
-    assert accept(bank, ALICE, loan)[0] == l.STATUS and bank.code(BOB, secure(4, BOB, loan)) == NO_GUARANTEE
+    assert (
+        accept(bank, ALICE, loan)[0] == LendingError.STATUS
+        and bank.code(BOB, secure(4, BOB, loan)) == SecurityError.NO_GUARANTEE
+    )
     assert bank.ask("lending", "loans", member) == ()
     bank.days(1)
     assert bank.ask("lending", "total", 1)[11] == 0, "nobody is left to look at"  # type: ignore[index]
@@ -263,10 +261,10 @@ def test_who_has_approved_cannot_renew_it_and_what_is_paid_out_is_decided() -> N
     loan = bank.ask_for(ALICE)
     for who in (COMMITTEE1, COMMITTEE2):
         bank.do(who, call(5, loan))
-    assert bank.code(COMMITTEE1, call(5, loan)) == l.COMMITTEE
+    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
     bank.accept(ALICE, loan)
-    assert bank.code(COMMITTEE1, call(5, loan)) == l.STATUS == bank.code(COMMITTEE2, call(6, loan))
-    assert bank.code(OFFICER, call(5, loan)) == l.STATUS
+    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.STATUS == bank.code(COMMITTEE2, call(6, loan))
+    assert bank.code(OFFICER, call(5, loan)) == LendingError.STATUS
 
 
 def test_the_largest_approval_lapses_within_its_gas(monkeypatch: pytest.MonkeyPatch) -> None:

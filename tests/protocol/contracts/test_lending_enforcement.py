@@ -7,7 +7,8 @@ from protocol.contracts.credit import api as credit
 from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.daily_job import LOAN_GAS_MAX
-from protocol.contracts.members import records as m
+from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings import records as s
 from protocol.contracts.security import api
 from protocol.contracts.security import records as r
@@ -84,9 +85,9 @@ def test_notices_and_classes_are_told_on_their_days() -> None:
 def test_cover_is_asked_for_and_guarantors_are_freed_as_principal_is_paid() -> None:
     bank = Strict(coverage_bp=5_000)
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
     bank.do(BOB, offer(BOB, bank.savings[BOB], 59_999, loan))
-    assert bank.code(ALICE, call(4, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
     bank.do(CAROL, offer(CAROL, bank.savings[CAROL], 1, loan))
     assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
     bank.accept(ALICE, loan)
@@ -111,7 +112,7 @@ def test_an_application_that_ends_frees_its_guarantors() -> None:
 
 def test_a_score_decides_and_grows_with_what_is_paid() -> None:
     bank = Strict(score_min=1_000)
-    assert bank.code(ALICE, call(4, bank.ask_for(ALICE))) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, bank.ask_for(ALICE))) == LendingError.COMMITTEE
     bank = Strict()
     loan = bank.borrow_with()
     late = Strict()
@@ -149,7 +150,7 @@ def test_collateral_is_sold_before_guarantors_are_asked() -> None:
     bank.accept(ALICE, loan)
     bank.wait_late(loan, 31)
     assert bank.saved(BOB) == 200_000
-    assert bank.code(BOB, call(16, loan)) == l.NOTHING
+    assert bank.code(BOB, call(16, loan)) == LendingError.NOTHING
     owed = bank.now(loan)[1]
     (price,) = bank.do(CAROL, secure(12, CAROL, loan, 1, 100_000))
     assert type(price) is int and price > owed
@@ -173,12 +174,12 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     assert bank.balance(l.PROVISIONS) == 120_000
     assert bank.balance(l.INTEREST_INCOME) == bank.balance(l.PENALTY_INCOME) == 0
     check_lending(bank)
-    assert bank.code(ALICE, call(10, ALICE.address, loan, 1)) == l.STATUS
+    assert bank.code(ALICE, call(10, ALICE.address, loan, 1)) == LendingError.STATUS
     assert bank.do(BOB, call(15, BOB.address, loan, 50_000)) == (50_000,)
     assert bank.balance(l.RECOVERIES) == -50_000
     bank.do(ALICE, (17, 13, 0, (ALICE.address,)))
     bank.do(ALICE, (30, 8, 0, (ALICE.address, bank.savings[ALICE])))
-    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == m.OBLIGED
+    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == MembersError.OBLIGED
     assert bank.do(BOB, call(15, BOB.address, loan, 500_000)) == (claim[0] - 50_000,)
     assert bank.loan(loan).status == l.RECOVERED
     bank.do(BOB, (17, 14, 0, (bank.numbers[ALICE],)))
@@ -298,7 +299,7 @@ def test_a_loan_whose_margin_call_is_not_met_is_called_in_and_its_collateral_sol
     case = r.get_case(View(bank.state), loan)
     assert case.margin_day == bank.day + r.MARGIN_DAYS
     bank.days(r.MARGIN_DAYS)
-    assert bank.code(OFFICER, call(19, loan)) == l.NOTHING
+    assert bank.code(OFFICER, call(19, loan)) == LendingError.NOTHING
     bank.days(1)
     owed = bank.now(loan)[2]
     assert bank.do(OFFICER, call(19, loan)) == (owed,)

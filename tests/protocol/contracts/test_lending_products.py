@@ -10,8 +10,9 @@ from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import Findings, find_referral
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import CUSTOM_ROWS_MAX, get_product
-from protocol.contracts.treasury import records as t
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Rejected
 from protocol.finance.allocation import FutureRule
 from protocol.finance.annual_rate import TOLERANCE_PPM
@@ -53,7 +54,7 @@ def test_what_a_loan_is_said_to_cost_is_checked() -> None:
     assert type(true) is int
     assert 120_000 < true < 160_000, "interest, compounded, and the fee"
     for wrong in (true - TOLERANCE_PPM - 1, true + TOLERANCE_PPM + 1, 120_000, 0):
-        assert accept_at(bank, ALICE, loan, wrong) == l.TERMS
+        assert accept_at(bank, ALICE, loan, wrong) == LendingError.TERMS
     assert accept_at(bank, ALICE, loan, true + TOLERANCE_PPM - 1) == 0
     assert bank.loan(loan).annual_ppm == true + TOLERANCE_PPM - 1
 
@@ -63,7 +64,7 @@ def test_what_has_no_rate_cannot_be_accepted() -> None:
     loan = bank.ask_for(ALICE, 2_000, 1)
     bank.do(ALICE, call(4, loan))
     assert bank.terms(loan)[1] is None
-    assert accept_at(bank, ALICE, loan, (1 << 32) - 1) == l.TERMS
+    assert accept_at(bank, ALICE, loan, (1 << 32) - 1) == LendingError.TERMS
 
 
 # --- the score
@@ -83,7 +84,7 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     assert find_referral(kept, 15_000, found) is None
     reason = find_referral(kept, 15_001, replace(found, debt=15_001))
     assert reason is not None and (reason.rule, reason.limit) == ("lending.score_limit", 15_000)
-    assert bank.code(ALICE, call(4, bank.ask_for(ALICE, 15_001))) == l.COMMITTEE
+    assert bank.code(ALICE, call(4, bank.ask_for(ALICE, 15_001))) == LendingError.COMMITTEE
     # Savings carry more: twice 200,000.
     loan = bank.ask_for(BOB, 400_000)
     assert bank.do(BOB, call(4, loan)) == (l.APPROVED,)
@@ -222,11 +223,11 @@ def test_a_fund_bears_what_is_lost_as_far_as_it_reaches(given: int, borne: int) 
 
 def test_a_fund_is_of_the_asset_of_its_product_and_keeps_what_its_lines_need() -> None:
     bank = Strict(enforce_days=0)
-    assert bank.gov_outcome(product(fund=1)).code == t.UNKNOWN_FUND
+    assert bank.gov_outcome(product(fund=1)).code == TreasuryError.UNKNOWN_FUND
     bank.gov((ASSETS, 1, NONE, ("GOLD", "", 2, 2, 1_000_000)))
     for name, asset in (("Other", COOP + 1), ("Losses", COOP)):
         bank.do(BOARD1, (TREASURY, 1, 0, (name, "", asset, True)))
-    assert bank.gov_outcome(product(fund=1)).code == l.TERMS
+    assert bank.gov_outcome(product(fund=1)).code == LendingError.TERMS
     bank.gov(product(charge_off_days=120, fund=2))
     bank.do(BOB, (TREASURY, 3, 0, (BOB.address, 2, 1_000)))
     bank.do(BOARD1, (TREASURY, 5, 0, (2, "Courses", 400, 2026, False, "", False)))
@@ -287,7 +288,7 @@ def test_so_many_rows_can_be_custom_and_no_more() -> None:
     ],
 )
 def test_products_that_contradict_themselves(changes: dict[str, Any]) -> None:
-    assert Lender().gov_outcome(product(**changes)).code == l.TERMS
+    assert Lender().gov_outcome(product(**changes)).code == LendingError.TERMS
 
 
 def test_a_rate_is_at_most_a_thousand_percent_a_year_the_score_included() -> None:

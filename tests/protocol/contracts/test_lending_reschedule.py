@@ -1,6 +1,7 @@
 """lending: another schedule for what is still owed, with the borrower's word and the committee's."""
 
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.errors import LendingError
 from protocol.vm.view import View
 from tests.protocol.contracts.test_lending import COMMITTEE1, OFFICER, Lender, call, check_lending
 from tests.protocol.ledger_world import ALICE, BOB
@@ -10,11 +11,11 @@ def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
     bank = Lender(floor_bp=0)
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0][0] - bank.day + 65, 5)
-    assert bank.code(COMMITTEE1, call(18, loan)) == l.NOTHING
-    assert bank.code(BOB, call(17, BOB.address, loan, 24)) == l.NO_LOAN
-    assert bank.code(ALICE, call(17, ALICE.address, loan, 61)) == l.TERMS
+    assert bank.code(COMMITTEE1, call(18, loan)) == LendingError.NOTHING
+    assert bank.code(BOB, call(17, BOB.address, loan, 24)) == LendingError.NO_LOAN
+    assert bank.code(ALICE, call(17, ALICE.address, loan, 61)) == LendingError.TERMS
     bank.do(ALICE, call(17, ALICE.address, loan, 24))
-    assert bank.code(ALICE, call(18, loan)) == l.COMMITTEE
+    assert bank.code(ALICE, call(18, loan)) == LendingError.COMMITTEE
     owed, income = bank.now(loan)[2], bank.balance(l.INTEREST_INCOME)
     assert bank.do(COMMITTEE1, call(18, loan)) == (24,)
     assert bank.now(loan)[:3] == (0, 0, owed) and bank.balance(l.INTEREST_INCOME) == income
@@ -42,8 +43,8 @@ def test_as_many_schedules_as_a_loan_may_have_and_one_more() -> None:
     for n in range(l.RESCHEDULES_MAX):
         bank.do(ALICE, call(17, ALICE.address, loan, 20 + n))
         bank.do(COMMITTEE1, call(18, loan))
-    assert bank.code(ALICE, call(17, ALICE.address, loan, 20)) == l.TOO_MUCH
-    assert bank.code(OFFICER, call(14, loan, 1)) == l.NOT_REVERSIBLE
+    assert bank.code(ALICE, call(17, ALICE.address, loan, 20)) == LendingError.TOO_MUCH
+    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NOT_REVERSIBLE
     check_lending(bank)
 
 

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 
 from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.errors import LendingError
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
@@ -72,7 +73,7 @@ def test_a_reversal_is_the_history_without_the_payment(
     check_lending(bank)
 
 
-@pytest.mark.parametrize(("above", "code"), [(0, Code.OK), (1, l.NOT_REVERSIBLE)])
+@pytest.mark.parametrize(("above", "code"), [(0, Code.OK), (1, LendingError.NOT_REVERSIBLE)])
 def test_so_much_is_done_over_and_no_more(above: int, code: int) -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
@@ -95,7 +96,7 @@ def test_as_many_loans_are_open_as_a_member_may_have_and_not_one_more() -> None:
         bank.ask_for(ALICE, 12_000)
     one_more = bank.tx(call(3, ALICE.address, 1, 12_000, 12, 1_000_000, "Roof"), actors=(ALICE,), gas=400_000)
     receipt = bank.run(one_more).receipts[0]
-    assert receipt.code == l.NOT_ELIGIBLE and receipt.reason is not None
+    assert receipt.code == LendingError.NOT_ELIGIBLE and receipt.reason is not None
     assert (receipt.reason.rule, receipt.reason.limit) == ("lending.open", l.LOANS_OPEN_MAX)
 
 

@@ -6,8 +6,9 @@ from typing import Any
 
 import pytest
 
+from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import Product
-from protocol.contracts.lending.records import RATE_MAX_PPM, TERMS, Instalment
+from protocol.contracts.lending.records import RATE_MAX_PPM, Instalment
 from protocol.contracts.lending.terms import check_rate, compute_fee, compute_rate, make_rows
 from protocol.errors import CallFailed, Code
 from protocol.finance.annual_rate import RATE_MAX_PPM as ANNUAL_MAX_PPM
@@ -75,7 +76,7 @@ def check_cost(product: Product, principal: int, rows: tuple[Instalment, ...]) -
     for annual_ppm in [ppm for ppm in wrong if ppm >= 0]:
         with pytest.raises(CallFailed) as refused:
             check_rate(view, product, principal, rows, annual_ppm)
-        assert refused.value.code == TERMS
+        assert refused.value.code == LendingError.TERMS
     return rate is not None
 
 

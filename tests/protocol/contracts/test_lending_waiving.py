@@ -3,6 +3,7 @@
 from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.errors import LendingError
 from protocol.errors import Code
 from protocol.vm.view import View
 from tests.protocol.contracts.coop_world import BOARD1, TREASURY, check_books
@@ -18,17 +19,17 @@ def forgive(loan: int, amount: int) -> tuple[int, int, int, tuple[int, bool, int
 def test_interest_that_is_due_is_forgiven_within_a_limit_and_is_income_no_more() -> None:
     bank = Lender(forgive_max=2_000)
     loan = bank.borrow(ALICE)
-    assert bank.code(OFFICER, forgive(loan, 1)) == l.TOO_MUCH, "nothing is due"
+    assert bank.code(OFFICER, forgive(loan, 1)) == LendingError.TOO_MUCH, "nothing is due"
     bank.days(bank.rows_of(loan)[1][0] - bank.day)
     interest = sum(row[2] for row in bank.rows_of(loan)[:2])
     income, due = bank.balance(l.INTEREST_INCOME), bank.now(loan)[1]
     assert bank.code(ALICE, forgive(loan, 1)) == Code.ROLE
-    assert bank.code(OFFICER, forgive(loan, 2_001)) == l.TOO_MUCH
+    assert bank.code(OFFICER, forgive(loan, 2_001)) == LendingError.TOO_MUCH
     assert bank.do(OFFICER, forgive(loan, 1_500)) == (interest - 1_500,)
     assert bank.balance(l.INTEREST_INCOME) == income + 1_500
     assert bank.now(loan)[1] == due - 1_500 and bank.balance(l.PRINCIPAL) == 120_000
     assert [row[8] for row in bank.rows_of(loan)[:2]] == [1_200, 300], "of the oldest row first"
-    assert bank.code(OFFICER, forgive(loan, interest - 1_499)) == l.TOO_MUCH
+    assert bank.code(OFFICER, forgive(loan, interest - 1_499)) == LendingError.TOO_MUCH
     check_lending(bank)
     assert bank.gov((*forgive(loan, interest - 1_500)[:2], NONE, (loan, True, interest - 1_500))) == (0,)
     row = bank.rows_of(loan)[0]

@@ -5,7 +5,9 @@ import pytest
 from protocol.codec import Value, encode
 from protocol.contracts import auth, multisig
 from protocol.contracts.members import records as m
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.status import settle_due
+from protocol.contracts.multisig import MultisigError
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code, Rejected
 from protocol.params import PENDING_DELAY_SECONDS_MAX, QUERY_ITEMS_MAX
@@ -74,8 +76,8 @@ def test_an_office_that_nobody_began_in_its_term_only_ends(coop: Coop) -> None:
 
 
 def test_terms_at_the_limit_and_one_beyond(coop: Coop) -> None:
-    assert coop.code(BOARD1, grant(ALICE, "treasurer", TERM + 1)) == m.ROLE_TERM
-    assert coop.code(BOARD1, grant(ALICE, "treasurer", 0)) == m.ROLE_TERM
+    assert coop.code(BOARD1, grant(ALICE, "treasurer", TERM + 1)) == MembersError.ROLE_TERM
+    assert coop.code(BOARD1, grant(ALICE, "treasurer", 0)) == MembersError.ROLE_TERM
     coop.do(BOARD1, grant(ALICE, "treasurer", TERM))
     with pytest.raises(Rejected):
         coop.run(coop.tx(grant(BOB, "clerk", m.ROLE_TERM_SECONDS_MAX + 1), actors=(BOARD1,)))
@@ -102,23 +104,23 @@ def test_the_guardian_cancels_what_waits(coop: Coop) -> None:
     coop.do(BOARD1, grant(ALICE, "treasurer", TERM))
     assert coop.code(BOARD1, cancel(ALICE, "treasurer")) == Code.ROLE
     coop.do(REGISTRAR, cancel(ALICE, "treasurer"))
-    assert coop.code(REGISTRAR, cancel(ALICE, "treasurer")) == m.ROLE_NOT_HELD
+    assert coop.code(REGISTRAR, cancel(ALICE, "treasurer")) == MembersError.ROLE_NOT_HELD
     coop.do(BOARD1, grant(ALICE, "treasurer", TERM))
     coop.run(seconds=2 * DAY - 2)
-    assert coop.code(REGISTRAR, cancel(ALICE, "treasurer"), seconds=2) == m.ROLE_HELD
+    assert coop.code(REGISTRAR, cancel(ALICE, "treasurer"), seconds=2) == MembersError.ROLE_HELD
 
 
 def test_who_gives_and_who_takes(coop: Coop) -> None:
     assert coop.code(ALICE, grant(ALICE, "clerk")) == Code.ROLE
-    assert coop.code(BOARD1, grant(ALICE, "nothing")) == m.ROLE_UNKNOWN
+    assert coop.code(BOARD1, grant(ALICE, "nothing")) == MembersError.ROLE_UNKNOWN
     assert coop.code(BOARD1, grant(STRANGER, "clerk")) == Code.NO_ACCOUNT
     coop.do(BOARD1, grant(ALICE, "clerk"))
     assert holds(coop, ALICE, "clerk")
-    assert coop.code(BOARD1, grant(ALICE, "clerk")) == m.ROLE_HELD
+    assert coop.code(BOARD1, grant(ALICE, "clerk")) == MembersError.ROLE_HELD
     assert coop.code(BOB, revoke(ALICE, "clerk")) == Code.ROLE
     coop.do(BOARD1, revoke(ALICE, "clerk"))
     assert not holds(coop, ALICE, "clerk")
-    assert coop.code(BOARD1, revoke(ALICE, "clerk")) == m.ROLE_NOT_HELD
+    assert coop.code(BOARD1, revoke(ALICE, "clerk")) == MembersError.ROLE_NOT_HELD
     coop.do(BOARD1, grant(ALICE, "clerk"))
     coop.do(ALICE, revoke(ALICE, "clerk"))
     assert not holds(coop, ALICE, "clerk")
@@ -131,7 +133,7 @@ def test_who_gives_and_who_takes(coop: Coop) -> None:
 def test_holders_at_the_limit_and_one_beyond(coop: Coop) -> None:
     for who in (ALICE, BOB, CAROL):
         coop.do(BOARD1, grant(who, "clerk"))
-    assert coop.code(BOARD1, grant(REGISTRAR, "clerk")) == m.ROLE_FULL
+    assert coop.code(BOARD1, grant(REGISTRAR, "clerk")) == MembersError.ROLE_FULL
     coop.do(BOARD1, revoke(BOB, "clerk"))
     coop.do(BOARD1, grant(REGISTRAR, "clerk"))
     assert coop.ask("members", "role", "clerk") == ("board", "registrar", 0, 0, 3, False, 3)
@@ -139,7 +141,7 @@ def test_holders_at_the_limit_and_one_beyond(coop: Coop) -> None:
 
 
 def test_a_member_who_is_suspended_loses_the_offices_of_members(coop: Coop) -> None:
-    assert coop.code(BOARD1, grant(ALICE, "chair")) == m.NOT_ACTIVE
+    assert coop.code(BOARD1, grant(ALICE, "chair")) == MembersError.NOT_ACTIVE
     coop.join(ALICE)
     coop.do(BOARD1, grant(ALICE, "chair"), grant(ALICE, "clerk"))
     coop.do(BOARD1, (MEMBERS, 8, 0, (1, HASH)))
@@ -216,16 +218,16 @@ def test_an_office_with_a_delay_acts_by_what_has_waited_alone(slow: Coop) -> Non
 def test_the_guardian_stops_what_waits_and_nobody_else(slow: Coop) -> None:
     propose(slow)
     for who in (BOB, BOARD1):
-        assert slow.code(who, (MULTISIG, 4, 0, (who.address, 1))) == multisig.NOT_SIGNER
+        assert slow.code(who, (MULTISIG, 4, 0, (who.address, 1))) == MultisigError.NOT_SIGNER
     assert slow.do(CAROL, (MULTISIG, 4, 0, (CAROL.address, 1))) == ((multisig.CANCELLED, 0),)
     slow.wait(DAY)
-    assert slow.code(REGISTRAR, (MULTISIG, 5, 0, (REGISTRAR.address, 1))) == multisig.NOT_OPEN
+    assert slow.code(REGISTRAR, (MULTISIG, 5, 0, (REGISTRAR.address, 1))) == MultisigError.NOT_OPEN
 
 
 def test_a_guardian_has_no_say_over_an_office_that_acts_at_once(slow: Coop) -> None:
     propose(slow)
     slow.gov((MEMBERS, 23, NONE, ("registrar", 0)))
-    assert slow.code(CAROL, (MULTISIG, 4, 0, (CAROL.address, 1))) == multisig.NOT_SIGNER
+    assert slow.code(CAROL, (MULTISIG, 4, 0, (CAROL.address, 1))) == MultisigError.NOT_SIGNER
 
 
 def test_a_role_with_a_delay_meets_no_policy_and_no_check_inside_a_method(slow: Coop) -> None:

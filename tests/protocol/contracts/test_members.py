@@ -10,6 +10,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.members import records as m
 from protocol.contracts.members import status as standing
+from protocol.contracts.members.errors import MembersError
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.view import View
@@ -91,7 +92,11 @@ def test_each_condition_at_its_limit_and_one_below(
     full = replace(coop.member(1), kyc_level=2, kyc_until=20_454, fee_paid=10, shares_paid=500)
     coop.write_member(1, replace(full, **short))  # type: ignore[arg-type]
     refused = coop.failed(coop.tx(call(6, 1), actors=(BOARD1,)))
-    assert refused.code == m.RULE_NOT_MET and refused.reason is not None and refused.reason.rule == rule
+    assert (
+        refused.code == MembersError.RULE_NOT_MET
+        and refused.reason is not None
+        and refused.reason.rule == rule
+    )
     coop.write_member(1, replace(full, **enough))  # type: ignore[arg-type]
     assert coop.do(BOARD1, call(6, 1)) == (m.ACTIVE,)
 
@@ -100,7 +105,7 @@ def test_without_rules_nobody_is_admitted() -> None:
     world = World()
     world.ok(world.tx(apply_call(ALICE)))
     receipt = world.failed(world.tx(call(5, ALICE.address)))
-    assert receipt.code == m.RULE_NOT_MET
+    assert receipt.code == MembersError.RULE_NOT_MET
     member = m.find_member(View(world.state), 1)
     assert member is not None
     with pytest.raises(CallFailed) as failure:
@@ -126,9 +131,9 @@ def test_probation_days_at_the_limit_and_one_beyond(coop: Coop) -> None:
 
 def test_one_application_for_each_account(coop: Coop) -> None:
     number = coop.join(ALICE)
-    assert coop.code(ALICE, apply_call(ALICE)) == m.HAS_APPLIED
+    assert coop.code(ALICE, apply_call(ALICE)) == MembersError.HAS_APPLIED
     coop.do(ALICE, call(13, ALICE.address))
-    assert coop.code(ALICE, apply_call(ALICE)) == m.HAS_APPLIED
+    assert coop.code(ALICE, apply_call(ALICE)) == MembersError.HAS_APPLIED
     coop.do(BOB, call(14, number))
     assert coop.do(ALICE, apply_call(ALICE)) == (number + 1,)
 
@@ -138,7 +143,7 @@ def test_application_by_others(coop: Coop) -> None:
     newcomer = person("newcomer")
     coop.do(REGISTRAR, apply_call(newcomer))
     assert coop.ask("auth", "account", newcomer.address) is not None
-    assert coop.code(BOB, apply_call(BOB, referrer=9)) == m.UNKNOWN_MEMBER
+    assert coop.code(BOB, apply_call(BOB, referrer=9)) == MembersError.UNKNOWN_MEMBER
     coop.do(BOB, apply_call(BOB, referrer=1))
     assert coop.member(2).referrer == 1
 
@@ -146,7 +151,7 @@ def test_application_by_others(coop: Coop) -> None:
 def test_the_same_person_twice(coop: Coop) -> None:
     first = coop.join(ALICE)
     (second,) = coop.do(BOB, apply_call(BOB))
-    assert coop.code(REGISTRAR, attest(second, tag_of(ALICE))) == m.DUPLICATE
+    assert coop.code(REGISTRAR, attest(second, tag_of(ALICE))) == MembersError.DUPLICATE
     coop.do(ALICE, call(13, ALICE.address), call(14, first))
     coop.do(REGISTRAR, attest(second, tag_of(ALICE)))
     coop.do(REGISTRAR, attest(second, tag_of(BOB)))  # a corrected tag gives the old one back
@@ -156,9 +161,9 @@ def test_the_same_person_twice(coop: Coop) -> None:
 
 def test_who_attests(coop: Coop) -> None:
     coop.do(REGISTRAR, apply_call(REGISTRAR))
-    assert coop.code(REGISTRAR, attest(1, tag_of(REGISTRAR))) == m.SECOND_PERSON
+    assert coop.code(REGISTRAR, attest(1, tag_of(REGISTRAR))) == MembersError.SECOND_PERSON
     assert coop.code(ALICE, attest(1, tag_of(ALICE))) == Code.ROLE
-    assert coop.code(REGISTRAR, attest(9, tag_of(ALICE))) == m.UNKNOWN_MEMBER
+    assert coop.code(REGISTRAR, attest(9, tag_of(ALICE))) == MembersError.UNKNOWN_MEMBER
     with pytest.raises(Rejected):
         coop.run(coop.tx(attest(1, tag_of(ALICE), level=m.KYC_LEVEL_MAX + 1), actors=(REGISTRAR,)))
 
@@ -168,7 +173,7 @@ def test_other_data_must_be_attested_again(coop: Coop) -> None:
     coop.do(ALICE, call(4, ALICE.address, bytes(32)))
     member = coop.member(number)
     assert (member.kyc_commit, member.kyc_level, member.status) == (bytes(32), 0, m.ACTIVE)
-    assert coop.code(STRANGER_OPEN, call(4, STRANGER_OPEN.address, bytes(32))) == m.UNKNOWN_MEMBER
+    assert coop.code(STRANGER_OPEN, call(4, STRANGER_OPEN.address, bytes(32))) == MembersError.UNKNOWN_MEMBER
 
 
 STRANGER_OPEN = CAROL
@@ -181,12 +186,12 @@ def test_fee_once_and_back_when_declined(coop: Coop) -> None:
     assert coop.code(ALICE, call(5, ALICE.address)) == Code.FUNDS
     coop.ok(coop.cash_in(ALICE, 1))
     coop.do(ALICE, call(5, ALICE.address))
-    assert coop.code(ALICE, call(5, ALICE.address)) == m.FEE_PAID
+    assert coop.code(ALICE, call(5, ALICE.address)) == MembersError.FEE_PAID
     assert coop.code(BOB, call(7, number)) == Code.ROLE
     coop.gov(gov_call(1, 7, 99, 0, 1, 0, True))  # other rules do not change what goes back
     coop.do(BOARD1, call(7, number))
     assert coop.free(ALICE) == 10 and coop.member(1).status == m.DECLINED
-    assert coop.code(REGISTRAR, attest(number, tag_of(ALICE))) == m.STANDING
+    assert coop.code(REGISTRAR, attest(number, tag_of(ALICE))) == MembersError.STANDING
     check_books(coop)
 
 
@@ -227,9 +232,9 @@ def test_steps(coop: Coop, step: str, status: int) -> None:
         coop.run(seconds=m.HEARING_SECONDS)
     if step in OWN_STEPS:
         code = coop.code(ALICE, OWN_STEPS[step])
-        allowed = m.UNKNOWN_MEMBER if status not in m.OPEN_STATUSES else m.STANDING
+        allowed = MembersError.UNKNOWN_MEMBER if status not in m.OPEN_STATUSES else MembersError.STANDING
     else:
-        code, allowed = coop.gov_outcome(GOV_STEPS[step]).code, m.STANDING
+        code, allowed = coop.gov_outcome(GOV_STEPS[step]).code, MembersError.STANDING
     before, after = standing.STEPS[step]
     assert code == (Code.OK if status in before else allowed)
     assert coop.member(1).status == (after if status in before else status)
@@ -251,7 +256,7 @@ def test_a_suspension_ends_unless_confirmed(coop: Coop) -> None:
 def test_a_second_person_confirms(coop: Coop) -> None:
     coop.join(ALICE)
     coop.do(BOARD1, call(8, 1, HASH))
-    assert coop.code(BOARD1, call(9, 1, HASH)) == m.SECOND_PERSON
+    assert coop.code(BOARD1, call(9, 1, HASH)) == MembersError.SECOND_PERSON
     assert coop.code(ALICE, call(9, 1, HASH)) == Code.ROLE
     coop.do(BOARD2, call(9, 1, HASH))
     coop.wait(m.SUSPENSION_SECONDS + 1)
@@ -262,12 +267,12 @@ def test_a_second_person_confirms(coop: Coop) -> None:
 
 def test_expulsion_after_its_hearing(coop: Coop) -> None:
     coop.join(ALICE)
-    assert coop.gov_outcome(gov_call(12, 1)).code == m.TOO_EARLY
+    assert coop.gov_outcome(gov_call(12, 1)).code == MembersError.TOO_EARLY
     (from_time,) = coop.do(BOARD1, call(11, 1, HASH))
     assert coop.ask("members", "hearing", 1) == (from_time, HASH)
     assert type(from_time) is int
     coop.run(seconds=from_time - coop.time - 1)
-    assert coop.gov_outcome(gov_call(12, 1)).code == m.TOO_EARLY
+    assert coop.gov_outcome(gov_call(12, 1)).code == MembersError.TOO_EARLY
     coop.run()
     coop.gov(gov_call(12, 1))
     assert coop.member(1).status == m.EXPELLED
@@ -286,7 +291,7 @@ def test_obligations_keep_a_member(coop: Coop) -> None:
     coop.state.apply(view.collect_writes())
     assert coop.ask("members", "obligations", 1) == ((31, 2),)
     receipt = coop.failed(coop.tx(call(14, 1)))
-    assert receipt.code == m.OBLIGED and receipt.reason is not None and receipt.reason.actual == 31
+    assert receipt.code == MembersError.OBLIGED and receipt.reason is not None and receipt.reason.actual == 31
     view = View(coop.state)
     standing.unbind(view, 1, 31)
     standing.unbind(view, 1, 31)
@@ -299,10 +304,10 @@ def test_a_death_and_the_estate(coop: Coop) -> None:
     coop.join(ALICE)
     coop.do(REGISTRAR, call(15, 1, HASH))
     assert coop.code(ALICE, (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None))) == Code.FROZEN
-    assert coop.code(BOB, call(14, 1)) == m.TOO_EARLY
+    assert coop.code(BOB, call(14, 1)) == MembersError.TOO_EARLY
     coop.run(seconds=m.ESTATE_SECONDS - 4)
     estate = call(17, 1, CAROL.address, HASH)
-    assert coop.code(BOARD1, estate) == m.TOO_EARLY
+    assert coop.code(BOARD1, estate) == MembersError.TOO_EARLY
     assert coop.code(REGISTRAR, estate) == Code.ROLE
     assert coop.code(BOARD1, call(17, 1, STRANGER.address, HASH)) == Code.NO_ACCOUNT
     coop.do(BOARD1, estate)
@@ -310,7 +315,7 @@ def test_a_death_and_the_estate(coop: Coop) -> None:
         coop.run(coop.pay(ALICE, BOB, 1))
     coop.ok(as_executor(coop, ASSETS, 7, ALICE.address, CAROL.address, COOP, 1_000, None))
     assert coop.free(CAROL) == 1_000
-    assert coop.gov_outcome(gov_call(17, 1, CAROL.address, HASH)).code == m.STANDING
+    assert coop.gov_outcome(gov_call(17, 1, CAROL.address, HASH)).code == MembersError.STANDING
     coop.do(BOB, call(14, 1))
     assert coop.member(1).status == m.EXITED
     check_books(coop)
@@ -345,7 +350,7 @@ def test_who_reported_the_death_does_not_open_the_estate(coop: Coop) -> None:
     coop.gov((2, 4, NONE, (REGISTRAR.address, "board")))
     coop.do(REGISTRAR, call(15, 1, HASH))
     coop.run(seconds=m.ESTATE_SECONDS)
-    assert coop.code(REGISTRAR, call(17, 1, CAROL.address, HASH)) == m.SECOND_PERSON
+    assert coop.code(REGISTRAR, call(17, 1, CAROL.address, HASH)) == MembersError.SECOND_PERSON
 
 
 def test_an_open_estate_is_not_refuted(coop: Coop) -> None:
@@ -354,7 +359,7 @@ def test_an_open_estate_is_not_refuted(coop: Coop) -> None:
     coop.run(seconds=m.ESTATE_SECONDS)
     coop.do(BOARD1, call(17, 1, CAROL.address, HASH))
     (receipt,) = coop.run(as_executor(coop, MEMBERS, 16, ALICE.address)).receipts
-    assert receipt.code == m.STANDING
+    assert receipt.code == MembersError.STANDING
 
 
 # --- history

@@ -10,7 +10,7 @@ from protocol import crypto
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value, encode
 from protocol.contracts import multisig
-from protocol.contracts.multisig import CANCELLED, EXECUTED, EXPIRED, OPEN, VOID
+from protocol.contracts.multisig import CANCELLED, EXECUTED, EXPIRED, OPEN, VOID, MultisigError
 from protocol.contracts.policies import compute_address
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -136,7 +136,7 @@ def test_the_last_approval_runs_it() -> None:
         simple(world, 3, ALICE),
         simple(world, 4, ALICE),
     ):
-        assert world.failed(tx).code == multisig.NOT_OPEN
+        assert world.failed(tx).code == MultisigError.NOT_OPEN
     assert balance(world, CLUB.address) == 900
 
 
@@ -154,7 +154,7 @@ def test_accounts_and_roles_sign_too() -> None:
     address = compute_address(body)
     world = world_of(body, more=(program((AUTH, 4, NONE, (CAROL.address, "board"))),))
     raw = stored(pay(source=address))
-    assert world.failed(propose(world, raw, by=ALICE, account=address)).code == multisig.NOT_SIGNER
+    assert world.failed(propose(world, raw, by=ALICE, account=address)).code == MultisigError.NOT_SIGNER
     world.ok(propose(world, raw, by=BOB, account=address))
     assert result(world.ok(approve(world, CAROL, raw=raw))) == (EXECUTED, 0)
 
@@ -183,10 +183,10 @@ def test_simulation_is_execution() -> None:
 
 def test_strangers_sign_nothing() -> None:
     world = club_world()
-    assert world.failed(propose(world, by=STRANGER)).code == multisig.NOT_SIGNER
+    assert world.failed(propose(world, by=STRANGER)).code == MultisigError.NOT_SIGNER
     world.ok(propose(world))
-    assert world.failed(approve(world, STRANGER)).code == multisig.NOT_SIGNER
-    assert world.failed(simple(world, 5, STRANGER)).code == multisig.NOT_SIGNER
+    assert world.failed(approve(world, STRANGER)).code == MultisigError.NOT_SIGNER
+    assert world.failed(simple(world, 5, STRANGER)).code == MultisigError.NOT_SIGNER
     call = (MULTISIG, 2, 0, (BOB.address, 1, crypto.sha256(PAY)))
     assert world.failed(world.tx(call, actors=(CAROL,))).code == Code.POLICY_UNMET
 
@@ -194,13 +194,13 @@ def test_strangers_sign_nothing() -> None:
 def test_an_approval_is_bound_to_the_bytes() -> None:
     world = club_world()
     world.ok(propose(world))
-    assert world.failed(approve(world, BOB, raw=stored(pay(101)))).code == multisig.OTHER_PROGRAM
+    assert world.failed(approve(world, BOB, raw=stored(pay(101)))).code == MultisigError.OTHER_PROGRAM
 
 
 def test_nobody_counts_twice() -> None:
     world = club_world()
     world.ok(propose(world))
-    assert world.failed(approve(world, ALICE)).code == multisig.APPROVED_ALREADY
+    assert world.failed(approve(world, ALICE)).code == MultisigError.APPROVED_ALREADY
 
 
 def test_approvals_are_not_given_by_grant() -> None:
@@ -210,11 +210,11 @@ def test_approvals_are_not_given_by_grant() -> None:
     world.ok(world.tx((6, 1, 0, terms)), propose(world, by=BOB))
     digest = crypto.sha256(PAY)
     for call, code in (
-        ((MULTISIG, 1, (0, 1), (ALICE.address, CLUB.address, PAY, world.time + 9)), multisig.NOT_SIGNER),
-        ((MULTISIG, 2, (0, 1), (ALICE.address, 1, digest)), multisig.NOT_SIGNER),
-        ((MULTISIG, 3, (0, 1), (ALICE.address, 1)), multisig.NOT_APPROVED),
-        ((MULTISIG, 4, (0, 1), (ALICE.address, 1)), multisig.NOT_SIGNER),
-        ((MULTISIG, 6, (0, 1), (ALICE.address, True, True, 0)), multisig.NOT_SIGNER),
+        ((MULTISIG, 1, (0, 1), (ALICE.address, CLUB.address, PAY, world.time + 9)), MultisigError.NOT_SIGNER),
+        ((MULTISIG, 2, (0, 1), (ALICE.address, 1, digest)), MultisigError.NOT_SIGNER),
+        ((MULTISIG, 3, (0, 1), (ALICE.address, 1)), MultisigError.NOT_APPROVED),
+        ((MULTISIG, 4, (0, 1), (ALICE.address, 1)), MultisigError.NOT_SIGNER),
+        ((MULTISIG, 6, (0, 1), (ALICE.address, True, True, 0)), MultisigError.NOT_SIGNER),
     ):
         assert world.failed(world.tx(call, actors=(STRANGER,))).code == code
 
@@ -222,8 +222,8 @@ def test_approvals_are_not_given_by_grant() -> None:
 def test_what_is_not_there() -> None:
     world = club_world()
     for tx in (approve(world, BOB, 9), simple(world, 3, BOB, 9)):
-        assert world.failed(tx).code == multisig.NO_PENDING
-    assert world.failed(propose(world, account=TILL.address)).code == multisig.POLICY_UNKNOWN
+        assert world.failed(tx).code == MultisigError.NO_PENDING
+    assert world.failed(propose(world, account=TILL.address)).code == MultisigError.POLICY_UNKNOWN
     assert world.failed(propose(world, account=person("nobody").address)).code == Code.NO_ACCOUNT
     assert world.ask("multisig", "pending", 9) is None
 
@@ -234,7 +234,7 @@ def test_programs_that_are_refused_at_once() -> None:
         (stored(pay(), pins=()), Code.VERSION_PIN),
         (stored((ASSETS, 7, 0, ())), Code.TYPE),
         (stored((ASSETS, 7, 1, ())), Code.TYPE),
-        (stored(pay((2, 0))), multisig.TERMS),  # type: ignore[arg-type]
+        (stored(pay((2, 0))), MultisigError.TERMS),  # type: ignore[arg-type]
         (b"\xc1", Code.MALFORMED),
     ):
         receipt = world.failed(propose(world, raw))
@@ -250,7 +250,7 @@ def test_time_to_expire_at_the_limit_and_one_beyond() -> None:
         (PENDING_SECONDS_MAX + 1, False),
     ):
         (receipt,) = world.run(propose(world, lasts=lasts)).receipts
-        assert receipt.code == (Code.OK if is_fine else multisig.TERMS)
+        assert receipt.code == (Code.OK if is_fine else MultisigError.TERMS)
 
 
 # --- ends
@@ -259,7 +259,7 @@ def test_time_to_expire_at_the_limit_and_one_beyond() -> None:
 def test_revoked_approvals_do_not_count() -> None:
     world = club_world()
     world.ok(propose(world))
-    assert world.failed(simple(world, 3, BOB)).code == multisig.NOT_APPROVED
+    assert world.failed(simple(world, 3, BOB)).code == MultisigError.NOT_APPROVED
     assert result(world.ok(simple(world, 3, ALICE))) == (OPEN, 0)
     assert result(world.ok(approve(world, BOB))) == (OPEN, 0)
     assert result(world.ok(approve(world, ALICE))) == (EXECUTED, 0)
@@ -289,12 +289,12 @@ def test_a_change_of_policy_makes_it_void(method: int) -> None:
 def test_cancelling() -> None:
     world = club_world()
     world.ok(propose(world), propose(world), propose(world))
-    assert world.failed(simple(world, 4, BOB)).code == multisig.NOT_SIGNER
+    assert world.failed(simple(world, 4, BOB)).code == MultisigError.NOT_SIGNER
     assert result(world.ok(simple(world, 4, ALICE))) == (CANCELLED, 0)
     own = world.tx((MULTISIG, 4, 0, (CLUB.address, 2)), actors=(CLUB,))
     assert result(world.ok(world.sign(own.tx, (0, BOB.key), (0, CAROL.key)))) == (CANCELLED, 0)
     configure(world, veto=True)
-    assert world.failed(simple(world, 4, STRANGER, 3)).code == multisig.NOT_SIGNER
+    assert world.failed(simple(world, 4, STRANGER, 3)).code == MultisigError.NOT_SIGNER
     assert result(world.ok(simple(world, 4, CAROL, 3))) == (CANCELLED, 0)
 
 
@@ -309,7 +309,7 @@ def test_the_author_alone_is_not_enough_where_the_account_says_so() -> None:
     world.ok(world.sign(tx.tx, (0, BOB.key)))
     raw = stored(pay(source=address))
     assert result(world.ok(propose(world, raw, account=address))) == (1, OPEN, 0)
-    assert world.failed(simple(world, 5, ALICE)).code == multisig.NOT_READY
+    assert world.failed(simple(world, 5, ALICE)).code == MultisigError.NOT_READY
     assert result(world.ok(approve(world, BOB, raw=raw))) == (EXECUTED, 0)
 
 
@@ -320,7 +320,7 @@ def test_the_delay_at_the_limit_and_one_below() -> None:
     world.ok(propose(world))
     assert result(world.ok(approve(world, BOB))) == (OPEN, 0)
     early = world.failed(simple(world, 5, CAROL), seconds=99)
-    assert early.code == multisig.NOT_READY
+    assert early.code == MultisigError.NOT_READY
     assert result(world.ok(simple(world, 5, CAROL))) == (EXECUTED, 0)
 
 
@@ -331,7 +331,7 @@ def test_an_approval_taken_back_starts_the_delay_again() -> None:
     world.ok(approve(world, BOB))
     world.ok(simple(world, 3, BOB), seconds=90)
     world.ok(approve(world, CAROL))
-    assert world.failed(simple(world, 5, CAROL), seconds=20).code == multisig.NOT_READY
+    assert world.failed(simple(world, 5, CAROL), seconds=20).code == MultisigError.NOT_READY
 
 
 def test_settings_need_the_account_and_stay_in_bounds() -> None:
@@ -416,7 +416,7 @@ def test_a_program_that_approves_itself_runs_once() -> None:
     again = (MULTISIG, 5, 0, (address, 1))
     raw = stored(pay(source=address), again, pins=((ASSETS, 1), (MULTISIG, 1)))
     world.ok(propose(world, raw, account=address))
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, multisig.NOT_OPEN)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, MultisigError.NOT_OPEN)
     assert balance(world, CAROL.address) == 0
 
 
@@ -513,7 +513,7 @@ def test_a_larger_one_needs_two_and_a_day() -> None:
     world.ok(propose(world, raw, account=STRICT, lasts=3 * DAY))
     assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, 0)
     world.run(seconds=DAY - 2)
-    assert world.failed(simple(world, 5, ALICE)).code == multisig.NOT_READY
+    assert world.failed(simple(world, 5, ALICE)).code == MultisigError.NOT_READY
     assert result(world.ok(simple(world, 5, ALICE))) == (EXECUTED, 0)
 
 

@@ -7,9 +7,9 @@ import pytest
 from protocol.builtins import BUILTINS
 from protocol.codec import Value
 from protocol.contracts import auth, grants, multisig, sched
-from protocol.contracts.conduct import CONVICTIONS
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL
 from protocol.contracts.members.records import OFFICES, TIES
+from protocol.contracts.registry.conduct import CONVICTIONS
 from protocol.contracts.registry.records import PAUSES, READY
 from protocol.contracts.shares.records import CLASSES
 from protocol.params import QUERY_ITEMS_MAX

@@ -6,6 +6,7 @@ from protocol.chain.receipt import Receipt
 from protocol.codec import Value
 from protocol.contracts.parameters import PARAMETERS, READY_BLOCKS
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.errors import RegistryError
 from protocol.errors import Code, Rejected
 from protocol.params import (
     BLOCK_BYTES_MAX,
@@ -46,10 +47,10 @@ def _value(world: World, name: str) -> int:
 @pytest.mark.parametrize("parameter", PARAMETERS, ids=lambda p: str(p.name))
 def test_a_value_stays_inside_its_bounds(parameter: Parameter) -> None:
     for value, code in (
-        (parameter.low - 1, registry.OUT_OF_BOUNDS),
+        (parameter.low - 1, RegistryError.OUT_OF_BOUNDS),
         (parameter.low, Code.OK),
         (parameter.high, Code.OK),
-        (parameter.high + 1, registry.OUT_OF_BOUNDS),
+        (parameter.high + 1, RegistryError.OUT_OF_BOUNDS),
     ):
         if value < 0:
             continue
@@ -98,10 +99,10 @@ def test_a_later_decision_takes_the_place_of_one_that_does_not_count_yet() -> No
 @pytest.mark.parametrize(
     ("ahead", "code"),
     [
-        (PARAMETER_DELAY_BLOCKS - 1, registry.HEIGHT_TERMS),
+        (PARAMETER_DELAY_BLOCKS - 1, RegistryError.HEIGHT_TERMS),
         (PARAMETER_DELAY_BLOCKS, Code.OK),
         (PARAMETER_AHEAD_BLOCKS_MAX, Code.OK),
-        (PARAMETER_AHEAD_BLOCKS_MAX + 1, registry.HEIGHT_TERMS),
+        (PARAMETER_AHEAD_BLOCKS_MAX + 1, RegistryError.HEIGHT_TERMS),
     ],
 )
 def test_the_height_can_be_chosen(ahead: int, code: int) -> None:
@@ -112,8 +113,8 @@ def test_the_height_can_be_chosen(ahead: int, code: int) -> None:
 def test_only_the_council_decides_and_only_what_there_is() -> None:
     world = _world()
     assert _set(world, "block_gas", 20_000_000, by=BOB).code == Code.ROLE
-    assert _set(world, "speed", 1).code == registry.NO_PARAMETER
-    assert _set(world, "raft_return_seconds", 86_400).code == registry.FOUNDING_ONLY
+    assert _set(world, "speed", 1).code == RegistryError.NO_PARAMETER
+    assert _set(world, "raft_return_seconds", 86_400).code == RegistryError.FOUNDING_ONLY
 
 
 def test_the_free_quota_follows_its_parameter() -> None:

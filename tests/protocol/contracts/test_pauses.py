@@ -7,6 +7,7 @@ from protocol.contracts import multisig, recovery
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.members import contract as members
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.treasury import contract as treasury
 from protocol.contracts.voting import contract as voting
 from protocol.errors import Code, Rejected
@@ -58,7 +59,7 @@ def test_only_the_council_pauses_and_resumes() -> None:
     assert world.failed(world.tx(resume)).code == Code.ROLE
     world.ok(world.tx(resume, actors=(CAROL,)))
     world.ok(world.pay(ALICE, BOB, 1))
-    assert world.failed(world.tx(resume, actors=(CAROL,))).code == registry.NOT_PAUSED
+    assert world.failed(world.tx(resume, actors=(CAROL,))).code == RegistryError.NOT_PAUSED
 
 
 @pytest.mark.parametrize(
@@ -74,7 +75,7 @@ def test_length_at_the_limit_and_one_beyond(method: tuple[int, int], limit: int)
     world = council_world()
     if limit < PAUSE_SECONDS_MAX:
         receipt = world.failed(world.tx(pause(*method, limit + 1), actors=(CAROL,)))
-        assert receipt.code == registry.PAUSE_TERMS and receipt.reason is not None
+        assert receipt.code == RegistryError.PAUSE_TERMS and receipt.reason is not None
         assert (receipt.reason.limit, receipt.reason.actual) == (limit, limit + 1)
     else:
         with pytest.raises(Rejected):
@@ -86,10 +87,10 @@ def test_length_at_the_limit_and_one_beyond(method: tuple[int, int], limit: int)
 def test_no_pause_is_prolonged_and_the_next_waits() -> None:
     world = council_world()
     world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
-    assert world.failed(world.tx(pause(*TRANSFER), actors=(CAROL,))).code == registry.PAUSE_TERMS
+    assert world.failed(world.tx(pause(*TRANSFER), actors=(CAROL,))).code == RegistryError.PAUSE_TERMS
     until = world.time_ms // 1_000 + 99
     world.run(seconds=until + PAUSE_REST_SECONDS - 1 - world.time_ms // 1_000 - 1)
-    assert world.failed(world.tx(pause(*TRANSFER), actors=(CAROL,))).code == registry.PAUSE_TERMS
+    assert world.failed(world.tx(pause(*TRANSFER), actors=(CAROL,))).code == RegistryError.PAUSE_TERMS
     world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
 
 
@@ -129,5 +130,5 @@ def test_cash_that_was_asked_for_is_paid_after_three_days_at_the_latest() -> Non
     world = council_world()
     confirm = (ASSETS, 6)
     refused = world.failed(world.tx(pause(*confirm, PAUSE_EXIT_SECONDS_MAX + 1), actors=(CAROL,)))
-    assert refused.code == registry.PAUSE_TERMS and refused.reason is not None
+    assert refused.code == RegistryError.PAUSE_TERMS and refused.reason is not None
     assert refused.reason.limit == PAUSE_EXIT_SECONDS_MAX

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.voting import priorities as p
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from tests.protocol.contracts.coop_world import HASH
 from tests.protocol.contracts.test_voting import TYPE, VOTING, Hall, vote
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person
@@ -44,7 +44,7 @@ def test_many_small_wishes_outweigh_one_large_one() -> None:
 def test_credits_at_the_limit_and_one_beyond() -> None:
     hall = Hall()
     number = call(hall)
-    assert hall.code(ALICE, spread(ALICE, number, (0, 50), (1, 51))) == p.CREDITS
+    assert hall.code(ALICE, spread(ALICE, number, (0, 50), (1, 51))) == VotingError.CREDITS
     assert hall.do(ALICE, spread(ALICE, number, (0, 50), (1, 50))) == (0,)
 
 
@@ -52,7 +52,7 @@ def test_credits_at_the_limit_and_one_beyond() -> None:
 def test_options_are_those_of_the_proposal_each_once(wanted: tuple[tuple[int, int], ...]) -> None:
     hall = Hall()
     number = call(hall)
-    assert hall.code(ALICE, spread(ALICE, number, *wanted)) == p.CREDITS
+    assert hall.code(ALICE, spread(ALICE, number, *wanted)) == VotingError.CREDITS
 
 
 def test_who_spreads_anew_takes_back_what_he_gave() -> None:
@@ -65,15 +65,15 @@ def test_who_spreads_anew_takes_back_what_he_gave() -> None:
     strict = Hall(replace=False)
     number = call(strict)
     strict.do(ALICE, spread(ALICE, number, (0, 1)))
-    assert strict.code(ALICE, spread(ALICE, number, (0, 1))) == v.VOTED
+    assert strict.code(ALICE, spread(ALICE, number, (0, 1))) == VotingError.VOTED
 
 
 def test_priorities_are_not_voted_on_and_proposals_not_ranked() -> None:
     hall = Hall()
     number = call(hall)
-    assert hall.code(ALICE, vote(ALICE, number, 1)) == v.NOT_ALLOWED
+    assert hall.code(ALICE, vote(ALICE, number, 1)) == VotingError.NOT_ALLOWED
     plain = hall.propose(BOB, b"")
-    assert hall.code(ALICE, spread(ALICE, plain, (0, 1))) == p.NO_PRIORITIES
+    assert hall.code(ALICE, spread(ALICE, plain, (0, 1))) == VotingError.NO_PRIORITIES
 
 
 @pytest.mark.parametrize(
@@ -82,4 +82,4 @@ def test_priorities_are_not_voted_on_and_proposals_not_ranked() -> None:
 def test_not_every_type_ranks(changes: dict[str, Any]) -> None:
     hall = Hall(**changes)
     terms: Value = (ALICE.address, TYPE, "what first", HASH, (0, *NAMES), 10)
-    assert hall.code(ALICE, (VOTING, 18, 0, terms)) == v.NOT_ALLOWED
+    assert hall.code(ALICE, (VOTING, 18, 0, terms)) == VotingError.NOT_ALLOWED

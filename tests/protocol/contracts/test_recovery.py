@@ -5,6 +5,7 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts import recovery as r
 from protocol.contracts.policies import compute_address, single_key_policy
+from protocol.contracts.recovery import RecoveryError
 from protocol.errors import Code
 from protocol.types import PublicKey
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, HASH, Coop
@@ -59,7 +60,7 @@ def test_two_of_three_friends_give_the_account_a_new_key_after_seven_days(coop: 
     ready_at = begin(coop)
     assert ready_at == int(coop.time) - 1 + r.DELAY_SECONDS
     coop.run(seconds=ready_at - int(coop.time) - 1)
-    assert coop.code(BOB, call(6, ALICE.address)) == r.TOO_EARLY
+    assert coop.code(BOB, call(6, ALICE.address)) == RecoveryError.TOO_EARLY
     assert waiting(coop) is not None and coop.time == ready_at
     coop.run(seconds=1)
     assert waiting(coop) is None
@@ -72,23 +73,23 @@ NEW_ALICE = Person(NEW.key, ALICE.address)
 
 
 def test_who_is_no_guardian_recovers_nothing(coop: Coop) -> None:
-    assert coop.code(BOB, start(BOB)) == r.NOT_GUARDIAN
-    assert coop.code(BOARD1, attest()) == r.NOT_GUARDIAN
+    assert coop.code(BOB, start(BOB)) == RecoveryError.NOT_GUARDIAN
+    assert coop.code(BOARD1, attest()) == RecoveryError.NOT_GUARDIAN
     assert coop.code(BOB, call(3, BOB.address, tagged(single_key_policy(NEW.key)), HASH)) == Code.ROLE
-    assert coop.code(ALICE, call(1, ALICE.address, ALICE.address, True)) == r.ITSELF
+    assert coop.code(ALICE, call(1, ALICE.address, ALICE.address, True)) == RecoveryError.ITSELF
     assert coop.code(ALICE, call(1, ALICE.address, person("nobody").address, True)) == Code.NO_ACCOUNT
 
 
 def test_any_old_key_stops_it_and_no_other_does(coop: Coop) -> None:
     begin(coop)
-    assert coop.code(BOB, call(5, BOB.address, ALICE.address)) == r.NOT_OLD_KEY
-    assert coop.code(BOB, call(6, ALICE.address)) == r.TOO_EARLY
+    assert coop.code(BOB, call(5, BOB.address, ALICE.address)) == RecoveryError.NOT_OLD_KEY
+    assert coop.code(BOB, call(6, ALICE.address)) == RecoveryError.TOO_EARLY
     coop.do(ALICE, call(5, ALICE.address, ALICE.address))
-    assert waiting(coop) is None and coop.code(BOB, call(6, ALICE.address)) == r.NO_RECOVERY
+    assert waiting(coop) is None and coop.code(BOB, call(6, ALICE.address)) == RecoveryError.NO_RECOVERY
     begin(coop)
     second = coop.tx(start(FRIENDS), actors=(FRIENDS,))
     receipt = coop.failed(coop.sign(second.tx, (0, BOB.key), (0, CAROL.key)))
-    assert receipt.code == r.PENDING
+    assert receipt.code == RecoveryError.PENDING
 
 
 def test_one_key_of_a_policy_of_many_is_enough_to_stop_it(coop: Coop) -> None:
@@ -101,10 +102,10 @@ def test_one_key_of_a_policy_of_many_is_enough_to_stop_it(coop: Coop) -> None:
 def test_the_board_needs_two_members_and_an_owner_who_said_nothing(coop: Coop) -> None:
     coop.do(ALICE, call(1, ALICE.address, None, True))
     coop.do(BOARD1, attest())
-    assert coop.code(BOARD1, call(4, ALICE.address)) == r.SECOND_PERSON
+    assert coop.code(BOARD1, call(4, ALICE.address)) == RecoveryError.SECOND_PERSON
     assert coop.code(ALICE, call(4, ALICE.address)) == Code.ROLE
     coop.do(BOARD2, call(4, ALICE.address))
-    assert coop.code(BOARD2, call(4, ALICE.address)) == r.SECOND_PERSON
+    assert coop.code(BOARD2, call(4, ALICE.address)) == RecoveryError.SECOND_PERSON
     coop.run(seconds=r.DELAY_SECONDS)
     coop.do(NEW_ALICE, call(1, ALICE.address, None, False))
 

@@ -12,6 +12,7 @@ from protocol.contracts import multisig
 from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.contract import CONTRACT
 from protocol.contracts.registry.epochs import compute_ready_digest
+from protocol.contracts.registry.errors import RegistryError
 from protocol.crypto import SecretKey
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -111,20 +112,20 @@ def test_a_change_can_be_cancelled_until_its_seal() -> None:
         assert _idle(world) is None
     assert _cancel(world).is_ok
     assert [_idle(world) for _ in range(3)] == [None] * 3
-    assert _cancel(world).code == registry.NO_CHANGE
+    assert _cancel(world).code == RegistryError.NO_CHANGE
     _propose(world, EngineKind.RAFT, (0,))
     for _ in range(EPOCH_DELAY_BLOCKS - 1):
         _idle(world)
     late = world.run(world.tx((REGISTRY, 3, 0, ()), actors=(ALICE,)))
     assert late.next_record is not None, "at its seal a change is final"
-    assert late.receipts[0].code == registry.NO_CHANGE
+    assert late.receipts[0].code == RegistryError.NO_CHANGE
 
 
 def test_one_change_at_a_time() -> None:
     world = _world()
     _ready(world, 0)
     assert _propose(world, EngineKind.RAFT, (0,)).is_ok
-    assert _propose(world, EngineKind.RAFT, (0,)).code == registry.CHANGE_PENDING
+    assert _propose(world, EngineKind.RAFT, (0,)).code == RegistryError.CHANGE_PENDING
 
 
 def test_only_the_council_decides() -> None:
@@ -138,19 +139,21 @@ def test_bft_needs_four() -> None:
     world = _world()
     for index in range(4):
         _ready(world, index)
-    assert _propose(world, EngineKind.BFT, (0, 1, 2)).code == registry.TOO_FEW
+    assert _propose(world, EngineKind.BFT, (0, 1, 2)).code == RegistryError.TOO_FEW
     assert _propose(world, EngineKind.BFT, (0, 1, 2, 3)).is_ok
 
 
 def test_readiness_is_said_and_recent() -> None:
     world = _world()
-    assert _propose(world, EngineKind.RAFT, (0,)).code == registry.NOT_READY
+    assert _propose(world, EngineKind.RAFT, (0,)).code == RegistryError.NOT_READY
     world.height = 7
-    assert _ready(world, 0, synced_height=8).code == registry.NOT_READY, "nobody has the block it stands in"
+    assert _ready(world, 0, synced_height=8).code == RegistryError.NOT_READY, (
+        "nobody has the block it stands in"
+    )
     world.height = 8
     assert _ready(world, 0, synced_height=8).is_ok
     world.height = 8 + READY_BLOCKS_MAX  # the next block is one more
-    assert _propose(world, EngineKind.RAFT, (0,)).code == registry.NOT_READY
+    assert _propose(world, EngineKind.RAFT, (0,)).code == RegistryError.NOT_READY
     world.height = 8 + READY_BLOCKS_MAX - 1
     assert _propose(world, EngineKind.RAFT, (0,)).is_ok
 
@@ -163,7 +166,7 @@ def test_nobody_takes_part_twice(case: str) -> None:
         world, 1, operator="op0" if case == "operator" else None, node=NODES[0] if case == "node" else None
     )
     indexes = (0, 0) if case == "key" else (0, 1)
-    assert _propose(world, EngineKind.RAFT, indexes).code == registry.TWICE
+    assert _propose(world, EngineKind.RAFT, indexes).code == RegistryError.TWICE
 
 
 def test_readiness_is_said_under_both_keys() -> None:
@@ -175,10 +178,10 @@ def test_readiness_is_said_under_both_keys() -> None:
         call = (REGISTRY, 1, 0, (actor.address, node.key, VALIDATORS[0].key, proof, *rest))
         return _one(world, call, who).code
 
-    assert say(other, other, proof) == registry.OTHER_KEY, "the account is not that of the node key"
+    assert say(other, other, proof) == RegistryError.OTHER_KEY, "the account is not that of the node key"
     assert say(other, node, proof) == Code.POLICY_UNMET, "nobody speaks for another node"
-    assert say(node, node, _prove(0, other)) == registry.OTHER_KEY, "the key signed that it is another's"
-    assert say(node, node, _prove(1, node)) == registry.OTHER_KEY, "another key signed"
+    assert say(node, node, _prove(0, other)) == RegistryError.OTHER_KEY, "the key signed that it is another's"
+    assert say(node, node, _prove(1, node)) == RegistryError.OTHER_KEY, "another key signed"
     assert say(node, node, proof) == Code.OK
 
 
@@ -187,7 +190,7 @@ def test_the_software_of_every_validator_knows_the_engine() -> None:
     for index in range(4):
         _ready(world, index, engines=1 if index == 2 else 3)
     refused = _propose(world, EngineKind.BFT, (0, 1, 2, 3))
-    assert refused.code == registry.ENGINE_UNSUPPORTED
+    assert refused.code == RegistryError.ENGINE_UNSUPPORTED
     assert refused.reason is not None and refused.reason.actual == VALIDATORS[2].key
     assert _propose(world, EngineKind.RAFT, (0, 1, 2, 3)).is_ok
 
@@ -195,10 +198,10 @@ def test_the_software_of_every_validator_knows_the_engine() -> None:
 @pytest.mark.parametrize(
     ("ahead", "code"),
     [
-        (EPOCH_DELAY_BLOCKS - 1, registry.SEAL_TERMS),
+        (EPOCH_DELAY_BLOCKS - 1, RegistryError.SEAL_TERMS),
         (EPOCH_DELAY_BLOCKS, Code.OK),
         (EPOCH_AHEAD_BLOCKS_MAX, Code.OK),
-        (EPOCH_AHEAD_BLOCKS_MAX + 1, registry.SEAL_TERMS),
+        (EPOCH_AHEAD_BLOCKS_MAX + 1, RegistryError.SEAL_TERMS),
     ],
 )
 def test_the_height_of_a_seal_can_be_chosen(ahead: int, code: int) -> None:
@@ -213,7 +216,7 @@ def test_the_height_of_a_seal_can_be_chosen(ahead: int, code: int) -> None:
 
 @pytest.mark.parametrize(
     ("ahead", "code"),
-    [(EPOCH_AHEAD_SECONDS_MAX, Code.OK), (EPOCH_AHEAD_SECONDS_MAX + 1, registry.SEAL_TERMS)],
+    [(EPOCH_AHEAD_SECONDS_MAX, Code.OK), (EPOCH_AHEAD_SECONDS_MAX + 1, RegistryError.SEAL_TERMS)],
 )
 def test_a_seal_can_wait_for_a_time(ahead: int, code: int) -> None:
     world = _world()
@@ -253,7 +256,7 @@ def test_back_to_raft_takes_seven_days() -> None:
     world = _on_bft()
     soon = int(world.time) + RAFT_RETURN_SECONDS
     refused = _one(world, go_back(not_before=soon - 1), ALICE)
-    assert refused.code == registry.SEAL_TERMS
+    assert refused.code == RegistryError.SEAL_TERMS
     assert refused.reason is not None and refused.reason.limit == soon
     assert _propose(world, EngineKind.BFT, (0, 1, 2, 3)).is_ok and _cancel(world).is_ok
     decided = _one(world, go_back(), ALICE)
@@ -268,15 +271,15 @@ def test_back_to_raft_takes_seven_days() -> None:
 def test_the_way_back_has_a_door_of_its_own_and_so_has_its_cancelling() -> None:
     world = _world()
     _ready(world, 0)
-    assert _one(world, go_back(), ALICE).code == registry.WAY_BACK, "nothing to go back from"
+    assert _one(world, go_back(), ALICE).code == RegistryError.WAY_BACK, "nothing to go back from"
     assert _propose(world, EngineKind.RAFT, (0,)).is_ok
-    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).code == registry.WAY_BACK
+    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).code == RegistryError.WAY_BACK
     world = _on_bft()
-    assert _propose(world, EngineKind.RAFT, (0,)).code == registry.WAY_BACK
-    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).code == registry.NO_CHANGE
+    assert _propose(world, EngineKind.RAFT, (0,)).code == RegistryError.WAY_BACK
+    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).code == RegistryError.NO_CHANGE
     assert _one(world, go_back(), BOB).code == Code.ROLE
     assert _one(world, go_back(), ALICE).is_ok
-    assert _cancel(world).code == registry.WAY_BACK
+    assert _cancel(world).code == RegistryError.WAY_BACK
     assert _one(world, (REGISTRY, 11, 0, ()), BOB).code == Code.ROLE
     assert _one(world, (REGISTRY, 11, 0, ()), ALICE).is_ok
     assert world.ask("registry", "pending") is None
@@ -294,7 +297,7 @@ def test_the_delay_of_the_way_back_binds_a_program_that_waited_as_well() -> None
     raw = stored(go_back(not_before=soon), pins=((REGISTRY, 1),))
     world.ok(propose_program(world, raw))
     (approved,) = world.run(approve(world, BOB, raw=raw)).receipts
-    assert approved.results == ((multisig.OPEN, registry.SEAL_TERMS),), "two blocks too early"
+    assert approved.results == ((multisig.OPEN, RegistryError.SEAL_TERMS),), "two blocks too early"
     assert world.ask("registry", "pending") is None
 
 
@@ -318,14 +321,14 @@ def test_what_members_took_over_the_council_has_no_part_in_for_good(method: int)
     }
     world = _world()
     call = (REGISTRY, method, 0, calls.get(method, ()))
-    assert _one(world, call, ALICE).code not in (Code.ROLE, registry.FOR_MEMBERS)
+    assert _one(world, call, ALICE).code not in (Code.ROLE, RegistryError.FOR_MEMBERS)
     taken = program((REGISTRY, 12, NONE, (method,)))
     council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
     world = World((*founding(), council, taken))
-    assert _one(world, call, ALICE).code == registry.FOR_MEMBERS
+    assert _one(world, call, ALICE).code == RegistryError.FOR_MEMBERS
     others = [door for door in COUNCIL_DOORS if door != method]
     codes = [_one(world, (REGISTRY, door, 0, calls.get(door, ())), ALICE).code for door in others]
-    assert registry.FOR_MEMBERS not in codes
+    assert RegistryError.FOR_MEMBERS not in codes
     assert _one(world, (REGISTRY, 12, 0, (method,)), ALICE).code == Code.ROLE
     assert world.ask("registry", "taken_over") == (method,)
 

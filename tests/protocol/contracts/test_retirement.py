@@ -12,6 +12,7 @@ from protocol.contracts import retirement
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.errors import RegistryError
 from protocol.errors import Code, Rejected
 from protocol.params import PLUGIN_ID_MIN, UPGRADE_DELAY_BLOCKS, UPGRADE_RETRY_SECONDS
 from protocol.transition import find_package, list_missing_versions
@@ -113,7 +114,7 @@ def test_added_used_taken_out_and_read(world: World, install: Callable[..., None
         _one(world, (JAR, 1, 0, ()))
     assert refused.value.code == Code.UNKNOWN_METHOD
     assert world.ask("jar", "show") == 2, "its records can be read"
-    assert _decide(world, RETIRED).code == registry.NOT_A_PLUGIN
+    assert _decide(world, RETIRED).code == RegistryError.NOT_A_PLUGIN
     install()
     assert list_missing_versions(world.state) == (), "nobody needs it any more"
     world.run()
@@ -126,8 +127,8 @@ def test_it_may_come_back_as_it_was_or_newer(world: World) -> None:
     _bring(world, _jar(2))
     _decide(world, RETIRED)
     _wait(world)
-    assert _decide(world, 1, _jar(1).compute_fingerprint()).code == registry.SAME_VERSION
-    assert _decide(world, 2, _jar(2, b"other").compute_fingerprint()).code == registry.SAME_VERSION
+    assert _decide(world, 1, _jar(1).compute_fingerprint()).code == RegistryError.SAME_VERSION
+    assert _decide(world, 2, _jar(2, b"other").compute_fingerprint()).code == RegistryError.SAME_VERSION
     _bring(world, _jar(2))
     assert _one(world, (JAR, 1, 0, ())).results == (3,), "on the records of before"
 
@@ -136,7 +137,7 @@ def test_money_must_be_out_before(world: World) -> None:
     assert world.ok(world.cash_in(ALICE, 100))
     _move(world, 7)
     refused = _decide(world, RETIRED)
-    assert refused.code == registry.STILL_HOLDS and refused.reason is not None
+    assert refused.code == RegistryError.STILL_HOLDS and refused.reason is not None
     assert (refused.reason.rule, refused.reason.actual) == ("registry.retired_balance", 7)
     _move(world, -7)
     assert _decide(world, RETIRED).is_ok
@@ -155,7 +156,7 @@ def test_money_that_came_after_the_decision_puts_it_off(world: World) -> None:
 
 def test_more_accounts_than_are_looked_at(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(retirement, "RETIREMENT_ACCOUNTS_MAX", 2)
-    for sub, code in ((1, Code.OK), (2, Code.OK), (3, registry.STILL_HOLDS)):
+    for sub, code in ((1, Code.OK), (2, Code.OK), (3, RegistryError.STILL_HOLDS)):
         view = View(world.state)
         open_account(view, account_key(_jar(1).address, MEMBER_FREE, COOP, sub))
         world.state.apply(view.collect_writes())
@@ -165,7 +166,7 @@ def test_more_accounts_than_are_looked_at(world: World, monkeypatch: pytest.Monk
 
 @pytest.mark.parametrize("contract", [16, PLUGIN_ID_MIN - 1, PLUGIN_ID_MIN + 1])
 def test_only_what_runs_of_a_plugin_is_taken_out(world: World, contract: int) -> None:
-    assert _decide(world, RETIRED, contract=contract).code == registry.NOT_A_PLUGIN
+    assert _decide(world, RETIRED, contract=contract).code == RegistryError.NOT_A_PLUGIN
 
 
 def test_other_code_under_the_same_version_is_missing(world: World, install: Callable[..., None]) -> None:
@@ -178,5 +179,5 @@ def test_other_code_under_the_same_version_is_missing(world: World, install: Cal
 
 def test_a_validator_with_other_code_is_refused(world: World) -> None:
     assert _decide(world, 2, _jar(2).compute_fingerprint()).is_ok
-    assert _say(world, _jar(2, b"other")).code == registry.NO_UPGRADE
+    assert _say(world, _jar(2, b"other")).code == RegistryError.NO_UPGRADE
     assert _say(world, _jar(2)).is_ok

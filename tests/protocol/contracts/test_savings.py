@@ -13,7 +13,9 @@ from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.members import records as m
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings import records as s
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.interest import compute_more
 from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
 from protocol.contracts.savings.rates import list_bands
@@ -117,9 +119,9 @@ def test_money_goes_in_and_comes_back() -> None:
     assert bank.do(ALICE, call(4, ALICE, account, 200)) == (500,)
     assert bank.do(ALICE, call(5, ALICE, account, 100)) == (400,)
     assert bank.free(ALICE) == 900_000 - 400
-    assert bank.code(ALICE, call(5, ALICE, account, 401)) == s.NOT_FREE
-    assert bank.code(BOB, call(5, BOB, account, 1)) == s.NO_ACCOUNT
-    assert bank.code(ALICE, call(5, ALICE, account + 1, 1)) == s.NO_ACCOUNT
+    assert bank.code(ALICE, call(5, ALICE, account, 401)) == SavingsError.NOT_FREE
+    assert bank.code(BOB, call(5, BOB, account, 1)) == SavingsError.NO_ACCOUNT
+    assert bank.code(ALICE, call(5, ALICE, account + 1, 1)) == SavingsError.NO_ACCOUNT
     assert bank.do(ALICE, call(8, ALICE, account)) == (400,)
     assert bank.ask("savings", "account", account) is None
     check_books(bank)
@@ -129,17 +131,17 @@ def test_who_saves_cannot_leave_before_the_account_is_closed() -> None:
     bank = Bank()
     account = bank.open(ALICE, 300)
     bank.do(ALICE, (17, 13, 0, (ALICE.address,)))
-    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == m.OBLIGED
+    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == MembersError.OBLIGED
     bank.do(ALICE, call(8, ALICE, account))
     bank.do(BOB, (17, 14, 0, (bank.numbers[ALICE],)))
 
 
 def test_the_minimum_stays_unless_all_is_taken() -> None:
     bank = Bank(minimum=100)
-    assert bank.code(ALICE, call(3, ALICE, 1, 99)) == s.BELOW_MINIMUM
+    assert bank.code(ALICE, call(3, ALICE, 1, 99)) == SavingsError.BELOW_MINIMUM
     account = bank.open(ALICE, 100)
     bank.do(ALICE, call(4, ALICE, account, 1))
-    assert bank.code(ALICE, call(5, ALICE, account, 2)) == s.BELOW_MINIMUM
+    assert bank.code(ALICE, call(5, ALICE, account, 2)) == SavingsError.BELOW_MINIMUM
     assert bank.do(ALICE, call(5, ALICE, account, 1)) == (100,)
     assert bank.do(ALICE, call(5, ALICE, account, 100)) == (0,)
 
@@ -147,18 +149,18 @@ def test_the_minimum_stays_unless_all_is_taken() -> None:
 def test_notice_is_given_waited_for_and_used_up() -> None:
     bank = Bank(kind=s.NOTICE, notice_days=30)
     account = bank.open(ALICE, 1_000)
-    assert bank.code(ALICE, call(5, ALICE, account, 1)) == s.NO_NOTICE
+    assert bank.code(ALICE, call(5, ALICE, account, 1)) == SavingsError.NO_NOTICE
     (day,) = bank.do(ALICE, call(6, ALICE, account, 400))
     bank.run(seconds=28 * DAY)
-    assert bank.code(ALICE, call(5, ALICE, account, 400)) == s.NO_NOTICE
+    assert bank.code(ALICE, call(5, ALICE, account, 400)) == SavingsError.NO_NOTICE
     bank.run(seconds=DAY)
     bank.run(seconds=DAY)
     assert type(day) is int and int(bank.time) // DAY >= day
-    assert bank.code(ALICE, call(5, ALICE, account, 401)) == s.NO_NOTICE
+    assert bank.code(ALICE, call(5, ALICE, account, 401)) == SavingsError.NO_NOTICE
     assert bank.do(ALICE, call(5, ALICE, account, 300)) == (700,)
-    assert bank.code(ALICE, call(5, ALICE, account, 101)) == s.NO_NOTICE
+    assert bank.code(ALICE, call(5, ALICE, account, 101)) == SavingsError.NO_NOTICE
     demand = Bank()
-    assert demand.code(ALICE, call(6, ALICE, demand.open(ALICE, 5), 1)) == s.KIND
+    assert demand.code(ALICE, call(6, ALICE, demand.open(ALICE, 5), 1)) == SavingsError.KIND
 
 
 def test_what_is_locked_stays_and_earns() -> None:
@@ -168,9 +170,9 @@ def test_what_is_locked_stays_and_earns() -> None:
     lock(ctx, account, 600)
     with pytest.raises(CallFailed) as caught:
         lock(ctx, account, 401)
-    assert caught.value.code == s.NOT_FREE
+    assert caught.value.code == SavingsError.NOT_FREE
     bank.state.apply(ctx.view.collect_writes())
-    assert bank.code(ALICE, call(5, ALICE, account, 401)) == s.NOT_FREE
+    assert bank.code(ALICE, call(5, ALICE, account, 401)) == SavingsError.NOT_FREE
     assert bank.do(ALICE, call(5, ALICE, account, 400)) == (600,)
     ctx = bank.context()
     unlock(ctx, account, 600)
@@ -182,23 +184,23 @@ def test_accounts_of_a_member_at_the_limit_and_one_beyond() -> None:
     bank = Bank()
     for _ in range(s.ACCOUNTS_MAX):
         bank.open(ALICE, 1)
-    assert bank.code(ALICE, call(3, ALICE, 1, 1)) == s.TERMS
+    assert bank.code(ALICE, call(3, ALICE, 1, 1)) == SavingsError.TERMS
     assert len(bank.ask("savings", "accounts", bank.numbers[ALICE])) == s.ACCOUNTS_MAX  # type: ignore[arg-type]
 
 
 def test_an_applicant_does_not_save() -> None:
     bank = Bank()
     stranger = person("applicant")
-    assert bank.code(ALICE, call(3, ALICE, 9, 1)) == s.NO_PRODUCT
+    assert bank.code(ALICE, call(3, ALICE, 9, 1)) == SavingsError.NO_PRODUCT
     bank.ok(bank.cash_in(stranger, 100))
-    assert bank.code(stranger, call(3, stranger, 1, 1)) == m.UNKNOWN_MEMBER
+    assert bank.code(stranger, call(3, stranger, 1, 1)) == MembersError.UNKNOWN_MEMBER
 
 
 def test_who_is_suspended_keeps_saving_but_opens_nothing() -> None:
     bank = Bank()
     account = bank.open(ALICE, 100)
     bank.do(BOARD1, (17, 8, 0, (bank.numbers[ALICE], HASH)))
-    assert bank.code(ALICE, call(3, ALICE, 1, 1)) == s.STANDING
+    assert bank.code(ALICE, call(3, ALICE, 1, 1)) == SavingsError.STANDING
     bank.do(ALICE, call(4, ALICE, account, 10))
     assert bank.do(ALICE, call(5, ALICE, account, 60)) == (50,)
 
@@ -222,12 +224,12 @@ def test_who_is_suspended_keeps_saving_but_opens_nothing() -> None:
 def test_products_that_contradict_themselves(changes: dict[str, Any]) -> None:
     bank = Bank()
     rates = (1,) * len(changes.get("floors", (0,)))
-    assert bank.gov_outcome(product(rates, **changes)).code == s.TERMS
+    assert bank.gov_outcome(product(rates, **changes)).code == SavingsError.TERMS
 
 
 def test_a_rate_for_each_band() -> None:
     bank = Bank()
-    assert bank.gov_outcome((SAVINGS, 2, NONE, (1, (0, 1, 2)))).code == s.TERMS
+    assert bank.gov_outcome((SAVINGS, 2, NONE, (1, (0, 1, 2)))).code == SavingsError.TERMS
 
 
 # --- interest
@@ -292,9 +294,9 @@ def test_more_accounts_than_one_run_credits() -> None:
 def test_a_term_deposit_earns_to_its_end_and_loses_a_part_when_broken() -> None:
     bank = Bank(kind=s.TERM, term_days=90, break_bp=5_000, day_count=int(DayCount.ACT_360))
     kept, broken = bank.open(ALICE, 360_000), bank.open(BOB, 360_000)
-    assert bank.code(ALICE, call(4, ALICE, kept, 1)) == s.KIND
-    assert bank.code(ALICE, call(5, ALICE, kept, 1)) == s.KIND
-    assert bank.code(ALICE, call(8, ALICE, kept)) == s.KIND
+    assert bank.code(ALICE, call(4, ALICE, kept, 1)) == SavingsError.KIND
+    assert bank.code(ALICE, call(5, ALICE, kept, 1)) == SavingsError.KIND
+    assert bank.code(ALICE, call(8, ALICE, kept)) == SavingsError.KIND
     start = bank.account(kept).opened
     bank.days(50)
     (back,) = bank.do(BOB, call(7, BOB, broken))
@@ -306,7 +308,7 @@ def test_a_term_deposit_earns_to_its_end_and_loses_a_part_when_broken() -> None:
     assert held >= 90 and back == 360_000 + held * 100
     assert bank.exact_total() == 0
     demand = Bank()
-    assert demand.code(ALICE, call(7, ALICE, demand.open(ALICE, 5))) == s.KIND
+    assert demand.code(ALICE, call(7, ALICE, demand.open(ALICE, 5))) == SavingsError.KIND
     check_books(bank)
 
 
@@ -423,7 +425,7 @@ def test_a_month_of_regular_saving_earns_once_its_deposit_is_complete() -> None:
 
 def test_only_a_group_saves_as_a_group() -> None:
     bank = Bank(kind=s.GROUP)
-    assert bank.code(ALICE, call(3, ALICE, 1, 100)) == s.KIND
+    assert bank.code(ALICE, call(3, ALICE, 1, 100)) == SavingsError.KIND
     key = m.MEMBERS.key(bank.numbers[BOB])
     view = View(bank.state)
     m.put_member(view, bank.numbers[BOB], replace(m.get_member(view, bank.numbers[BOB]), kind=m.GROUP))

@@ -8,6 +8,7 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import ACCOUNT, CLOSED, MEMBER_FREE, account_key, get_account
 from protocol.contracts.savings import exits
 from protocol.contracts.savings import records as s
+from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import compute_budget
 from protocol.contracts.savings.methods import lock
 from protocol.errors import CallFailed
@@ -42,14 +43,14 @@ def test_short_of_cash_a_little_is_free_and_the_rest_waits_in_equal_parts() -> N
     bank, accounts = short_bank()
     budget = compute_budget(View(bank.state), COOP, 2_000)
     assert budget == (10_000 * 700 - 2_000 * 3_000) // 8_000 == 125
-    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 126)) == s.LIQUIDITY
+    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 126)) == SavingsError.LIQUIDITY
     bank.do(ALICE, call(9, ALICE, accounts[ALICE], 600))
     bank.do(BOB, call(9, BOB, accounts[BOB], 300))
-    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 401)) == s.NOT_FREE
+    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 401)) == SavingsError.NOT_FREE
     # While others wait, Carol has what is free in a day, and no more.
-    assert bank.code(CAROL, call(5, CAROL, accounts[CAROL], 51)) == s.LIQUIDITY
+    assert bank.code(CAROL, call(5, CAROL, accounts[CAROL], 51)) == SavingsError.LIQUIDITY
     bank.do(CAROL, call(5, CAROL, accounts[CAROL], 50))
-    assert bank.code(CAROL, call(5, CAROL, accounts[CAROL], 1)) == s.LIQUIDITY
+    assert bank.code(CAROL, call(5, CAROL, accounts[CAROL], 1)) == SavingsError.LIQUIDITY
     before = {who: bank.free(who) for who in (ALICE, BOB)}
     bank.run(seconds=DAY)
     bank.run(seconds=DAY)
@@ -81,11 +82,11 @@ def test_what_waits_is_not_locked_and_what_is_free_in_a_day_is_of_the_member() -
     lock(ctx, accounts[BOB], 700)
     with pytest.raises(CallFailed) as caught:
         lock(ctx, accounts[BOB], 1)
-    assert caught.value.code == s.NOT_FREE
+    assert caught.value.code == SavingsError.NOT_FREE
     bank.do(ALICE, call(5, ALICE, accounts[ALICE], 40))
-    assert bank.code(ALICE, call(5, ALICE, second, 11)) == s.LIQUIDITY
+    assert bank.code(ALICE, call(5, ALICE, second, 11)) == SavingsError.LIQUIDITY
     bank.do(ALICE, call(5, ALICE, second, 10))
-    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 1)) == s.LIQUIDITY
+    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 1)) == SavingsError.LIQUIDITY
 
 
 def test_who_cannot_be_paid_holds_up_nobody() -> None:
@@ -138,12 +139,12 @@ def test_when_more_wait_than_a_day_pays_they_take_turns(monkeypatch: pytest.Monk
 def test_a_term_deposit_whose_end_has_come_waits_like_others() -> None:
     bank = Bank(money=10_000, kind=s.TERM, term_days=10, reserve_bp=2_000)
     account = bank.open(ALICE, 1_000)
-    assert bank.code(ALICE, call(9, ALICE, account, 400)) == s.KIND
+    assert bank.code(ALICE, call(9, ALICE, account, 400)) == SavingsError.KIND
     bank.run(seconds=8 * DAY)
-    assert bank.code(ALICE, call(9, ALICE, account, 400)) == s.KIND
+    assert bank.code(ALICE, call(9, ALICE, account, 400)) == SavingsError.KIND
     bank.run(seconds=2 * DAY)
     bank.do(ALICE, call(9, ALICE, account, 400))
-    assert bank.code(ALICE, call(7, ALICE, account)) == s.NOT_FREE
+    assert bank.code(ALICE, call(7, ALICE, account)) == SavingsError.NOT_FREE
     before = bank.free(ALICE)
     bank.run(seconds=DAY)
     bank.run(seconds=DAY)
@@ -155,8 +156,8 @@ def test_a_term_deposit_whose_end_has_come_waits_like_others() -> None:
 
 def test_waiting_is_taken_back_and_never_more_than_there_is() -> None:
     bank, accounts = short_bank()
-    assert bank.code(ALICE, call(9, ALICE, accounts[ALICE], 1_001)) == s.NOT_FREE
-    assert bank.code(ALICE, call(9, ALICE, accounts[ALICE], 0)) == s.QUEUED
+    assert bank.code(ALICE, call(9, ALICE, accounts[ALICE], 1_001)) == SavingsError.NOT_FREE
+    assert bank.code(ALICE, call(9, ALICE, accounts[ALICE], 0)) == SavingsError.QUEUED
     bank.do(ALICE, call(9, ALICE, accounts[ALICE], 1_000))
     assert bank.do(ALICE, call(9, ALICE, accounts[ALICE], 0)) == (0,)
-    assert bank.code(BOB, call(9, BOB, accounts[ALICE], 1)) == s.NO_ACCOUNT
+    assert bank.code(BOB, call(9, BOB, accounts[ALICE], 1)) == SavingsError.NO_ACCOUNT

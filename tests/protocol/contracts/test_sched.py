@@ -14,6 +14,7 @@ from protocol.codec import Value, encode
 from protocol.contracts import auth, sched
 from protocol.contracts.parameters import JOBS_GAS
 from protocol.contracts.periods import DAYS, MONTHS, ONCE
+from protocol.contracts.sched import SchedError
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import list_root
 from protocol.money import days_from_date
@@ -271,7 +272,7 @@ def test_back_off_then_quarantine_then_help() -> None:
     assert world.failed(world.tx(retry, actors=(BOB,))).code == Code.POLICY_UNMET
     world.ok(world.tx(retry, actors=(CAROL,)))
     run = only(world.run())
-    assert world.failed(world.tx(retry)).code == sched.NOT_QUARANTINED
+    assert world.failed(world.tx(retry)).code == SchedError.NOT_QUARANTINED
     assert told(run)[0] == sched.FAILED.id and told(run)[1][2] == 1
     assert balance(world, ALICE) == 10_000
 
@@ -347,7 +348,7 @@ def test_a_pin_that_holds_no_more(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_full_power_is_not_for_jobs() -> None:
     world = saver_world()
     call = (ASSETS, 7, 0, (ALICE.address, CAROL.address, COOP, 1, None))
-    assert world.failed(world.tx(create(ALICE, call, due=START + 90))).code == sched.FULL_POWER
+    assert world.failed(world.tx(create(ALICE, call, due=START + 90))).code == SchedError.FULL_POWER
     assert world.failed(world.tx(create(ALICE, transfer(ALICE), due=START + 90), actors=(BOB,))).code == (
         Code.POLICY_UNMET
     )
@@ -375,9 +376,9 @@ def test_due_time_at_the_limits_and_one_beyond() -> None:
     ):
         world = saver_world()
         (receipt,) = world.run(world.tx(create(ALICE, transfer(ALICE), due=world.time + ahead))).receipts
-        assert receipt.code == (Code.OK if is_fine else sched.DUE_TIME)
+        assert receipt.code == (Code.OK if is_fine else SchedError.DUE_TIME)
     assert world.failed(world.tx(create(ALICE, transfer(ALICE), due=START + 90, ends=START + 89))).code == (
-        sched.DUE_TIME
+        SchedError.DUE_TIME
     )
 
 
@@ -426,7 +427,7 @@ def test_cancelling() -> None:
     world = saver_world()
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 90)))
     cancel = (SCHED, 2, 0, ((3, "actor", 0), 1))
-    assert world.failed(world.tx(cancel, actors=(BOB,))).code == sched.NO_JOB
+    assert world.failed(world.tx(cancel, actors=(BOB,))).code == SchedError.NO_JOB
     assert world.ask("sched", "by_owner", ALICE.address) == (1,)
     world.ok(world.tx(cancel))
     assert world.ask("sched", "by_owner", ALICE.address) == ()
@@ -534,7 +535,7 @@ def test_a_run_schedules_one_job_and_not_two(robots: World) -> None:
     at(world, world.time + 9)
     world.ok(world.tx((ROBOT, 6, 0, ())))
     runs = at(world, world.time + 4).job_receipts
-    assert runs[-1].code == sched.ONE_A_RUN
+    assert runs[-1].code == SchedError.ONE_A_RUN
 
 
 def test_a_job_may_take_back_another_that_is_due_and_itself(robots: World) -> None:

@@ -15,10 +15,12 @@ from protocol.contracts.ledger.accounts import (
     read_account_key,
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
-from protocol.contracts.savings.records import NO_ACCOUNT, get_savings
+from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.records import get_savings
 from protocol.contracts.security import api
 from protocol.contracts.security import records as r
 from protocol.contracts.security.contract import CONTRACT
+from protocol.contracts.security.errors import SecurityError
 from protocol.errors import CallFailed, Code
 from protocol.vm.view import View
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, MEMBERS, Coop, check_books
@@ -140,28 +142,28 @@ def test_an_offer_can_be_taken_back_or_declined_until_it_binds() -> None:
     for who in (BOB, CAROL, DAN):
         vault.do(who, offer(who, vault.savings[who], 100))
     assert vault.do(BOB, call(4, BOB, LOAN)) == (100,)
-    assert vault.code(EVE, call(5, EVE, LOAN, vault.numbers[CAROL])) == r.STANDING
+    assert vault.code(EVE, call(5, EVE, LOAN, vault.numbers[CAROL])) == SecurityError.STANDING
     assert vault.do(ALICE, call(5, ALICE, LOAN, vault.numbers[CAROL])) == (100,)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.locked(DAN)) == (0, 0, 100)
     vault.bind()
-    assert vault.code(DAN, call(4, DAN, LOAN)) == r.STATE
-    assert vault.code(ALICE, call(5, ALICE, LOAN, vault.numbers[DAN])) == r.STATE
-    assert vault.code(BOB, call(4, BOB, LOAN)) == r.NO_GUARANTEE
+    assert vault.code(DAN, call(4, DAN, LOAN)) == SecurityError.STATE
+    assert vault.code(ALICE, call(5, ALICE, LOAN, vault.numbers[DAN])) == SecurityError.STATE
+    assert vault.code(BOB, call(4, BOB, LOAN)) == SecurityError.NO_GUARANTEE
 
 
 def test_who_may_stand_for_a_loan() -> None:
     vault = Vault()
-    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1, 99)) == r.NO_LOAN
-    assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 1)) == r.TERMS
-    assert vault.code(BOB, offer(BOB, vault.savings[CAROL], 1)) == NO_ACCOUNT
+    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1, 99)) == SecurityError.NO_LOAN
+    assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 1)) == SecurityError.TERMS
+    assert vault.code(BOB, offer(BOB, vault.savings[CAROL], 1)) == SavingsError.NO_ACCOUNT
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
-    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == r.STATE
+    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == SecurityError.STATE
     vault.do(BOARD1, (MEMBERS, 8, 0, (vault.numbers[CAROL], HASH)))
-    assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 1)) == r.STANDING
+    assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 1)) == SecurityError.STANDING
     vault.gov(product((0,), asset=GOLD))
     vault.ok(vault.tx((ASSETS, 4, 0, (TILL.address, DAN.address, GOLD, 10, b"dan")), actors=(TILL,)))
     (other,) = vault.do(DAN, save(3, DAN, 2, 10))
-    assert vault.code(DAN, offer(DAN, int(str(other)), 1)) == r.TERMS
+    assert vault.code(DAN, offer(DAN, int(str(other)), 1)) == SecurityError.TERMS
 
 
 def test_as_many_guarantors_as_the_loan_takes() -> None:
@@ -169,7 +171,7 @@ def test_as_many_guarantors_as_the_loan_takes() -> None:
     vault.ask_loan(8, ALICE, 2)
     for who in (BOB, CAROL):
         vault.do(who, offer(who, vault.savings[who], 1, 8))
-    assert vault.code(DAN, offer(DAN, vault.savings[DAN], 1, 8)) == r.TOO_MANY
+    assert vault.code(DAN, offer(DAN, vault.savings[DAN], 1, 8)) == SecurityError.TOO_MANY
 
 
 def test_a_loan_that_is_bound_takes_no_more_than_the_most() -> None:
@@ -180,7 +182,7 @@ def test_a_loan_that_is_bound_takes_no_more_than_the_most() -> None:
         r.put_guarantee(view, LOAN, number, r.Guarantee(1, 1, 0, 0, 0, r.OFFERED))
     vault.state.apply(view.collect_writes())
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
-    assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 1)) == r.TOO_MANY
+    assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 1)) == SecurityError.TOO_MANY
 
 
 def test_as_many_guarantees_as_a_member_may_give_and_no_more_than_he_saves() -> None:
@@ -188,11 +190,11 @@ def test_as_many_guarantees_as_a_member_may_give_and_no_more_than_he_saves() -> 
     vault.gov((SECURITY, 1, NONE, (2, 5_000, 3, 12_000, 6_000, 3_600, 48)))
     vault.ask_loan(8, CAROL)
     vault.ask_loan(9, DAN)
-    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 501)) == r.TOO_MUCH
+    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 501)) == SecurityError.TOO_MUCH
     vault.do(BOB, offer(BOB, vault.savings[BOB], 300))
-    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 201, 8)) == r.TOO_MUCH
+    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 201, 8)) == SecurityError.TOO_MUCH
     vault.do(BOB, offer(BOB, vault.savings[BOB], 200, 8))
-    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1, 9)) == r.TOO_MANY
+    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1, 9)) == SecurityError.TOO_MANY
 
 
 def test_a_member_asks_for_so_many_loans() -> None:
@@ -201,7 +203,7 @@ def test_a_member_asks_for_so_many_loans() -> None:
         vault.ask_loan(loan, ALICE)
     with pytest.raises(CallFailed) as failed:
         vault.ask_loan(200, ALICE)
-    assert failed.value.code == r.TOO_MANY
+    assert failed.value.code == SecurityError.TOO_MANY
 
 
 def test_who_is_long_overdue_stands_for_nobody() -> None:
@@ -209,7 +211,7 @@ def test_who_is_long_overdue_stands_for_nobody() -> None:
     vault.ask_loan(8, BOB)
     with vault.door() as ctx:
         api.mark_late(ctx, 8, True)
-    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == r.LATE
+    assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == SecurityError.LATE
     with vault.door() as ctx:
         api.mark_late(ctx, 8, False)
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
@@ -221,13 +223,13 @@ def test_rings_of_two_and_three_are_refused_whichever_way_they_turn() -> None:
         vault.ask_loan(8, BOB)
         vault.ask_loan(9, CAROL)
         vault.do(BOB, offer(BOB, vault.savings[BOB], 10))  # Bob stands for Alice
-        assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 8)) == r.RING
+        assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 8)) == SecurityError.RING
         if forward:
             vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 10, 8))  # for Bob
-            assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 9)) == r.RING
+            assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 9)) == SecurityError.RING
         else:
             vault.do(BOB, offer(BOB, vault.savings[BOB], 10, 9))  # Bob for Carol, too
-        assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 10)) == r.RING
+        assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 10)) == SecurityError.RING
         vault.do(DAN, offer(DAN, vault.savings[DAN], 10))
 
 
@@ -238,7 +240,7 @@ def test_a_coop_may_allow_rings_and_can_tell_them() -> None:
     vault.do(BOB, offer(BOB, vault.savings[BOB], 10))
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 10, 8))
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 10))
-    assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 8)) == r.RING
+    assert vault.code(ALICE, offer(ALICE, vault.savings[ALICE], 10, 8)) == SecurityError.RING
     view = View(vault.state)
     assert api.is_in_ring(view, LOAN, vault.numbers[CAROL])
     assert not api.is_in_ring(view, LOAN, vault.numbers[DAN])
@@ -252,11 +254,11 @@ def test_another_takes_a_guarantors_place_with_as_much() -> None:
         api.shrink(ctx, LOAN, 1, 2)
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 299))
     by = call(6, BOB, LOAN, vault.numbers[CAROL])
-    assert vault.code(BOB, by) == r.TOO_MUCH
+    assert vault.code(BOB, by) == SecurityError.TOO_MUCH
     vault.do(CAROL, call(4, CAROL, LOAN))
-    assert vault.code(BOB, by) == r.NO_GUARANTEE
+    assert vault.code(BOB, by) == SecurityError.NO_GUARANTEE
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 400))
-    assert vault.code(CAROL, call(6, CAROL, LOAN, vault.numbers[BOB])) == r.STATE
+    assert vault.code(CAROL, call(6, CAROL, LOAN, vault.numbers[BOB])) == SecurityError.STATE
     assert vault.do(BOB, by) == (300,)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (0, 300, 300)
     with vault.door() as ctx:
@@ -313,9 +315,9 @@ def test_what_is_locked_is_what_guarantees_hold(amounts: list[int], steps: list[
 
 def test_an_asset_is_pledged_valued_topped_up_and_taken_back() -> None:
     vault = Vault()
-    assert vault.code(ALICE, call(7, ALICE, LOAN, r.PAPER, 1)) == r.TERMS
-    assert vault.code(ALICE, call(7, ALICE, LOAN, COOP, 1)) == r.TERMS
-    assert vault.code(BOB, call(7, BOB, LOAN, GOLD, 1)) == r.STANDING
+    assert vault.code(ALICE, call(7, ALICE, LOAN, r.PAPER, 1)) == SecurityError.TERMS
+    assert vault.code(ALICE, call(7, ALICE, LOAN, COOP, 1)) == SecurityError.TERMS
+    assert vault.code(BOB, call(7, BOB, LOAN, GOLD, 1)) == SecurityError.STANDING
     assert vault.do(ALICE, call(7, ALICE, LOAN, GOLD, 100)) == (1,)
     assert (vault.gold(ALICE), vault.cover()) == (900, 0)
     assert vault.code(ALICE, worth(LOAN, 1, 1_000)) == Code.ROLE
@@ -324,12 +326,12 @@ def test_an_asset_is_pledged_valued_topped_up_and_taken_back() -> None:
     assert vault.do(ALICE, call(9, ALICE, LOAN, 1, 100)) == (200,)
     assert vault.cover() == 1_440
     vault.bind(1_000)
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 62)) == r.COVER
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 201)) == r.COVER
+    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 62)) == SecurityError.COVER
+    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 201)) == SecurityError.COVER
     assert vault.do(ALICE, call(10, ALICE, LOAN, 1, 61)) == (139,)
     assert vault.cover() == 1_800 * 139 // 200 * 8 // 10
-    assert vault.code(BOB, call(10, BOB, LOAN, 1, 1)) == r.NO_COLLATERAL
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 2, 1)) == r.NO_COLLATERAL
+    assert vault.code(BOB, call(10, BOB, LOAN, 1, 1)) == SecurityError.NO_COLLATERAL
+    assert vault.code(ALICE, call(10, ALICE, LOAN, 2, 1)) == SecurityError.NO_COLLATERAL
     with vault.door() as ctx:
         api.shrink(ctx, LOAN, 0, 10)
     assert vault.do(ALICE, call(10, ALICE, LOAN, 1, 139)) == (0,)
@@ -340,7 +342,7 @@ def test_an_asset_is_pledged_valued_topped_up_and_taken_back() -> None:
 def test_paper_counts_for_the_least_that_was_said_within_a_year() -> None:
     vault = Vault()
     assert vault.do(ALICE, call(8, ALICE, LOAN, HASH)) == (1,)
-    assert vault.code(ALICE, call(9, ALICE, LOAN, 1, 1)) == r.TERMS
+    assert vault.code(ALICE, call(9, ALICE, LOAN, 1, 1)) == SecurityError.TERMS
     vault.do(VALUER1, worth(LOAN, 1, 500))
     vault.run(seconds=DAY)
     vault.do(VALUER2, worth(LOAN, 1, 800))
@@ -359,10 +361,10 @@ def test_a_valuer_does_not_value_his_own_and_pieces_are_few() -> None:
     view = View(vault.state)
     r.put_collateral(view, LOAN, 1, r.Collateral(VALUER1.address, 0, 1, HASH, 0, (), 1, 0, 0, 0, 0, 0))
     vault.state.apply(view.collect_writes())
-    assert vault.code(VALUER1, worth(LOAN, 1, 5)) == r.TERMS
+    assert vault.code(VALUER1, worth(LOAN, 1, 5)) == SecurityError.TERMS
     for number in range(2, r.COLLATERAL_MAX + 1):
         assert vault.do(ALICE, call(8, ALICE, LOAN, HASH)) == (number,)
-    assert vault.code(ALICE, call(8, ALICE, LOAN, HASH)) == r.TOO_MANY
+    assert vault.code(ALICE, call(8, ALICE, LOAN, HASH)) == SecurityError.TOO_MANY
 
 
 def test_so_many_valuations_are_kept_and_the_oldest_gives_way() -> None:
@@ -440,10 +442,10 @@ def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     vault.bind()
     bid = call(12, BOB, LOAN, 1, 900)
-    assert vault.code(BOB, bid) == r.STATE
+    assert vault.code(BOB, bid) == SecurityError.STATE
     assert sell(vault, 700) == 1
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 1)) == r.STATE
-    assert vault.code(BOB, bid) == r.PRICE
+    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 1)) == SecurityError.STATE
+    assert vault.code(BOB, bid) == SecurityError.PRICE
     vault.run(seconds=7_200)  # 1,200 - 2 * 150
     before, gets = vault.free(BOB), vault.free(ALICE)
     assert vault.do(BOB, bid) == (900,)
@@ -452,7 +454,7 @@ def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
         assert api.collect(ctx, LOAN, PAID_TO) == 700
         assert api.collect(ctx, LOAN, PAID_TO) == 0
     assert (vault.paid(), vault.case().owed) == (700, 0)
-    assert vault.code(BOB, bid) == r.NO_COLLATERAL
+    assert vault.code(BOB, bid) == SecurityError.NO_COLLATERAL
     check_books(vault)
 
 
@@ -466,7 +468,7 @@ def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
     vault.run(seconds=begins + 5 * 3_600 - 1 - int(vault.time))
     assert vault.ask("security", "collateral", LOAN)[0][-1] == 600  # type: ignore[index]
     vault.run(seconds=2)
-    assert vault.code(BOB, call(12, BOB, LOAN, 1, 5_000)) == r.STATE
+    assert vault.code(BOB, call(12, BOB, LOAN, 1, 5_000)) == SecurityError.STATE
     assert sell(vault, 2_000) == 1
     assert vault.do(BOB, call(12, BOB, LOAN, 1, 1_200)) == (1_200,)
     assert vault.case().proceeds == 1_200
@@ -493,7 +495,7 @@ def test_the_loans_own_asset_needs_no_auction() -> None:
 def test_a_floor_is_below_the_start() -> None:
     vault = Vault()
     outcome = vault.gov_outcome((SECURITY, 1, NONE, (5, 10_000, 3, 5_999, 6_000, 3_600, 4)))
-    assert outcome.code == r.TERMS
+    assert outcome.code == SecurityError.TERMS
     vault.gov((SECURITY, 1, NONE, (5, 10_000, 3, 6_000, 6_000, 3_600, 4)))
     assert vault.ask("security", "limits") == (5, 10_000, 3, 6_000, 6_000, 3_600, 4)
 

@@ -11,8 +11,10 @@ from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.members import records as m
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.shares import records as s
+from protocol.contracts.shares.errors import SharesError
 from protocol.errors import Code, Rejected
 from protocol.params import AMOUNT_MAX, QUERY_ITEMS_MAX
 from protocol.vm.view import View
@@ -114,10 +116,10 @@ def test_the_ninth_share_does_not_admit() -> None:
     coop.join(ALICE)
     coop.do(ALICE, call(3, ALICE, 1, 9))
     assert coop.member(1).status == m.APPLICANT
-    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == s.STANDING
+    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == SharesError.STANDING
     coop.do(ALICE, call(3, ALICE, 1, 1))
     assert coop.member(1).status == m.ACTIVE
-    assert coop.code(ALICE, call(11, ALICE, 1)) == s.STANDING
+    assert coop.code(ALICE, call(11, ALICE, 1)) == SharesError.STANDING
 
 
 def test_an_applicant_takes_the_capital_back() -> None:
@@ -125,9 +127,9 @@ def test_an_applicant_takes_the_capital_back() -> None:
     coop.gov(create(), (MEMBERS, 1, NONE, (COOP, 10, 10 * PAR, 1, 0, True)))
     coop.join(ALICE)
     coop.do(ALICE, call(3, ALICE, 1, 9))
-    assert coop.code(ALICE, (MEMBERS, 7, 0, (1,))) == m.OBLIGED
+    assert coop.code(ALICE, (MEMBERS, 7, 0, (1,))) == MembersError.OBLIGED
     assert coop.do(ALICE, call(11, ALICE, 1)) == (9 * PAR,)
-    assert coop.code(ALICE, call(11, ALICE, 1)) == s.NOTHING
+    assert coop.code(ALICE, call(11, ALICE, 1)) == SharesError.NOTHING
     assert coop.member(1).shares_paid == 0
     coop.do(ALICE, (MEMBERS, 7, 0, (1,)))
     assert coop.free(ALICE) == 1_010
@@ -138,8 +140,8 @@ def test_an_applicant_takes_the_capital_back() -> None:
 
 
 def test_terms(coop: Coop) -> None:
-    assert coop.gov_outcome(create(minimum=21)).code == s.TERMS
-    assert coop.gov_outcome(set_terms(minimum=21)).code == s.TERMS
+    assert coop.gov_outcome(create(minimum=21)).code == SharesError.TERMS
+    assert coop.gov_outcome(set_terms(minimum=21)).code == SharesError.TERMS
     coop.gov(set_terms(minimum=20))
     row = coop.ask("shares", "class", 1)
     assert row == (1, "Member share", COOP, PAR, True, 20, 20, 0, 10_000, 0, 60_000, 0, 0)
@@ -163,19 +165,19 @@ def test_terms_at_the_limit_and_one_beyond(coop: Coop, place: int, limit: int) -
 
 def test_holding_at_the_limit_and_one_beyond(coop: Coop) -> None:
     receipt = coop.failed(coop.tx(call(3, ALICE, 1, 21)))
-    assert receipt.code == s.MAX_HOLDING and receipt.reason is not None
+    assert receipt.code == SharesError.MAX_HOLDING and receipt.reason is not None
     assert (receipt.reason.limit, receipt.reason.actual) == (20, 21)
     assert coop.do(ALICE, call(3, ALICE, 1, 20)) == (20,)
-    assert coop.code(ALICE, call(4, ALICE, 1, 1)) == s.MAX_HOLDING
+    assert coop.code(ALICE, call(4, ALICE, 1, 1)) == SharesError.MAX_HOLDING
     assert coop.free(ALICE) == 0 and total(coop, s.SHARE_CAPITAL) == 1_000
 
 
 def test_who_buys(coop: Coop) -> None:
-    assert coop.code(CAROL, call(3, CAROL, 1, 1)) == m.UNKNOWN_MEMBER
-    assert coop.code(ALICE, call(3, ALICE, 2, 1)) == s.UNKNOWN_CLASS
+    assert coop.code(CAROL, call(3, CAROL, 1, 1)) == MembersError.UNKNOWN_MEMBER
+    assert coop.code(ALICE, call(3, ALICE, 2, 1)) == SharesError.UNKNOWN_CLASS
     assert coop.code(BOB, call(3, ALICE, 1, 1)) == Code.POLICY_UNMET
     coop.do(BOARD1, (MEMBERS, 8, 0, (1, HASH)))
-    assert coop.code(ALICE, call(3, ALICE, 1, 1)) == s.STANDING
+    assert coop.code(ALICE, call(3, ALICE, 1, 1)) == SharesError.STANDING
 
 
 def test_price_beyond_an_amount(coop: Coop) -> None:
@@ -193,13 +195,13 @@ def test_instalments_become_shares_when_they_are_whole(coop: Coop) -> None:
     assert (total(coop, s.ESCROW), total(coop, s.SHARE_CAPITAL)) == (1, 2 * PAR)
     assert coop.member(1).shares_paid == 2 * PAR
     assert coop.do(ALICE, call(5, ALICE, 1)) == (1,)
-    assert coop.code(ALICE, call(5, ALICE, 1)) == s.NOTHING
+    assert coop.code(ALICE, call(5, ALICE, 1)) == SharesError.NOTHING
     check_books(coop)
 
 
 def test_what_was_paid_in_keeps_a_member(coop: Coop) -> None:
     coop.do(ALICE, call(4, ALICE, 1, 1), (MEMBERS, 13, 0, (ALICE.address,)))
-    assert coop.code(BOB, (MEMBERS, 14, 0, (1,))) == m.OBLIGED
+    assert coop.code(BOB, (MEMBERS, 14, 0, (1,))) == MembersError.OBLIGED
     coop.do(ALICE, call(5, ALICE, 1), (MEMBERS, 14, 0, (1,)))
     assert coop.member(1).status == m.EXITED
 
@@ -210,13 +212,13 @@ def test_what_was_paid_in_keeps_a_member(coop: Coop) -> None:
 def test_pledged_shares_stay(coop: Coop) -> None:
     coop.do(ALICE, call(3, ALICE, 1, 10))
     assert coop.do(ALICE, call(6, ALICE, 1, 3, BOB.address), call(6, ALICE, 1, 4, BOB.address)) == (3, 7)
-    assert coop.code(ALICE, call(6, ALICE, 1, 4, BOB.address)) == s.TOO_FEW
-    assert coop.code(ALICE, call(8, ALICE, 1, 4)) == s.TOO_FEW
+    assert coop.code(ALICE, call(6, ALICE, 1, 4, BOB.address)) == SharesError.TOO_FEW
+    assert coop.code(ALICE, call(8, ALICE, 1, 4)) == SharesError.TOO_FEW
     assert coop.ask("shares", "pledges", 1) == ((1, BOB.address, 7),)
     release = (SHARES, 7, 0, (BOB.address, 1, 1, 6))
     assert coop.code(ALICE, release) == Code.POLICY_UNMET
     assert coop.do(BOB, release) == (1,)
-    assert coop.code(BOB, (SHARES, 7, 0, (BOB.address, 1, 1, 2))) == s.NO_PLEDGE
+    assert coop.code(BOB, (SHARES, 7, 0, (BOB.address, 1, 1, 2))) == SharesError.NO_PLEDGE
     coop.do(BOB, (SHARES, 7, 0, (BOB.address, 1, 1, 1)))
     assert coop.ask("shares", "pledges", 1) == ()
     assert coop.code(ALICE, call(6, ALICE, 1, 1, bytes(20))) == Code.NO_ACCOUNT
@@ -239,11 +241,11 @@ def test_first_come_first_served(coop: Coop) -> None:
     assert coop.free(BOB) == 1_000 - 6 * PAR
     assert holding(coop, 2) == (1, 6, 0, 0, 0, day)
     assert coop.do(ALICE, call(9, ALICE, 1, 3)) == (2,)
-    assert coop.code(ALICE, call(9, ALICE, 1, 3)) == s.NO_REQUEST
-    assert coop.code(BOB, call(9, BOB, 1, 2)) == s.NO_REQUEST
+    assert coop.code(ALICE, call(9, ALICE, 1, 3)) == SharesError.NO_REQUEST
+    assert coop.code(BOB, call(9, BOB, 1, 2)) == SharesError.NO_REQUEST
     assert coop.do(CAROL, redeem()) == (3,)
-    assert coop.code(CAROL, redeem()) == s.NO_REQUEST
-    assert coop.code(CAROL, (SHARES, 10, 0, (9, 1))) == s.UNKNOWN_CLASS
+    assert coop.code(CAROL, redeem()) == SharesError.NO_REQUEST
+    assert coop.code(CAROL, (SHARES, 10, 0, (9, 1))) == SharesError.UNKNOWN_CLASS
     assert total(coop, s.SHARE_CAPITAL) == 13 * PAR
     check_books(coop)
 
@@ -261,9 +263,9 @@ def test_position_is_bounded(coop: Coop) -> None:
 
 def test_minimum_as_long_as_one_is_a_member(coop: Coop) -> None:
     coop.do(ALICE, call(3, ALICE, 1, 5))
-    assert coop.code(ALICE, call(8, ALICE, 1, 4)) == s.BELOW_MINIMUM
+    assert coop.code(ALICE, call(8, ALICE, 1, 4)) == SharesError.BELOW_MINIMUM
     coop.do(ALICE, call(8, ALICE, 1, 3))
-    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == s.BELOW_MINIMUM
+    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == SharesError.BELOW_MINIMUM
     coop.do(ALICE, (MEMBERS, 13, 0, (ALICE.address,)), call(8, ALICE, 1, 2))
     coop.do(BOB, redeem(), (MEMBERS, 14, 0, (1,)))
     assert coop.member(1).status == m.EXITED and coop.free(ALICE) == 1_000
@@ -273,7 +275,7 @@ def test_the_waiting_time_after_a_purchase(coop: Coop) -> None:
     coop.gov(set_terms(after=30))
     coop.do(ALICE, call(3, ALICE, 1, 5))
     coop.run(seconds=30 * DAY - DAY)
-    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == s.TOO_SOON
+    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == SharesError.TOO_SOON
     coop.run(seconds=DAY)
     coop.do(ALICE, call(8, ALICE, 1, 1))
 
@@ -287,11 +289,11 @@ def test_yearly_cap_at_the_limit_and_one_beyond(coop: Coop) -> None:
     assert coop.do(CAROL, redeem()) == (4,)  # ten per cent of forty
     assert coop.ask("shares", "year", 1, 2026) == (40 * PAR, 4 * PAR)
     receipt = coop.failed(coop.tx(redeem()))
-    assert receipt.code == s.YEARLY_CAP
+    assert receipt.code == SharesError.YEARLY_CAP
     assert coop.ask("shares", "year", 1, 2027) is None
     coop.run(seconds=366 * DAY)  # the chain pays by itself: ten per cent of what is left, floor
     assert coop.ask("shares", "year", 1, 2027) == (36 * PAR, 3 * PAR)
-    assert coop.code(CAROL, redeem()) == s.YEARLY_CAP
+    assert coop.code(CAROL, redeem()) == SharesError.YEARLY_CAP
     check_books(coop)
 
 
@@ -312,7 +314,7 @@ def test_solvency_at_the_limit_and_one_beyond(coop: Coop) -> None:
     coop.do(ALICE, call(3, ALICE, 1, 10), call(8, ALICE, 1, 4))
     # Net assets 2,020 (two entry fees) for 2,000 of deposits and capital: 101 per cent.
     coop.gov(set_terms(sol=10_101))
-    assert coop.code(CAROL, redeem()) == s.SOLVENCY
+    assert coop.code(CAROL, redeem()) == SharesError.SOLVENCY
     coop.gov(set_terms(sol=10_100))
     assert coop.do(CAROL, redeem()) == (4,)
 
@@ -338,7 +340,7 @@ def test_nothing_is_left(coop: Coop) -> None:
     coop.do(ALICE, call(3, ALICE, 1, 10), call(8, ALICE, 1, 3))
     lose(coop, 10_000)
     assert coop.ask("shares", "price", 1) == 0
-    assert coop.code(CAROL, redeem()) == s.SOLVENCY
+    assert coop.code(CAROL, redeem()) == SharesError.SOLVENCY
 
 
 def test_nobody_holds_up_the_queue(coop: Coop) -> None:
@@ -349,10 +351,10 @@ def test_nobody_holds_up_the_queue(coop: Coop) -> None:
     assert coop.code(ALICE, call(12, ALICE, COOP)) == Code.FROZEN
     coop.do(ALICE, (MEMBERS, 13, 0, (ALICE.address,)), call(8, ALICE, 1, 7), redeem())
     assert coop.ask("shares", "holdings", 1) == ()
-    assert coop.code(ALICE, (MEMBERS, 14, 0, (1,))) == m.OBLIGED
+    assert coop.code(ALICE, (MEMBERS, 14, 0, (1,))) == MembersError.OBLIGED
     coop.gov((LEDGER, 7, NONE, (name, ledger.FROZEN_IN)))
     assert coop.do(ALICE, call(12, ALICE, COOP)) == (10 * PAR,)
-    assert coop.code(ALICE, call(12, ALICE, COOP)) == s.NOTHING
+    assert coop.code(ALICE, call(12, ALICE, COOP)) == SharesError.NOTHING
     coop.do(ALICE, (MEMBERS, 14, 0, (1,)))
     check_books(coop)
 
@@ -360,7 +362,7 @@ def test_nobody_holds_up_the_queue(coop: Coop) -> None:
 def test_the_estate_redeems_only_when_it_is_open(coop: Coop) -> None:
     coop.do(ALICE, call(3, ALICE, 1, 10))
     coop.do(REGISTRAR, (MEMBERS, 15, 0, (1, HASH)))
-    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == s.STANDING
+    assert coop.code(ALICE, call(8, ALICE, 1, 1)) == SharesError.STANDING
     coop.write_member(1, replace(coop.member(1), until=0))
     coop.do(ALICE, call(8, ALICE, 1, 10))
 
@@ -459,7 +461,7 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
         assert coop.ask("shares", "exit_plan", 1, None) == plan[:limit]
     assert coop.ask("shares", "exit_plan", 1, (4, 1)) == plan[4:]
     coop.do(ALICE, (MEMBERS, 13, 0, (ALICE.address,)))
-    assert coop.code(BOB, (MEMBERS, 14, 0, (1,))) == m.OBLIGED
+    assert coop.code(BOB, (MEMBERS, 14, 0, (1,))) == MembersError.OBLIGED
     view = View(coop.state)
     unbind(view, 1, 31)
     coop.state.apply(view.collect_writes())

@@ -4,6 +4,7 @@ import pytest
 
 from protocol.contracts.shares import records as s
 from protocol.contracts.shares.contract import VERSION_2
+from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.queue import REDEEM_ALL_METHOD
 from tests.protocol.contracts.coop_world import DAY, SHARES, Coop, check_books
 from tests.protocol.contracts.test_shares import PAR, call, create, lose, redeem, total
@@ -26,7 +27,7 @@ def make_holders(leaving: int, staying: int, par: int = PAR, cap: int = 10_000) 
 @pytest.mark.parametrize(("cap", "a_year"), [(1_000, 1), (1, 1), (0, 0)])
 def test_a_queue_that_stood_still_pays_a_share_a_year(cap: int, a_year: int) -> None:
     coop = make_holders(3, 6, cap=cap)
-    assert coop.code(BOB, redeem()) == s.YEARLY_CAP
+    assert coop.code(BOB, redeem()) == SharesError.YEARLY_CAP
     coop.take(VERSION_2)
     for year in (1, 2, 3):
         coop.run(seconds=DAY)
@@ -59,7 +60,7 @@ def test_shares_that_are_worth_nothing_wait() -> None:
     coop = make_holders(3, 6)
     lose(coop, ENTRY_FEES + 9 * PAR)
     coop.take(VERSION_2)
-    assert coop.code(BOB, redeem()) == s.SOLVENCY
+    assert coop.code(BOB, redeem()) == SharesError.SOLVENCY
 
 
 def test_the_price_is_told_after_a_loss_without_any_share() -> None:

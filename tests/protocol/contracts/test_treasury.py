@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.treasury import records as t
+from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.view import View
@@ -71,7 +72,7 @@ def total(coop: Coop, account_class: int) -> int:
 
 def test_a_gift_fills_a_fund(coop: Coop) -> None:
     assert fund(coop) == (600, 1_000) and coop.free(ALICE) == 1_000
-    assert coop.code(ALICE, call(3, ALICE.address, 9, 1)) == t.UNKNOWN_FUND
+    assert coop.code(ALICE, call(3, ALICE.address, 9, 1)) == TreasuryError.UNKNOWN_FUND
     assert coop.code(ALICE, call(3, ALICE.address, 1, 1_001)) == Code.FUNDS
     assert coop.code(BOB, call(3, ALICE.address, 1, 1)) == Code.POLICY_UNMET
     check_books(coop)
@@ -79,7 +80,7 @@ def test_a_gift_fills_a_fund(coop: Coop) -> None:
 
 def test_surplus_at_the_limit_and_one_beyond(coop: Coop) -> None:
     receipt = coop.failed(coop.tx(call(2, 1, 21, False), actors=(BOARD1,)))  # two entry fees of 10
-    assert receipt.code == t.NO_SURPLUS and receipt.reason is not None
+    assert receipt.code == TreasuryError.NO_SURPLUS and receipt.reason is not None
     assert (receipt.reason.limit, receipt.reason.actual) == (20, 21)
     coop.do(BOARD1, call(2, 1, 20, False))
     assert coop.code(BOARD1, call(2, 1, 1, True)) == Code.ROLE
@@ -89,34 +90,34 @@ def test_surplus_at_the_limit_and_one_beyond(coop: Coop) -> None:
 
 
 def test_allotment_at_the_limit_and_one_beyond(coop: Coop) -> None:
-    assert coop.code(BOARD1, call(5, 1, "Wall", 401, YEAR, False, "", False)) == t.ALLOTMENT
+    assert coop.code(BOARD1, call(5, 1, "Wall", 401, YEAR, False, "", False)) == TreasuryError.ALLOTMENT
     assert coop.code(BOARD1, call(5, 1, "Wall", 401, YEAR, False, "", True)) == Code.ROLE
     coop.do(BOARD1, call(5, 1, "Wall", 400, YEAR, False, "", False))
-    assert coop.code(BOARD1, call(6, 2, 401, False)) == t.ALLOTMENT
+    assert coop.code(BOARD1, call(6, 2, 401, False)) == TreasuryError.ALLOTMENT
     coop.gov(gov_call(6, 2, 401, True))
     assert fund(coop) == (1_001, 1_000)
     coop.do(BOARD1, call(6, 2, 0, False))
-    assert coop.code(BOARD1, call(6, 9, 1, False)) == t.UNKNOWN_LINE
+    assert coop.code(BOARD1, call(6, 9, 1, False)) == TreasuryError.UNKNOWN_LINE
 
 
 def test_a_line_is_never_below_its_use(coop: Coop) -> None:
     coop.do(ALICE, request(100))
     coop.do(T1, call(9, 1))
-    assert coop.code(BOARD1, call(6, 1, 99, False)) == t.BUDGET
+    assert coop.code(BOARD1, call(6, 1, 99, False)) == TreasuryError.BUDGET
     coop.do(BOARD1, call(6, 1, 100, False))
     assert line(coop) == (100, 100, 0)
 
 
 def test_between_funds(coop: Coop) -> None:
-    assert coop.code(BOARD1, call(4, 1, 2, 401)) == t.ALLOTMENT
+    assert coop.code(BOARD1, call(4, 1, 2, 401)) == TreasuryError.ALLOTMENT
     coop.do(BOARD1, call(4, 1, 2, 400))
     assert fund(coop, 2) == (0, 400)
-    assert coop.code(BOARD1, call(4, 2, 1, 1)) == t.RESTRICTED
-    assert coop.code(BOARD1, call(4, 1, 9, 1)) == t.UNKNOWN_FUND
+    assert coop.code(BOARD1, call(4, 2, 1, 1)) == TreasuryError.RESTRICTED
+    assert coop.code(BOARD1, call(4, 1, 9, 1)) == TreasuryError.UNKNOWN_FUND
 
 
 def test_tiers(coop: Coop) -> None:
-    assert coop.gov_outcome(gov_call(7, COOP, 2, 1, 0)).code == t.TERMS
+    assert coop.gov_outcome(gov_call(7, COOP, 2, 1, 0)).code == TreasuryError.TERMS
     coop.gov(gov_call(7, COOP, 1, 1, t.DELAY_SECONDS_MAX))
     with pytest.raises(Rejected):
         coop.gov(gov_call(7, COOP, 1, 1, t.DELAY_SECONDS_MAX + 1))
@@ -133,9 +134,9 @@ def test_one_approval_up_to_the_first_tier(coop: Coop) -> None:
     assert coop.do(T1, call(9, 1)) == (t.PAID,)
     assert coop.free(BOB) == 100 and line(coop) == (600, 100, 0) and fund(coop) == (500, 900)
     assert (total(coop, t.COST), total(coop, t.SURPLUS)) == (100, 100)
-    assert coop.code(T2, call(9, 1)) == t.STATE
-    assert coop.code(T2, call(11, 1)) == t.STATE
-    assert coop.code(T2, call(10, 1)) == t.STATE
+    assert coop.code(T2, call(9, 1)) == TreasuryError.STATE
+    assert coop.code(T2, call(11, 1)) == TreasuryError.STATE
+    assert coop.code(T2, call(10, 1)) == TreasuryError.STATE
     assert coop.ask("treasury", "waiting", t.REQUESTED) == ()
     check_books(coop)
 
@@ -144,7 +145,7 @@ def test_two_approvals_above_it(coop: Coop) -> None:
     coop.do(ALICE, request(101), request(300))
     for number in (1, 2):
         assert coop.do(T1, call(9, number)) == (t.REQUESTED,)
-        assert coop.code(T1, call(9, number)) == t.SECOND_PERSON
+        assert coop.code(T1, call(9, number)) == TreasuryError.SECOND_PERSON
         assert coop.do(T2, call(9, number)) == (t.PAID,)
     assert coop.free(BOB) == 401
 
@@ -154,11 +155,11 @@ def test_three_and_a_delay_above_the_second(coop: Coop) -> None:
     assert [coop.do(who, call(9, 1)) for who in (T1, T2, T3)] == [(1,), (1,), (t.APPROVED,)]
     assert line(coop) == (600, 0, 301)
     coop.run(seconds=2 * DAY - 2)
-    assert coop.code(STRANGER_OPEN, call(11, 1)) == t.TOO_EARLY
+    assert coop.code(STRANGER_OPEN, call(11, 1)) == TreasuryError.TOO_EARLY
     assert coop.free(BOB) == 0
     coop.run()  # the chain pays by itself
     assert coop.free(BOB) == 301 and line(coop) == (600, 301, 0)
-    assert coop.code(STRANGER_OPEN, call(11, 1)) == t.STATE
+    assert coop.code(STRANGER_OPEN, call(11, 1)) == TreasuryError.STATE
 
 
 def test_a_payment_that_was_rejected_is_not_paid_when_its_time_comes(coop: Coop) -> None:
@@ -190,15 +191,15 @@ def test_without_tiers_everything_needs_three() -> None:
     row = t.PAYMENTS.get(View(coop.state), t.PAYMENTS.key(1))
     assert row is not None and len(row[7]) == t.APPROVALS_MAX
     coop.gov((AUTH, 4, NONE, (BOB.address, "treasurer")))
-    assert coop.code(BOB, call(9, 1)) == t.STATE
+    assert coop.code(BOB, call(9, 1)) == TreasuryError.STATE
 
 
 def test_neither_author_nor_payee_approves(coop: Coop) -> None:
     coop.do(T1, request(1), request(1, payee=T2))
-    assert coop.code(T1, call(9, 1)) == t.SECOND_PERSON
-    assert coop.code(T2, call(9, 2)) == t.SECOND_PERSON
+    assert coop.code(T1, call(9, 1)) == TreasuryError.SECOND_PERSON
+    assert coop.code(T2, call(9, 2)) == TreasuryError.SECOND_PERSON
     assert coop.code(ALICE, call(9, 1)) == Code.ROLE
-    assert coop.code(T1, call(9, 9)) == t.UNKNOWN_PAYMENT
+    assert coop.code(T1, call(9, 9)) == TreasuryError.UNKNOWN_PAYMENT
 
 
 def test_the_owner_of_a_line(coop: Coop) -> None:
@@ -213,9 +214,9 @@ def test_the_owner_of_a_line(coop: Coop) -> None:
 def test_who_asks_for_what(coop: Coop) -> None:
     assert coop.code(STRANGER_OPEN, request(1)) == Code.ROLE
     assert coop.code(ALICE, request(1, payee=STRANGER)) == Code.NO_ACCOUNT
-    assert coop.code(ALICE, request(1, line=9)) == t.UNKNOWN_LINE
+    assert coop.code(ALICE, request(1, line=9)) == TreasuryError.UNKNOWN_LINE
     receipt = coop.failed(coop.tx(request(601)))
-    assert receipt.code == t.BUDGET and receipt.reason is not None
+    assert receipt.code == TreasuryError.BUDGET and receipt.reason is not None
     assert (receipt.reason.limit, receipt.reason.actual) == (600, 601)
     coop.do(ALICE, request(600))
 
@@ -225,7 +226,7 @@ def test_a_budget_is_committed_by_the_last_approval(coop: Coop) -> None:
     for who in (T1, T2, T3):
         coop.do(who, call(9, 1))
     coop.do(T1, call(9, 2))
-    assert coop.code(T2, call(9, 2)) == t.BUDGET
+    assert coop.code(T2, call(9, 2)) == TreasuryError.BUDGET
     assert coop.code(STRANGER_OPEN, call(10, 1)) == Code.ROLE
     assert coop.do(BOARD1, call(10, 1)) == (t.REJECTED,)
     assert coop.do(T2, call(9, 2)) == (t.PAID,)
@@ -235,7 +236,7 @@ def test_a_budget_is_committed_by_the_last_approval(coop: Coop) -> None:
 def test_a_request_is_taken_back(coop: Coop) -> None:
     coop.do(ALICE, request(10))
     assert coop.do(ALICE, call(10, 1)) == (t.REJECTED,)
-    assert coop.code(T1, call(9, 1)) == t.STATE
+    assert coop.code(T1, call(9, 1)) == TreasuryError.STATE
 
 
 def test_a_fund_pays_no_more_than_it_has(coop: Coop) -> None:
@@ -250,9 +251,9 @@ def test_a_fund_pays_no_more_than_it_has(coop: Coop) -> None:
 def test_lines_end_with_their_year(coop: Coop) -> None:
     coop.do(BOARD1, call(5, 1, "Later", 10, YEAR + 1, False, "", False))
     coop.do(BOARD1, call(5, 1, "Carried", 10, YEAR, True, "", False))
-    assert coop.code(ALICE, request(1, line=2)) == t.LINE_YEAR
+    assert coop.code(ALICE, request(1, line=2)) == TreasuryError.LINE_YEAR
     coop.run(seconds=366 * DAY)
-    assert coop.code(ALICE, request(1)) == t.LINE_YEAR
+    assert coop.code(ALICE, request(1)) == TreasuryError.LINE_YEAR
     coop.do(ALICE, request(1, line=2), request(1, line=3))
 
 
@@ -271,20 +272,23 @@ def test_a_stream_pays_the_floor_of_what_has_passed(coop: Coop) -> None:
     assert line(coop) == (600, 0, 200)
     coop.run(seconds=start + 9 - coop.time)
     assert coop.do(STRANGER_OPEN, call(13, number)) == (18 // 7,)
-    assert coop.code(STRANGER_OPEN, call(13, number)) == t.NOTHING  # 20/7 is two and something
+    assert coop.code(STRANGER_OPEN, call(13, number)) == TreasuryError.NOTHING  # 20/7 is two and something
     coop.run(seconds=10_000)
     coop.do(STRANGER_OPEN, call(13, number))
     assert coop.free(BOB) == 200 and line(coop) == (600, 200, 0)
     assert coop.do(BOARD1, call(14, number)) == (0,)
-    assert coop.code(BOARD1, call(14, number)) == t.STATE
-    assert coop.code(STRANGER_OPEN, call(13, number)) == t.NOTHING
+    assert coop.code(BOARD1, call(14, number)) == TreasuryError.STATE
+    assert coop.code(STRANGER_OPEN, call(13, number)) == TreasuryError.NOTHING
     check_books(coop)
 
 
 def test_a_stopped_stream_pays_up_to_now(coop: Coop) -> None:
     start = coop.time + 1
     number = stream(coop, 1, 1, start, 600)
-    assert coop.code(BOARD1, call(12, 1, BOB.address, 1, 1, coop.time + 1, coop.time + 2)) == t.BUDGET
+    assert (
+        coop.code(BOARD1, call(12, 1, BOB.address, 1, 1, coop.time + 1, coop.time + 2))
+        == TreasuryError.BUDGET
+    )
     coop.run(seconds=start + 99 - coop.time)
     assert coop.do(BOARD1, call(14, number)) == (99,)
     assert line(coop) == (600, 99, 0)
@@ -295,10 +299,10 @@ def test_a_stopped_stream_pays_up_to_now(coop: Coop) -> None:
 
 def test_terms_of_streams(coop: Coop) -> None:
     now = coop.time
-    assert coop.code(BOARD1, call(12, 1, BOB.address, 1, 1, now - 1, now + 9)) == t.TERMS
-    assert coop.code(BOARD1, call(12, 1, BOB.address, 1, 1, now + 9, now + 9)) == t.TERMS
+    assert coop.code(BOARD1, call(12, 1, BOB.address, 1, 1, now - 1, now + 9)) == TreasuryError.TERMS
+    assert coop.code(BOARD1, call(12, 1, BOB.address, 1, 1, now + 9, now + 9)) == TreasuryError.TERMS
     assert coop.code(BOARD1, call(12, 1, STRANGER.address, 1, 1, now + 9, now + 10)) == Code.NO_ACCOUNT
-    assert coop.code(BOARD1, call(13, 9)) == t.UNKNOWN_STREAM
+    assert coop.code(BOARD1, call(13, 9)) == TreasuryError.UNKNOWN_STREAM
     assert coop.ask("treasury", "stream", 9) is None
 
 
@@ -308,12 +312,12 @@ def test_terms_of_streams(coop: Coop) -> None:
 def test_a_year_is_closed_once_and_when_it_is_over(coop: Coop) -> None:
     coop.do(ALICE, request(100))
     coop.do(T1, call(9, 1))
-    assert coop.code(BOARD1, call(15, COOP, YEAR)) == t.TOO_EARLY
+    assert coop.code(BOARD1, call(15, COOP, YEAR)) == TreasuryError.TOO_EARLY
     coop.run(seconds=366 * DAY)
     before = coop.ask("treasury", "report", COOP)
     assert type(before) is tuple and before[3:7] == (20, 100, -80, True)
     assert coop.do(BOARD1, call(15, COOP, YEAR)) == (-80,)
-    assert coop.code(BOARD1, call(15, COOP, YEAR)) == t.YEAR_CLOSED
+    assert coop.code(BOARD1, call(15, COOP, YEAR)) == TreasuryError.YEAR_CLOSED
     after = coop.ask("treasury", "report", COOP)
     assert type(after) is tuple and after[:3] == before[:3] and after[3:7] == (0, 0, 0, True)
     assert total(coop, t.SURPLUS) == 100 - 80
@@ -443,11 +447,11 @@ def test_what_a_line_leaves_goes_back_unless_it_carries_over(coop: Coop) -> None
     coop.do(BOARD1, call(5, 1, "Wood", 100, YEAR, True, "", False))
     coop.do(ALICE, request(50, BOB))
     coop.do(T1, call(9, 1))
-    assert coop.code(CAROL, call(17, 1)) == t.TOO_EARLY
+    assert coop.code(CAROL, call(17, 1)) == TreasuryError.TOO_EARLY
     coop.run(seconds=365 * DAY - int(coop.time) % DAY - 2)
-    assert coop.code(CAROL, call(17, 1)) == t.TOO_EARLY  # the last second of the year
+    assert coop.code(CAROL, call(17, 1)) == TreasuryError.TOO_EARLY  # the last second of the year
     coop.run(seconds=2)
     assert coop.do(CAROL, call(17, 1)) == (550,) and line(coop) == (50, 50, 0)
     assert fund(coop) == (100, 950)
-    assert coop.code(CAROL, call(17, 1)) == t.NOTHING
-    assert coop.code(CAROL, call(17, 2)) == t.TOO_EARLY
+    assert coop.code(CAROL, call(17, 1)) == TreasuryError.NOTHING
+    assert coop.code(CAROL, call(17, 2)) == TreasuryError.TOO_EARLY

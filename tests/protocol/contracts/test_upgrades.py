@@ -10,6 +10,7 @@ from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.errors import RegistryError
 from protocol.errors import Code, Rejected, VersionsMissing
 from protocol.params import (
     UPGRADE_AHEAD_BLOCKS_MAX,
@@ -166,10 +167,10 @@ def test_who_is_ready_on_the_second_day_is_enough(world: World) -> None:
 @pytest.mark.parametrize(
     ("ahead", "code"),
     [
-        (UPGRADE_DELAY_BLOCKS - 1, registry.HEIGHT_TERMS),
+        (UPGRADE_DELAY_BLOCKS - 1, RegistryError.HEIGHT_TERMS),
         (UPGRADE_DELAY_BLOCKS, Code.OK),
         (UPGRADE_AHEAD_BLOCKS_MAX, Code.OK),
-        (UPGRADE_AHEAD_BLOCKS_MAX + 1, registry.HEIGHT_TERMS),
+        (UPGRADE_AHEAD_BLOCKS_MAX + 1, RegistryError.HEIGHT_TERMS),
     ],
 )
 def test_its_height_can_be_chosen(world: World, ahead: int, code: int) -> None:
@@ -178,16 +179,16 @@ def test_its_height_can_be_chosen(world: World, ahead: int, code: int) -> None:
 
 def test_what_is_refused(world: World) -> None:
     assert _upgrade(world, by=BOB).code == Code.ROLE
-    assert _upgrade(world, version=1).code == registry.SAME_VERSION
-    assert _one(world, (NUMBER, 8, 0, (COUNTER,))).code == registry.NO_UPGRADE
-    assert _installed(world).code == registry.NO_UPGRADE
+    assert _upgrade(world, version=1).code == RegistryError.SAME_VERSION
+    assert _one(world, (NUMBER, 8, 0, (COUNTER,))).code == RegistryError.NO_UPGRADE
+    assert _installed(world).code == RegistryError.NO_UPGRADE
     assert _upgrade(world).is_ok
-    assert _upgrade(world).code == registry.UPGRADE_PENDING
-    assert _installed(world, who=BOB).code == registry.NO_VALIDATOR
-    assert _installed(world, version=3).code == registry.NO_UPGRADE
-    assert _installed(world, print_=bytes(32)).code == registry.NO_UPGRADE
+    assert _upgrade(world).code == RegistryError.UPGRADE_PENDING
+    assert _installed(world, who=BOB).code == RegistryError.NO_VALIDATOR
+    assert _installed(world, version=3).code == RegistryError.NO_UPGRADE
+    assert _installed(world, print_=bytes(32)).code == RegistryError.NO_UPGRADE
     other = (NUMBER, 9, 0, (ALICE.address, NORTH.key, COUNTER, 2, bytes(32)))
-    assert _one(world, other).code == registry.OTHER_KEY
+    assert _one(world, other).code == RegistryError.OTHER_KEY
     assert _one(world, (NUMBER, 8, 0, (COUNTER,))).is_ok
     assert world.ask("registry", "upgrades") == ()
 

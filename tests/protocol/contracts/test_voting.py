@@ -9,9 +9,10 @@ from hypothesis import strategies as st
 from protocol import crypto
 from protocol.codec import Value, encode
 from protocol.contracts import auth
-from protocol.contracts.members import records as m
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.ballots import compute_commitment
+from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
 from protocol.types import Hash32
 from protocol.vm.program import literal
@@ -132,7 +133,7 @@ def test_what_passes_waits_for_its_time_lock_and_runs_by_itself() -> None:
     assert hall.state_of(number) == v.PASSED and not hall.has_role()
     hall.run(seconds=2)
     assert hall.state_of(number) == v.EXECUTED and hall.has_role()
-    assert hall.code(ALICE, (VOTING, 9, 0, (number,))) == v.STATE
+    assert hall.code(ALICE, (VOTING, 9, 0, (number,))) == VotingError.STATE
 
 
 @pytest.mark.parametrize(
@@ -159,7 +160,7 @@ def test_anybody_closes_and_runs_but_not_before_the_time() -> None:
     hall = Hall()
     number = hall.propose()
     for method in (7, 9):
-        assert hall.code(EVE, (VOTING, method, 0, (number,))) == v.TOO_EARLY
+        assert hall.code(EVE, (VOTING, method, 0, (number,))) == VotingError.TOO_EARLY
 
 
 def test_a_program_that_cannot_run_lapses_with_its_window() -> None:
@@ -192,28 +193,28 @@ def test_a_draft_waits_for_sponsors_and_lapses_without() -> None:
     hall = Hall(sponsors=2, discussion=50)
     number = hall.propose()
     sign = [(VOTING, 3, 0, (who.address, number)) for who in (BOB, CAROL)]
-    assert hall.code(ALICE, vote(ALICE, number, YES)) == v.STATE
+    assert hall.code(ALICE, vote(ALICE, number, YES)) == VotingError.STATE
     hall.do(BOB, sign[0])
-    assert hall.code(BOB, sign[0]) == v.SPONSORED
+    assert hall.code(BOB, sign[0]) == VotingError.SPONSORED
     assert hall.state_of(number) == v.DRAFT
     hall.do(CAROL, sign[1])
     assert hall.state_of(number) == v.OPEN
-    assert hall.code(ALICE, vote(ALICE, number, YES)) == v.TOO_EARLY
+    assert hall.code(ALICE, vote(ALICE, number, YES)) == VotingError.TOO_EARLY
     lonely = hall.propose(BOB)
     hall.run(seconds=10_001)
     assert hall.state_of(lonely) == v.LAPSED
-    assert hall.code(ALICE, (VOTING, 3, 0, (ALICE.address, lonely))) == v.STATE
+    assert hall.code(ALICE, (VOTING, 3, 0, (ALICE.address, lonely))) == VotingError.STATE
 
 
 def test_a_proposal_is_withdrawn_by_its_author_before_the_vote() -> None:
     hall = Hall(discussion=50)
     number = hall.propose()
-    assert hall.code(BOB, (VOTING, 4, 0, (BOB.address, number))) == v.NOT_ELIGIBLE
+    assert hall.code(BOB, (VOTING, 4, 0, (BOB.address, number))) == VotingError.NOT_ELIGIBLE
     hall.do(ALICE, (VOTING, 4, 0, (ALICE.address, number)))
     assert hall.state_of(number) == v.WITHDRAWN
     second = hall.propose()
     hall.run(seconds=50)
-    assert hall.code(ALICE, (VOTING, 4, 0, (ALICE.address, second))) == v.STATE
+    assert hall.code(ALICE, (VOTING, 4, 0, (ALICE.address, second))) == VotingError.STATE
 
 
 def test_a_deposit_comes_back_with_the_quorum_and_is_lost_without() -> None:
@@ -251,7 +252,7 @@ def test_a_veto_stops_what_has_passed() -> None:
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, YES))
     stop = [(VOTING, 10, 0, (who.address, number)) for who in (CAROL, BOB)]
-    assert hall.code(CAROL, stop[0]) == v.STATE
+    assert hall.code(CAROL, stop[0]) == VotingError.STATE
     hall.run(seconds=1_000)
     assert hall.code(BOB, stop[1]) == Code.ROLE
     hall.do(CAROL, stop[0])
@@ -270,16 +271,16 @@ def test_a_vote_may_be_changed_where_the_policy_says_so() -> None:
     strict = Hall(replace=False)
     number = strict.propose()
     strict.vote(number, (ALICE, YES))
-    assert strict.code(ALICE, vote(ALICE, number, NO)) == v.VOTED
+    assert strict.code(ALICE, vote(ALICE, number, NO)) == VotingError.VOTED
 
 
 def test_it_ends_early_when_nothing_can_change_it() -> None:
     hall = Hall(early=True, replace=False, timelock=0)
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, YES))
-    assert hall.code(EVE, (VOTING, 7, 0, (number,))) == v.TOO_EARLY
+    assert hall.code(EVE, (VOTING, 7, 0, (number,))) == VotingError.TOO_EARLY
     hall.vote(number, (CAROL, YES))
-    assert hall.code(DAN, vote(DAN, number, NO)) == v.STATE
+    assert hall.code(DAN, vote(DAN, number, NO)) == VotingError.STATE
     assert hall.state_of(number) == v.EXECUTED and hall.has_role(), "nobody has to close it"
 
 
@@ -358,7 +359,7 @@ def test_a_delegation_counts_for_later_proposals_only() -> None:
     hall.do(BOB, (VOTING, 12, 0, (BOB.address, TYPE)))
     hall.vote(later, (ALICE, YES))
     assert hall.tally(later) == (2, 0, 0)
-    assert hall.code(BOB, (VOTING, 12, 0, (BOB.address, TYPE))) == v.NOT_DELEGATED
+    assert hall.code(BOB, (VOTING, 12, 0, (BOB.address, TYPE))) == VotingError.NOT_DELEGATED
 
 
 def test_a_delegate_changes_his_mind_with_all_that_he_carries() -> None:
@@ -387,7 +388,7 @@ def test_so_many_delegate_to_one_and_not_one_more() -> None:
         hall.join(who, 1)
     for who in crowd[:-1]:
         hall.do(who, delegate(who, ALICE))
-    assert hall.code(crowd[-1], delegate(crowd[-1], ALICE)) == v.DELEGATES_FULL
+    assert hall.code(crowd[-1], delegate(crowd[-1], ALICE)) == VotingError.DELEGATES_FULL
     hall.do(crowd[0], delegate(crowd[0], BOB))
     hall.do(crowd[-1], delegate(crowd[-1], ALICE))
     number = hall.propose()
@@ -397,8 +398,8 @@ def test_so_many_delegate_to_one_and_not_one_more() -> None:
 
 def test_nobody_delegates_to_himself_or_to_who_is_no_member() -> None:
     hall = Hall()
-    assert hall.code(BOB, delegate(BOB, BOB)) == v.NOT_ELIGIBLE
-    assert hall.code(BOB, delegate(BOB, person("nobody"))) == m.UNKNOWN_MEMBER
+    assert hall.code(BOB, delegate(BOB, BOB)) == VotingError.NOT_ELIGIBLE
+    assert hall.code(BOB, delegate(BOB, person("nobody"))) == MembersError.UNKNOWN_MEMBER
 
 
 def test_what_a_delegate_cast_does_not_end_a_vote_early() -> None:
@@ -427,21 +428,21 @@ def opened(who: Person, number: int, choice: int, salt: bytes = SECRET) -> Value
 def test_sealed_ballots_take_part_at_once_and_count_when_opened() -> None:
     hall = Hall(sealed=True, quiet=100)
     number = hall.propose()
-    assert hall.code(ALICE, vote(ALICE, number, YES)) == v.SEALED
+    assert hall.code(ALICE, vote(ALICE, number, YES)) == VotingError.SEALED
     for who, choice in ((ALICE, YES), (BOB, YES), (CAROL, NO)):
         hall.do(who, sealed(hall, who, number, choice))
     assert hall.tally(number) == (0, 0, 3)
-    assert hall.code(ALICE, opened(ALICE, number, YES)) == v.TOO_EARLY
+    assert hall.code(ALICE, opened(ALICE, number, YES)) == VotingError.TOO_EARLY
     hall.run(seconds=1_000)
-    assert hall.code(ALICE, opened(ALICE, number, NO)) == v.OTHER_BALLOT
-    assert hall.code(ALICE, opened(ALICE, number, YES, b"another salt of 16")) == v.OTHER_BALLOT
+    assert hall.code(ALICE, opened(ALICE, number, NO)) == VotingError.OTHER_BALLOT
+    assert hall.code(ALICE, opened(ALICE, number, YES, b"another salt of 16")) == VotingError.OTHER_BALLOT
     for who in (ALICE, BOB):
         hall.do(who, opened(who, number, YES))
-    assert hall.code(ALICE, opened(ALICE, number, YES)) == v.OTHER_BALLOT
+    assert hall.code(ALICE, opened(ALICE, number, YES)) == VotingError.OTHER_BALLOT
     assert hall.tally(number) == (2, 0, 1)
     hall.run(seconds=100)
     assert hall.state_of(number) == v.PASSED
-    assert hall.code(CAROL, opened(CAROL, number, NO)) == v.STATE
+    assert hall.code(CAROL, opened(CAROL, number, NO)) == VotingError.STATE
 
 
 def test_a_copied_commitment_opens_for_nobody_else() -> None:
@@ -453,7 +454,7 @@ def test_a_copied_commitment_opens_for_nobody_else() -> None:
     hall.do(BOB, (VOTING, 6, 0, (BOB.address, number, stolen[3][2])))
     hall.run(seconds=1_000)
     hall.do(ALICE, opened(ALICE, number, YES))
-    assert hall.code(BOB, opened(BOB, number, YES)) == v.OTHER_BALLOT
+    assert hall.code(BOB, opened(BOB, number, YES)) == VotingError.OTHER_BALLOT
 
 
 def test_a_commitment_of_another_chain_opens_nothing_here() -> None:
@@ -466,7 +467,7 @@ def test_a_commitment_of_another_chain_opens_nothing_here() -> None:
     assert compute_commitment(other, *terms) != compute_commitment(genesis_hash, *terms)
     hall.do(ALICE, (VOTING, 6, 0, (ALICE.address, number, compute_commitment(other, *terms))))
     hall.run(seconds=1_000)
-    assert hall.code(ALICE, opened(ALICE, number, YES)) == v.OTHER_BALLOT
+    assert hall.code(ALICE, opened(ALICE, number, YES)) == VotingError.OTHER_BALLOT
 
 
 @pytest.mark.parametrize(("size", "is_typed"), [(v.SALT_BYTES_MIN - 1, False), (v.SALT_BYTES_MIN, True)])
@@ -478,13 +479,13 @@ def test_a_salt_has_its_least_size(size: int, is_typed: bool) -> None:
         code = hall.code(ALICE, opened(ALICE, number, YES, b"s" * size))
     except Exception:
         assert not is_typed
-    assert (code == v.TOO_EARLY) is is_typed
+    assert (code == VotingError.TOO_EARLY) is is_typed
 
 
 def test_open_ballots_are_not_sealed() -> None:
     hall = Hall()
     number = hall.propose()
-    assert hall.code(ALICE, (VOTING, 6, 0, (ALICE.address, number, HASH))) == v.NOT_SEALED
+    assert hall.code(ALICE, (VOTING, 6, 0, (ALICE.address, number, HASH))) == VotingError.NOT_SEALED
 
 
 # --- attacks
@@ -495,7 +496,7 @@ def test_who_joins_after_the_snapshot_has_no_vote() -> None:
     number = hall.propose()
     late = person("late")
     hall.join(late)
-    assert hall.code(late, vote(late, number, NO)) == v.NOT_ELIGIBLE
+    assert hall.code(late, vote(late, number, NO)) == VotingError.NOT_ELIGIBLE
     assert hall.ask("voting", "may_vote", number, hall.numbers[ALICE]) is True
 
 
@@ -506,7 +507,7 @@ def test_a_burst_of_members_before_the_snapshot_has_no_vote_where_days_are_asked
     hall.join(fresh)
     hall.run()
     number = hall.propose()
-    assert hall.code(fresh, vote(fresh, number, NO)) == v.NOT_ELIGIBLE
+    assert hall.code(fresh, vote(fresh, number, NO)) == VotingError.NOT_ELIGIBLE
     hall.vote(number, (ALICE, YES))
 
 
@@ -514,7 +515,7 @@ def test_a_program_calls_only_what_its_type_may() -> None:
     hall = Hall()
     free = [(0, who.address, 2010, COOP, 0) for who in (BOB, ALICE)]
     grab = stored((1, 2, NONE, (*free, 5, 0, 1, b"")))
-    assert hall.code(ALICE, propose(ALICE, grab)) == v.NOT_ALLOWED
+    assert hall.code(ALICE, propose(ALICE, grab)) == VotingError.NOT_ALLOWED
     pay = stored((ASSETS, 7, 0, (BOB.address, ALICE.address, COOP, 5, None)))
     assert hall.code(ALICE, propose(ALICE, pay)) != 0
 
@@ -523,7 +524,7 @@ def test_no_type_may_call_voting_itself_but_to_set_policies() -> None:
     hall = Hall()
     for method in range(2, 13):
         outcome = hall.gov_outcome(set_policy(3, methods=((VOTING, method),)))
-        assert outcome.code == v.POLICY
+        assert outcome.code == VotingError.POLICY
     hall.gov(set_policy(3, methods=((VOTING, 1),)))
 
 
@@ -545,7 +546,7 @@ def test_no_vote_loosens_what_binds_itself(weaker: dict[str, Any]) -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
-    assert hall.field(number, 18) == v.WEAKENS_ITSELF
+    assert hall.field(number, 18) == VotingError.WEAKENS_ITSELF
     other = hall.propose(BOB, stored(set_policy(2, **{**own, "methods": (GIVE_ROLE,)})))
     hall.vote(other, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
@@ -561,7 +562,7 @@ def test_no_vote_walks_around_what_binds_it_by_an_easier_type(weaker: dict[str, 
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
-    assert hall.field(number, 18) == (v.WEAKENS_ITSELF if weaker else Code.OK)
+    assert hall.field(number, 18) == (VotingError.WEAKENS_ITSELF if weaker else Code.OK)
 
 
 def test_an_old_defeat_stays_one_when_the_quorum_is_lowered() -> None:
@@ -572,8 +573,8 @@ def test_an_old_defeat_stays_one_when_the_quorum_is_lowered() -> None:
     assert hall.state_of(number) == v.NO_QUORUM
     hall.gov(set_policy(quorum_bp=0))
     for method in (7, 9):
-        assert hall.code(EVE, (VOTING, method, 0, (number,))) == v.STATE
-    assert hall.code(BOB, vote(BOB, number, YES)) == v.STATE
+        assert hall.code(EVE, (VOTING, method, 0, (number,))) == VotingError.STATE
+    assert hall.code(BOB, vote(BOB, number, YES)) == VotingError.STATE
     assert hall.state_of(number) == v.NO_QUORUM and not hall.has_role()
 
 
@@ -603,15 +604,15 @@ def test_nobody_floods_the_hall() -> None:
     hall = Hall()
     for _ in range(v.OPEN_PER_MEMBER_MAX):
         hall.propose(program=b"")
-    assert hall.code(ALICE, propose(ALICE, b"")) == v.OPEN_PROPOSALS
+    assert hall.code(ALICE, propose(ALICE, b"")) == VotingError.OPEN_PROPOSALS
     hall.propose(BOB, program=b"")
 
 
 def test_only_active_members_propose() -> None:
     hall = Hall()
-    assert hall.code(BOARD1, propose(BOARD1, b"")) == m.UNKNOWN_MEMBER
-    assert hall.code(ALICE, propose(ALICE, b"", 9)) == v.NO_POLICY
-    assert hall.code(ALICE, vote(ALICE, 9, YES)) == v.NO_PROPOSAL
+    assert hall.code(BOARD1, propose(BOARD1, b"")) == MembersError.UNKNOWN_MEMBER
+    assert hall.code(ALICE, propose(ALICE, b"", 9)) == VotingError.NO_POLICY
+    assert hall.code(ALICE, vote(ALICE, 9, YES)) == VotingError.NO_PROPOSAL
 
 
 def test_the_program_that_runs_is_the_one_that_was_voted_on() -> None:

@@ -5,6 +5,7 @@ import pytest
 from protocol.builtins import BUILTINS
 from protocol.codec import Value
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.repeat_proposals import THINGS, is_thing
 from protocol.errors import Code
 from protocol.vm.contract import GOV
@@ -43,7 +44,7 @@ def hall() -> Hall:
 
 def test_what_was_refused_waits_whatever_its_amount(hall: Hall) -> None:
     refuse(hall, cashier(10))
-    assert hall.code(ALICE, propose(ALICE, stored(cashier(11)))) == v.COOLDOWN
+    assert hall.code(ALICE, propose(ALICE, stored(cashier(11)))) == VotingError.COOLDOWN
     assert hall.code(ALICE, propose(ALICE, stored(cashier(10, CAROL)))) == 0
     hall.run(seconds=5_000)
     assert hall.code(ALICE, propose(ALICE, stored(cashier(11)))) == 0
@@ -52,8 +53,8 @@ def test_what_was_refused_waits_whatever_its_amount(hall: Hall) -> None:
 def test_another_value_height_or_type_does_not_make_it_another(hall: Hall) -> None:
     refuse(hall, parameter(30_000))
     for call in (parameter(30_001), parameter(30_000, 90)):
-        assert hall.code(ALICE, propose(ALICE, stored(call))) == v.COOLDOWN
-    assert hall.code(ALICE, propose(ALICE, stored(parameter(30_000)), OTHER)) == v.COOLDOWN
+        assert hall.code(ALICE, propose(ALICE, stored(call))) == VotingError.COOLDOWN
+    assert hall.code(ALICE, propose(ALICE, stored(parameter(30_000)), OTHER)) == VotingError.COOLDOWN
     assert hall.code(ALICE, propose(ALICE, stored(parameter(30_000, name="block_gas")))) == 0
 
 
@@ -61,9 +62,9 @@ def test_another_call_beside_it_does_not_make_it_another(hall: Hall) -> None:
     fund: Value = (TREASURY, 1, NONE, ("roof", "a new roof", COOP, False))
     refuse(hall, parameter(30_000), fund)
     for calls in ((fund,), (cashier(10), parameter(40_000))):
-        assert hall.code(ALICE, propose(ALICE, stored(*calls))) == v.COOLDOWN
+        assert hall.code(ALICE, propose(ALICE, stored(*calls))) == VotingError.COOLDOWN
     other_words: Value = (TREASURY, 1, NONE, ("roof", "the new roof", COOP, True))
-    assert hall.code(ALICE, propose(ALICE, stored(other_words))) == v.COOLDOWN
+    assert hall.code(ALICE, propose(ALICE, stored(other_words))) == VotingError.COOLDOWN
     assert hall.code(ALICE, propose(ALICE, stored(cashier(10)))) == Code.OK
 
 

@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.deadlines import HOLIDAYS_MAX
+from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Rejected
 from protocol.money import compute_day, days_from_date
 from protocol.vm.view import View
@@ -47,8 +48,8 @@ def test_a_calendar_names_so_many_holidays_and_not_one_more(size: int) -> None:
             hall.gov(rest((), *range(size)))
     else:
         hall.gov(rest((), *range(size)))
-    assert hall.gov_outcome(rest((6, 5))).code == v.POLICY
-    assert hall.gov_outcome(rest((), 9, 9)).code == v.POLICY
+    assert hall.gov_outcome(rest((6, 5))).code == VotingError.POLICY
+    assert hall.gov_outcome(rest((), 9, 9)).code == VotingError.POLICY
 
 
 @settings(max_examples=15, deadline=None)

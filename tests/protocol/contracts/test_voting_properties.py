@@ -5,6 +5,7 @@ from hypothesis import strategies as st
 
 from protocol.codec import Value
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.weights import find_weight, is_eligible
 from protocol.vm.view import View
 from tests.protocol.contracts.coop_world import SHARES
@@ -55,7 +56,7 @@ def hold(
     hall.run()
     number, taken = hall.propose(), 0
     for who, choice in cast:
-        if hall.code(who, vote(who, number, choice)) == v.STATE:
+        if hall.code(who, vote(who, number, choice)) == VotingError.STATE:
             break
         taken += 1
     hall.run(seconds=1_001)

@@ -9,8 +9,10 @@ from protocol.chain.validators import EngineKind
 from protocol.codec import Value
 from protocol.contracts.registry.authority import CANCELLED_BY
 from protocol.contracts.registry.contract import DECIDERS
-from protocol.contracts.registry.records import COUNCIL, FOR_MEMBERS, NOT_READY, WAY_BACK
+from protocol.contracts.registry.errors import RegistryError
+from protocol.contracts.registry.records import COUNCIL
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
 from protocol.params import EPOCH_DELAY_BLOCKS, RAFT_RETURN_SECONDS
 from protocol.vm.contract import GOV, Role
@@ -61,7 +63,7 @@ def test_a_move_waits_for_validators_who_are_not_ready() -> None:
     hall = make_hall((REGISTRY, 2))
     get_ready(hall, 3)
     number = decide(hall, MOVE)
-    assert hall.state_of(number) == v.PASSED and hall.field(number, 18) == NOT_READY
+    assert hall.state_of(number) == v.PASSED and hall.field(number, 18) == RegistryError.NOT_READY
     get_ready(hall, 4)
     hall.run(seconds=3_600)
     assert hall.state_of(number) == v.EXECUTED
@@ -88,7 +90,7 @@ def test_no_council_cancels_what_members_decided() -> None:
     far: Value = (REGISTRY, 2, NONE, (*MOVE[3][:2], hall.height + 500, 0))  # type: ignore[index]
     decide(hall, far, (REGISTRY, 7, NONE, (ASSETS, 2, HASH, "", 0)))
     for cancel in ((REGISTRY, 3, 0, ()), (REGISTRY, 8, 0, (ASSETS,))):
-        assert hall.code(BOB, cancel) == FOR_MEMBERS
+        assert hall.code(BOB, cancel) == RegistryError.FOR_MEMBERS
     decide(hall, (REGISTRY, 3, NONE, ()), (REGISTRY, 8, NONE, (ASSETS,)))
     assert hall.ask("registry", "pending") is None and hall.ask("registry", "upgrades") == ()
 
@@ -113,9 +115,9 @@ def test_members_close_a_door_of_the_council_for_good() -> None:
     move = (REGISTRY, 2, 0, MOVE[3])  # type: ignore[index]
     assert hall.code(BOB, (REGISTRY, 12, 0, (2,))) == Code.ROLE
     assert hall.state_of(decide(hall, (REGISTRY, 12, NONE, (2,)))) == v.EXECUTED
-    assert hall.code(BOB, move) == FOR_MEMBERS
+    assert hall.code(BOB, move) == RegistryError.FOR_MEMBERS
     hall.gov((AUTH, 4, NONE, (CAROL.address, COUNCIL)))
-    assert hall.code(CAROL, move) == FOR_MEMBERS, "nor another council"
+    assert hall.code(CAROL, move) == RegistryError.FOR_MEMBERS, "nor another council"
     assert hall.state_of(decide(hall, MOVE)) == v.EXECUTED
 
 
@@ -135,7 +137,7 @@ def test_the_way_back_to_raft_takes_a_bylaws_majority_in_every_co_op(
     weaker = {**BACK_TERMS, name: BACK_TERMS[name] - 1}
     methods = (BACK[0], method) if method != BACK[0] else (method,)
     outcome = hall.gov_outcome(set_policy(2, methods=methods, **weaker))
-    assert outcome.code == v.POLICY
+    assert outcome.code == VotingError.POLICY
     assert outcome.reason is not None and outcome.reason.rule == f"voting.{name}"
     assert hall.gov_outcome(set_policy(2, methods=methods, **BACK_TERMS)).code == Code.OK
 
@@ -144,7 +146,7 @@ def test_the_way_back_to_raft_takes_a_bylaws_majority_in_every_co_op(
 def test_who_may_cancel_may_decide(decides: int, cancels: int) -> None:
     hall = make_hall((REGISTRY, 4))
     alone = hall.gov_outcome(set_policy(2, methods=((REGISTRY, cancels),), **BACK_TERMS))
-    assert alone.code == v.POLICY
+    assert alone.code == VotingError.POLICY
     assert alone.reason is not None and alone.reason.rule == "voting.cancels"
     both = ((REGISTRY, decides), (REGISTRY, cancels))
     assert hall.gov_outcome(set_policy(2, methods=both, **BACK_TERMS)).code == Code.OK
@@ -156,9 +158,11 @@ def test_the_way_back_is_no_matter_of_the_council_once_members_may_vote_on_it() 
         hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
         get_ready(hall, 1)
         run_bft(hall)
-        assert hall.code(BOB, go_back()) == (Code.OK if young else FOR_MEMBERS)
+        assert hall.code(BOB, go_back()) == (Code.OK if young else RegistryError.FOR_MEMBERS)
         hall.gov(set_policy(methods=()))
-        assert hall.code(BOB, (REGISTRY, 11, 0, ())) == (Code.OK if young else FOR_MEMBERS), "for good"
+        assert hall.code(BOB, (REGISTRY, 11, 0, ())) == (Code.OK if young else RegistryError.FOR_MEMBERS), (
+            "for good"
+        )
 
 
 def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_better_of_it() -> None:
@@ -177,7 +181,10 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
     assert type(pending) is tuple and type(pending[2]) is int
     assert 0 <= int(hall.time) + RAFT_RETURN_SECONDS - pending[2] < 10
     for method in (3, 11):
-        assert hall.code(BOB, (REGISTRY, method, 0, ())) in (WAY_BACK, FOR_MEMBERS)
+        assert hall.code(BOB, (REGISTRY, method, 0, ())) in (
+            RegistryError.WAY_BACK,
+            RegistryError.FOR_MEMBERS,
+        )
     assert hall.state_of(decide(hall, (REGISTRY, 11, NONE, ()))) == v.EXECUTED
     assert hall.ask("registry", "pending") is None
     assert hall.state_of(decide(hall, go_back(actor=NONE))) == v.EXECUTED
@@ -202,7 +209,10 @@ def test_a_vote_reaches_what_a_board_key_reaches(call: Value) -> None:
     assert hall.state_of(decide(hall, call)) == v.EXECUTED
     other = make_hall((AUTH, 4))
     program = stored(call)
-    assert other.code(ALICE, (22, 2, 0, (ALICE.address, 1, "reach", bytes(32), program))) == v.NOT_ALLOWED
+    assert (
+        other.code(ALICE, (22, 2, 0, (ALICE.address, 1, "reach", bytes(32), program)))
+        == VotingError.NOT_ALLOWED
+    )
 
 
 # --- every door that a decision opens

@@ -10,6 +10,7 @@ from protocol.contracts.registry.authority import RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.contract import VERSION_2
+from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.rolls import FIRST_RUN_MEMBERS, RUN_MEMBERS
 from protocol.errors import Code
 from protocol.vm.tables import SCHEMA
@@ -145,9 +146,9 @@ def test_a_bylaw_may_ask_for_two_thirds_and_no_less() -> None:
     hall = Hall()
     terms = {**BACK_TERMS, "methods": ((REGISTRY, RETURN_METHODS[0]),)}
     enough, less = (set_policy(2, **{**terms, "approval_bp": bp}) for bp in (6_666, 6_665))
-    assert hall.gov_outcome(enough).code == v.POLICY
+    assert hall.gov_outcome(enough).code == VotingError.POLICY
     hall.take(VERSION_2)
-    assert [hall.gov_outcome(one).code for one in (enough, less)] == [Code.OK, v.POLICY]
+    assert [hall.gov_outcome(one).code for one in (enough, less)] == [Code.OK, VotingError.POLICY]
 
 
 def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:

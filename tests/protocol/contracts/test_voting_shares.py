@@ -8,6 +8,7 @@ from hypothesis import strategies as st
 
 from protocol.codec import Value
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
 from tests.protocol.contracts.coop_world import SHARES
 from tests.protocol.contracts.test_voting import (
@@ -70,12 +71,12 @@ def test_shares_vote_as_they_were_at_the_snapshot_and_up_to_the_cap() -> None:
     hall.do(CAROL, (SHARES, 3, 0, (CAROL.address, 1, 90)))
     hall.vote(number, (ALICE, YES), (BOB, NO), (CAROL, NO))
     assert hall.tally(number) == (40, 40, 0)
-    assert hall.code(DAN, vote(DAN, number, YES)) == v.NOT_ELIGIBLE
+    assert hall.code(DAN, vote(DAN, number, YES)) == VotingError.NOT_ELIGIBLE
 
 
 def test_holders_of_a_class_decide_on_that_class_and_on_no_other() -> None:
     hall = Holders()
-    assert hall.code(ALICE, hall.ask_for(share_class=2)) == v.NOT_ALLOWED
+    assert hall.code(ALICE, hall.ask_for(share_class=2)) == VotingError.NOT_ALLOWED
     number = hall.pass_matter()
     hall.run(seconds=101)
     assert hall.state_of(number) == v.EXECUTED
@@ -85,7 +86,12 @@ def test_holders_of_a_class_decide_on_that_class_and_on_no_other() -> None:
 
 @pytest.mark.parametrize(
     ("methods", "code"),
-    [((SET_TERMS,), 0), ((SET_TERMS, GIVE_ROLE), v.POLICY), (((SHARES, 1),), v.POLICY), ((), 0)],
+    [
+        ((SET_TERMS,), 0),
+        ((SET_TERMS, GIVE_ROLE), VotingError.POLICY),
+        (((SHARES, 1),), VotingError.POLICY),
+        ((), 0),
+    ],
 )
 def test_shares_decide_on_shares_only(methods: tuple[tuple[int, int], ...], code: int) -> None:
     policy = set_policy(MATTER, weight=v.BY_SHARES, share_class=1, methods=methods)
@@ -98,22 +104,22 @@ def test_no_vote_of_members_makes_itself_one_of_shares() -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.field(number, 18) == v.WEAKENS_ITSELF
+    assert hall.field(number, 18) == VotingError.WEAKENS_ITSELF
 
 
 def test_enough_members_stop_what_holders_decided_each_with_one_vote() -> None:
     hall = Holders(veto_bp=4_000)
     number = hall.pass_matter()
     assert hall.do(DAN, veto(DAN, number)) == (False,)
-    assert hall.code(DAN, veto(DAN, number)) == v.VOTED
+    assert hall.code(DAN, veto(DAN, number)) == VotingError.VOTED
     late = person("late")
     hall.join(late)
-    assert hall.code(late, veto(late, number)) == v.NOT_ELIGIBLE
+    assert hall.code(late, veto(late, number)) == VotingError.NOT_ELIGIBLE
     assert hall.ask("voting", "objections", number) == (1, 2)
     assert hall.do(EVE, veto(EVE, number)) == (True,)
     hall.run(seconds=101)
     assert hall.state_of(number) == v.VETOED
-    assert hall.code(BOB, hall.ask_for(who=BOB)) == v.COOLDOWN
+    assert hall.code(BOB, hall.ask_for(who=BOB)) == VotingError.COOLDOWN
 
 
 def test_too_few_objections_stop_nothing() -> None:
@@ -122,7 +128,7 @@ def test_too_few_objections_stop_nothing() -> None:
     assert hall.do(DAN, veto(DAN, number)) == hall.do(EVE, veto(EVE, number)) == (False,)
     hall.run(seconds=101)
     assert hall.state_of(number) == v.EXECUTED
-    assert hall.code(BOB, veto(BOB, number)) == v.STATE
+    assert hall.code(BOB, veto(BOB, number)) == VotingError.STATE
 
 
 def test_members_object_only_where_the_policy_says_so_and_after_the_vote() -> None:
@@ -131,7 +137,7 @@ def test_members_object_only_where_the_policy_says_so_and_after_the_vote() -> No
     assert hall.ask("voting", "objections", 1) == (0, 0)
     hall = Holders(veto_bp=1)
     (number,) = hall.do(ALICE, hall.ask_for())
-    assert type(number) is int and hall.code(DAN, veto(DAN, number)) == v.STATE
+    assert type(number) is int and hall.code(DAN, veto(DAN, number)) == VotingError.STATE
 
 
 @pytest.mark.parametrize(
@@ -143,11 +149,12 @@ def test_members_object_only_where_the_policy_says_so_and_after_the_vote() -> No
     ],
 )
 def test_what_can_be_stopped_names_one_body_and_waits(changes: dict[str, Any]) -> None:
-    assert Hall().gov_outcome(set_policy(**changes)).code == v.POLICY
+    assert Hall().gov_outcome(set_policy(**changes)).code == VotingError.POLICY
 
 
 @pytest.mark.parametrize(
-    ("asked", "code"), [(2_000, 0), (1_999, 0), (2_001, v.WEAKENS_ITSELF), (0, v.WEAKENS_ITSELF)]
+    ("asked", "code"),
+    [(2_000, 0), (1_999, 0), (2_001, VotingError.WEAKENS_ITSELF), (0, VotingError.WEAKENS_ITSELF)],
 )
 def test_no_vote_makes_itself_harder_to_stop(asked: int, code: int) -> None:
     hall = Hall(methods=((VOTING, 1),), veto_bp=2_000)

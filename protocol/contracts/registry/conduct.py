@@ -18,6 +18,7 @@ from protocol.chain.conviction import Conviction
 from protocol.chain.evidence import Evidence, EvidenceKind
 from protocol.chain.validators import OPERATOR_BYTES_MAX
 from protocol.codec import Value
+from protocol.contracts.registry.errors import RegistryError
 from protocol.errors import Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import ContractId, Hash32, Height, PublicKey
@@ -30,8 +31,6 @@ from protocol.vm.view import View
 
 ID: Final = ContractId(4)
 
-SUSPENDED: Final = 416
-NOT_SUSPENDED: Final = 417
 
 ConvictionRow: TypeAlias = tuple[int, str, PublicKey, int, int, int, Hash32, int]
 """(schema, operator, node key, height and view of the deed, height of the block that carries the evidence,
@@ -113,7 +112,7 @@ def check_not_suspended(view: View, operator: str, consensus_key: PublicKey, nod
         if row[7]:
             continue
         if operator == row[1] or node_key == row[2] or consensus_key == CONVICTIONS.parts(key)[0]:
-            fail(SUSPENDED, "registry.not_suspended", None, operator)
+            fail(RegistryError.SUSPENDED, "registry.not_suspended", None, operator)
 
 
 def lift(ctx: Context, operator: str) -> Value:
@@ -121,7 +120,7 @@ def lift(ctx: Context, operator: str) -> Value:
     view = ctx.view
     standing = [(key, row) for key, row in CONVICTIONS.scan(view) if row[1] == operator and not row[7]]
     if not standing:
-        fail(NOT_SUSPENDED, "registry.suspended", None, operator)
+        fail(RegistryError.NOT_SUSPENDED, "registry.suspended", None, operator)
     for key, row in standing:
         CONVICTIONS.put(view, key, (*row[:7], int(ctx.environment.height)))
     ctx.emit(LIFTED, operator)

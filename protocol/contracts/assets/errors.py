@@ -1,0 +1,64 @@
+"""Errors of assets, with their messages in English and Chinese."""
+
+from protocol.vm.errors import ContractError, Retry
+
+
+class AssetsError(ContractError):
+    """Why a call of assets fails."""
+
+    # fmt: off
+    SYMBOL_TAKEN = (1601, Retry.CHANGE,
+        ("Another asset has this symbol.", "Choose another symbol."),
+        ("这个代号已被其他币种使用。", "请换一个代号。"))
+    SYMBOL_FORM = (1602, Retry.CHANGE,
+        ("This is not a symbol.", "Use 1 to 12 characters of A-Z and 0-9."),
+        ("代号格式不正确。", "请用 1 到 12 个 A-Z 或 0-9 字符。"))
+    SUPPLY_CAP = (1603, Retry.CHANGE,
+        ("More would be issued than the asset's cap allows.", "Issue at most what is left below the cap."),
+        ("入账后总额会超过本社上限。", "请不要超过剩余额度。"))
+    REF_USED = (1604, Retry.NEVER,
+        ("The cashier has used this reference already: it is counted once.",
+         "If it is another payment, give it a reference of its own."),
+        ("这个单据号已经入账，不会重复记。", "如为另一笔款项，请使用新的单据号。"))
+    FLOAT_LIMIT = (1605, Retry.LATER,
+        ("The cashier would hold more cash than allowed.", "Bring cash to the custodian first, or use less."),
+        ("出纳持有的现金将超过限额。", "请先把现金送存银行，或减少金额。"))
+    DAILY_LIMIT = (1606, Retry.LATER,
+        ("The cashier would take more cash today than allowed.",
+         "Use less, or continue tomorrow or with another cashier."),
+        ("出纳今日收付将超过限额。", "请减少金额、明日继续或换一名出纳。"))
+    ASSET_PAUSED = (1607, Retry.LATER,
+        ("The asset is paused.", "Wait until the co-operative resumes it."),
+        ("这个币种已暂停。", "请等待合作社恢复。"))
+    SECOND_CASHIER = (1608, Retry.CHANGE,
+        ("A second cashier must confirm, not the one who began.",
+         "Let another cashier of this asset confirm."),
+        ("须由另一名出纳复核，经办人不能自己复核。", "请由这个币种的另一名出纳确认。"))
+    MINTING_PAUSED = (1609, Retry.LATER,
+        ("A custodian keeps too little of the asset, so nothing more is issued.",
+         "Wait for an attestation that covers what was issued."),
+        ("银行存款少于账面数，暂停现金入账。", "请等银行余额证明补足。"))
+    NO_CUSTODIAN = (1610, Retry.CHANGE,
+        ("This account is no custodian of the asset.", "Name a custodian of this asset."),
+        ("这个账户不是这个币种的存款银行。", "请指定这个币种的存款银行。"))
+    NO_ATTESTATION = (1611, Retry.CHANGE,
+        ("No such statement of the custodian waits for an auditor.",
+         "Compare the statement with the custodian's newest one."),
+        ("这份余额证明不在待审之列。", "请与存款银行的最新证明核对。"))
+    NOT_NEWER = (1612, Retry.CHANGE,
+        ("The statement is not newer than the last one, or is of the future.",
+         "Give a time after the last statement and not after now."),
+        ("证明的时间不晚于上一份，或在将来。", "时间须晚于上一份且不晚于现在。"))
+    NO_ESCROW = (1613, Retry.CHANGE,
+        ("There is no such escrow.", "Check its number; it may be settled already."),
+        ("没有这笔代管款。", "请检查编号；可能已结清。"))
+    NOT_PARTY = (1614, Retry.CHANGE,
+        ("This account has no say in it.", "Let payer, payee, arbiter or an auditor do it, whoever may."),
+        ("这件事不归这个账户办理。", "请由付款人、收款人、仲裁人或审计员中有权者操作。"))
+    NOT_FROZEN = (1615, Retry.NEVER,
+        ("No order has frozen this balance.", "Nothing: it is free."),
+        ("这笔余额没有被命令冻结。", "无需操作：余额可用。"))
+    TERMS = (1616, Retry.CHANGE,
+        ("The terms are outside of what is allowed.", "Stay within the limit that the rule names."),
+        ("条款超出允许范围。", "请在规则限值之内设定。"))
+    # fmt: on

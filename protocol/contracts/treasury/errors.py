@@ -1,0 +1,58 @@
+"""Errors of treasury, with their messages in English and Chinese."""
+
+from protocol.vm.errors import ContractError, Retry
+
+
+class TreasuryError(ContractError):
+    """Why a call of treasury fails."""
+
+    # fmt: off
+    UNKNOWN_FUND = (2001, Retry.CHANGE,
+        ("There is no such fund.", "List the funds, then name one of them."),
+        ("没有这项专项资金。", "请列出专项资金后再指定。"))
+    UNKNOWN_LINE = (2002, Retry.CHANGE,
+        ("There is no such budget line.", "List the lines of the fund, then name one of them."),
+        ("没有这个预算项目。", "请列出专项资金的预算项目后再指定。"))
+    UNKNOWN_PAYMENT = (2003, Retry.CHANGE,
+        ("There is no such payment.", "Check its number."),
+        ("没有这笔付款。", "请检查编号。"))
+    UNKNOWN_STREAM = (2004, Retry.CHANGE,
+        ("There is no such stream.", "Check its number."),
+        ("没有这项持续付款。", "请检查编号。"))
+    ALLOTMENT = (2005, Retry.CHANGE,
+        ("The lines would be allotted more than the fund has.",
+         "Fill the fund first, allot less, or let a vote allow a deficit."),
+        ("预算项目总额将超过专项资金所有。", "请先充实专项资金、减少额度，或由表决允许赤字。"))
+    BUDGET = (2006, Retry.CHANGE,
+        ("The budget line has not so much left.", "Ask for less, or let the board change the line."),
+        ("这个预算项目余额不足。", "请减少金额，或由理事会调整预算。"))
+    SECOND_PERSON = (2007, Retry.CHANGE,
+        ("Somebody else must approve: not who asks, who is paid, or who has approved.",
+         "Let another treasurer approve."),
+        ("须由他人批准：申请人、收款人和已批准者除外。", "请由另一位财务审批人批准。"))
+    STATE = (2008, Retry.CHANGE,
+        ("The payment or stream is not in the state that this takes.",
+         "Look at its state, then take a step that fits it."),
+        ("付款或持续付款的状态不允许这样办理。", "请查看状态后选择合适的步骤。"))
+    TOO_EARLY = (2009, Retry.LATER,
+        ("The time for this has not come.", "Wait until the time that the rule names."),
+        ("时间未到。", "请等到规则所定的时间。"))
+    NO_SURPLUS = (2010, Retry.CHANGE,
+        ("There is not so much surplus.", "Take less, or let a vote allow a deficit."),
+        ("盈余不足。", "请减少金额，或由表决允许赤字。"))
+    RESTRICTED = (2011, Retry.CHANGE,
+        ("A restricted fund pays its own lines only.", "Use another fund."),
+        ("限定用途的专项资金只能支付自己的预算项目。", "请使用其他专项资金。"))
+    LINE_YEAR = (2012, Retry.CHANGE,
+        ("The budget line is of another year.", "Use a line of this year, or one that carries over."),
+        ("这个预算项目属于其他年度。", "请使用本年度或可结转的预算项目。"))
+    YEAR_CLOSED = (2013, Retry.NEVER,
+        ("The year is closed already.", "Nothing: its result stands."),
+        ("这个年度已结账。", "无需操作：结果已定。"))
+    NOTHING = (2014, Retry.LATER,
+        ("There is nothing to pay.", "Wait until something has been earned."),
+        ("没有可支付的金额。", "请等待产生应付款项。"))
+    TERMS = (2015, Retry.CHANGE,
+        ("These terms contradict each other.", "Compare them with the limit that the rule names."),
+        ("条款自相矛盾。", "请对照规则所定的限值。"))
+    # fmt: on

@@ -61,17 +61,17 @@ class Choice:
         """Return the word of each number."""
         return {n: name.lower().replace("_", " ") for name, n in vars(cls).items() if name.isupper()}
 
-    @classmethod
-    def describe(cls) -> str:
-        """Return all of them as the reference lists them: `1 yes, 2 no`."""
-        return ", ".join([f"{number} {word}" for number, word in cls.words().items()])
-
 
 @dataclass(frozen=True, slots=True)
 class Named(Integer):
     """An integer some of whose values have names; the bounds alone say which values it holds."""
 
     choice: type[Choice]
+
+    @property
+    def words(self) -> dict[int, str]:
+        """Return the word of each named number within the bounds."""
+        return {number: word for number, word in self.choice.words().items() if self.holds(number)}
 
 
 @dataclass(frozen=True, slots=True)

@@ -168,7 +168,8 @@ def shape_of(annotation: Any) -> Shape:
     if choice is not None:
         assert isinstance(kind, Integer), "only numbers have names"
         kind = Named(kind.name, kind.low, kind.high, choice)
-        doc = f"{choice.describe()}; {doc}" if doc else choice.describe()
+        words = ", ".join([f"{number} {word}" for number, word in kind.words.items()])
+        doc = f"{words}; {doc}" if doc else words
     return Shape(kind, doc or shape.doc, shape.read, shape.write, _INLINE in notes)
 
 

@@ -9,7 +9,7 @@ The view holds rows, plain tuples `(schema version, field...)`; a table turns th
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, fields
 from itertools import islice
-from typing import Any, Final, Generic, TypeVar, cast
+from typing import Any, Final, Generic, TypeAlias, TypeVar, cast
 
 from protocol.codec import Value
 from protocol.errors import CallFailed, Reason
@@ -22,6 +22,9 @@ from protocol.vm.view import Row, View
 
 R = TypeVar("R")
 T = TypeVar("T")
+
+Key: TypeAlias = tuple[Any, ...]
+"""The parts of a key, each of the type that its layout says."""
 
 SCHEMA: Final = 1
 """Schema version of every record so far; a record of an older one is upgraded when it is read."""
@@ -105,7 +108,7 @@ class Table(Generic[R]):
         """Return the state key of a record, or the prefix of a scan when parts are left out."""
         return pack_key(self.prefix, self.key_fields, parts)
 
-    def parts(self, key: bytes) -> tuple[KeyPart, ...]:
+    def parts(self, key: bytes) -> Key:
         """Return the key fields of a state key."""
         return unpack_key(key, self.key_fields)
 
@@ -139,6 +142,16 @@ class Table(Generic[R]):
             self._reindex(view, key, self.peek(view, key), record)
         view.put(key, self.write(record))
 
+    def count_up(self, view: View, field: str) -> int:
+        """Add one to a field of a table of counters, which has no key and begins with zeros; returns it."""
+        view.charge(self.read_gas)
+        row: list[Any] = list(view.get(self.prefix) or (SCHEMA, *[0] * len(self.fields)))
+        at = 1 + [f.name for f in self.fields].index(field)
+        row[at] += 1
+        view.charge(self.write_gas)
+        view.put(self.prefix, tuple(row))
+        return int(row[at])
+
     def delete(self, view: View, key: bytes) -> None:
         """Delete a record, and its index rows; deleting what is not there does nothing."""
         view.charge(gas.DELETE)
@@ -155,7 +168,7 @@ class Table(Generic[R]):
 
     def scan_index(
         self, view: View, index: Index, *parts: KeyPart, after: tuple[KeyPart, ...] = ()
-    ) -> Iterator[tuple[KeyPart, ...]]:
+    ) -> Iterator[Key]:
         """Walk an index from its start, or within the parts: yields selected parts, then the record's key.
 
         Args:
@@ -171,7 +184,7 @@ class Table(Generic[R]):
 
     def page(
         self, view: View, index: Index, *parts: KeyPart, after: tuple[KeyPart, ...] = ()
-    ) -> tuple[tuple[tuple[KeyPart, ...], R], ...]:
+    ) -> tuple[tuple[Key, R], ...]:
         """List records that an index finds under the parts: their keys and rows, `QUERY_ITEMS_MAX` at most.
 
         Args:
@@ -192,7 +205,7 @@ class Table(Generic[R]):
 
     def page_keys(
         self, view: View, index: Index, *parts: KeyPart, after: tuple[KeyPart, ...] = ()
-    ) -> tuple[tuple[KeyPart, ...], ...]:
+    ) -> tuple[Key, ...]:
         """List the keys of the records that an index finds under the parts, `QUERY_ITEMS_MAX` at most.
 
         Args:
@@ -203,7 +216,7 @@ class Table(Generic[R]):
 
     def page_rows(
         self, view: View, *parts: KeyPart, after: tuple[KeyPart, ...] = ()
-    ) -> tuple[tuple[tuple[KeyPart, ...], R], ...]:
+    ) -> tuple[tuple[Key, R], ...]:
         """List records under the parts in the order of their keys: keys and rows, `QUERY_ITEMS_MAX` at most.
 
         Args:

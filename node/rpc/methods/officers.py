@@ -35,7 +35,7 @@ from protocol.contracts.members.records import (
     find_member,
     get_member,
 )
-from protocol.contracts.treasury.records import REQUESTED, TREASURER
+from protocol.contracts.treasury.records import TREASURER, PaymentState
 from protocol.contracts.treasury.spending import count_approvals_needed
 from protocol.money import compute_day
 from protocol.types import Address
@@ -326,7 +326,7 @@ def _list_applications(call: Call, view: View, officer: Address, asset: int) -> 
 def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:
     name, roles = call.name(officer), auth.list_roles(View(state), officer)
     tiers = read_query(call, state, "treasury.tiers", asset) or {"first": 0, "second": 0}
-    for one in read_query(call, state, "treasury.waiting", REQUESTED):
+    for one in read_query(call, state, "treasury.waiting", PaymentState.REQUESTED):
         line = read_query(call, state, "treasury.line", one["line"])
         needed = count_approvals_needed(int(one["amount"]), int(tiers["first"]), int(tiers["second"]))
         approves = TREASURER in roles or (needed == 1 and line["owner"] in roles)

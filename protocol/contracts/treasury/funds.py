@@ -3,39 +3,50 @@
 What leaves it is `spending.py`.
 """
 
-from typing import Final
+from typing import Annotated, Final, TypeAlias
 
-from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
 from protocol.contracts.ledger.books import compute_result, find_balance, list_balances
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.members.records import ROLE
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
+    BY_ANYBODY,
+    BY_BOARD,
     CLOSING_SUB,
-    FUND,
+    COUNTER,
     FUNDS,
     ID,
-    LINE,
     LINES,
     SURPLUS,
     TIERS,
-    YEAR,
     YEARS,
-    FundRow,
+    Carry,
+    ClosedYear,
+    Fund,
+    FundId,
+    Line,
+    LineId,
+    Name,
+    Purpose,
+    Restricted,
+    Tiers,
+    Year,
     check_deficit,
     get_fund,
     get_line,
-    next_number,
     reserve_key,
     surplus_key,
 )
 from protocol.money import check_amount, date_from_days
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, ASSET, BALANCE, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import GOV, Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import Inline, replace
+from protocol.vm.values import Amount, AssetId, Balance, Positive
 from protocol.vm.view import View
 
 CODE_APPROPRIATE: Final = 2002
@@ -45,162 +56,201 @@ CODE_CLOSE: Final = 2008
 CODE_LOSS: Final = 2014
 CODE_LOSS_BACK: Final = 2016
 
-FUND_CREATED: Final = EventType(ID, 1, "fund_created", (Field("fund", FUND),), "A fund exists from now on.")
-FUNDED: Final = EventType(
-    ID, 2, "funded", (Field("fund", FUND), Field("amount", AMOUNT)), "A fund has so much more."
-)
-ALLOTTED: Final = EventType(
-    ID, 3, "allotted", (Field("line", LINE), Field("amount", AMOUNT)), "A budget line has this amount."
-)
-CLOSED: Final = EventType(
-    ID,
-    4,
-    "year_closed",
-    (Field("asset", ASSET), Field("year", YEAR), Field("result", BALANCE)),
-    "A year is closed with this result.",
-)
+Deficit: TypeAlias = Annotated[bool, "allow more than there is; only gov"]
 
 
-def create_fund(ctx: Context, name: str, purpose: str, asset: int, restricted: bool) -> Value:
+@event(ID, 1)
+class FundCreated(EventRecord):
+    """A fund exists from now on."""
+
+    fund: FundId
+
+
+@event(ID, 2)
+class Funded(EventRecord):
+    """A fund has so much more."""
+
+    fund: FundId
+    amount: Amount
+
+
+@event(ID, 3)
+class Allotted(EventRecord):
+    """A budget line has this amount."""
+
+    line: LineId
+    amount: Amount
+
+
+@event(ID, 4)
+class YearClosed(EventRecord):
+    """A year is closed with this result."""
+
+    asset: AssetId
+    year: Year
+    result: Balance
+
+
+@method(ID, 1, *BY_BOARD, gas=40)
+def create_fund(ctx: Context, name: Name, purpose: Purpose, asset: AssetId, restricted: Restricted) -> FundId:
     """Create an empty fund; returns its number."""
-    number = next_number(ctx.view, 0)
-    FUNDS.put(ctx.view, FUNDS.key(number), (SCHEMA, name, purpose, asset, restricted, 0))
+    number = COUNTER.count_up(ctx.view, "funds")
+    FUNDS.put(ctx.view, FUNDS.key(number), Fund(name, purpose, asset, restricted))
     open_account(ctx.view, reserve_key(number, asset))
     open_account(ctx.view, surplus_key(asset))
-    ctx.emit(FUND_CREATED, number)
+    ctx.emit(FundCreated(number))
     return number
 
 
-def appropriate(ctx: Context, number: int, amount: int, deficit: bool) -> Value:
+@method(ID, 2, *BY_BOARD, gas=60)
+def appropriate(ctx: Context, fund: FundId, amount: Positive, deficit: Deficit) -> Amount:
     """Move surplus to a fund; returns the amount."""
     view = ctx.view
-    fund = get_fund(view, number)
+    row = get_fund(view, fund)
     check_deficit(ctx, deficit)
-    balances = list_balances(view, fund[3])
+    balances = list_balances(view, row.asset)
     surplus = find_balance(balances, SURPLUS) + compute_result(balances)
     if amount > surplus and not deficit:
         fail(TreasuryError.NO_SURPLUS, "treasury.surplus", max(0, surplus), amount)
-    leg(ctx, surplus_key(fund[3]), reserve_key(number, fund[3]), amount, CODE_APPROPRIATE)
-    ctx.emit(FUNDED, number, amount)
+    leg(ctx, surplus_key(row.asset), reserve_key(fund, row.asset), amount, CODE_APPROPRIATE)
+    ctx.emit(Funded(fund, amount))
     return amount
 
 
-def contribute(ctx: Context, account: Address, number: int, amount: int) -> Value:
-    """Give to a fund; returns the amount."""
-    fund = get_fund(ctx.view, number)
-    source = account_key(account, MEMBER_FREE, fund[3])
-    leg(ctx, source, reserve_key(number, fund[3]), amount, CODE_GIFT)
-    ctx.emit(FUNDED, number, amount)
+@method(ID, 3, Owner("from"), gas=40)
+def contribute(ctx: Context, from_: Address, fund: FundId, amount: Positive) -> Amount:
+    """Give to a fund from the free balance; returns the amount."""
+    row = get_fund(ctx.view, fund)
+    source = account_key(from_, MEMBER_FREE, row.asset)
+    leg(ctx, source, reserve_key(fund, row.asset), amount, CODE_GIFT)
+    ctx.emit(Funded(fund, amount))
     return amount
 
 
-def transfer(ctx: Context, source: int, target: int, amount: int) -> Value:
+@method(ID, 4, *BY_BOARD, gas=40)
+def transfer(ctx: Context, source: FundId, target: FundId, amount: Positive) -> Amount:
     """Move from an unrestricted fund what its lines do not need; returns the amount."""
     view = ctx.view
     giver, taker = get_fund(view, source), get_fund(view, target)
-    if giver[4]:
+    if giver.restricted:
         fail(TreasuryError.RESTRICTED, "treasury.restricted", None, source)
-    leg(ctx, reserve_key(source, giver[3]), reserve_key(target, taker[3]), amount, CODE_TRANSFER)
+    leg(ctx, reserve_key(source, giver.asset), reserve_key(target, taker.asset), amount, CODE_TRANSFER)
     _check_allotted(view, source, giver, False)
-    ctx.emit(FUNDED, target, amount)
+    ctx.emit(Funded(target, amount))
     return amount
 
 
 def bear_loss(ctx: Context, number: int, amount: int) -> int:
     """Let a fund bear a loss that is booked as cost, with what its lines leave it; returns how much it bore.
 
-    A door for lending: the reserve is freed for the surplus that the loss has lowered, as a payment frees it.
+    Called by lending: the reserve is freed for the surplus that the loss has lowered, as a payment frees it.
     """
     fund = get_fund(ctx.view, number)
-    part = min(amount, max(fund_balance(ctx.view, number, fund) - fund[5], 0))
+    part = min(amount, max(fund_balance(ctx.view, number, fund) - fund.allotted, 0))
     if part:
-        leg(ctx.enter(ID), reserve_key(number, fund[3]), surplus_key(fund[3]), part, CODE_LOSS)
+        leg(ctx.enter(ID), reserve_key(number, fund.asset), surplus_key(fund.asset), part, CODE_LOSS)
     return part
 
 
 def restore_loss(ctx: Context, number: int, amount: int) -> None:
     """Give a fund back what of a loss that it bore has come in as income; at most what it bore.
 
-    A door for lending: `bear_loss` the other way.
+    Called by lending: `bear_loss` the other way.
     """
     fund = get_fund(ctx.view, number)
-    leg(ctx.enter(ID), surplus_key(fund[3]), reserve_key(number, fund[3]), amount, CODE_LOSS_BACK)
-    ctx.emit(FUNDED, number, amount)
+    leg(ctx.enter(ID), surplus_key(fund.asset), reserve_key(number, fund.asset), amount, CODE_LOSS_BACK)
+    ctx.emit(Funded(number, amount))
 
 
+@method(ID, 5, *BY_BOARD, gas=40)
 def allot(
-    ctx: Context, number: int, name: str, amount: int, year: int, carry: bool, owner: str, deficit: bool
-) -> Value:
+    ctx: Context,
+    fund: FundId,
+    name: Name,
+    amount: Positive,
+    year: Year,
+    carry: Carry,
+    owner: Annotated[str, ROLE],
+    deficit: Deficit,
+) -> LineId:
     """Make a budget line; returns its number."""
     view = ctx.view
     check_deficit(ctx, deficit)
-    fund = get_fund(view, number)
-    line = next_number(view, 1)
-    LINES.put(view, LINES.key(line), (SCHEMA, number, name, amount, 0, 0, year, carry, owner))
-    _allot(view, number, fund, amount, deficit)
-    ctx.emit(ALLOTTED, line, amount)
+    row = get_fund(view, fund)
+    line = COUNTER.count_up(view, "lines")
+    LINES.put(
+        view,
+        LINES.key(line),
+        Line(fund, name, amount, spent=0, committed=0, year=year, carry=carry, owner=owner),
+    )
+    _allot(view, fund, row, amount, deficit)
+    ctx.emit(Allotted(line, amount))
     return line
 
 
-def change_line(ctx: Context, line: int, amount: int, deficit: bool) -> Value:
-    """Change the amount of a line, never below what is spent or committed; returns it."""
+@method(ID, 6, *BY_BOARD, gas=40)
+def change_line(ctx: Context, line: LineId, amount: Amount, deficit: Deficit) -> Amount:
+    """Change the amount of a budget line; returns it."""
     view = ctx.view
     check_deficit(ctx, deficit)
     row = get_line(view, line)
-    if amount < row[4] + row[5]:
-        fail(TreasuryError.BUDGET, "treasury.line_used", row[4] + row[5], amount)
-    LINES.put(view, LINES.key(line), (*row[:3], amount, *row[4:]))
-    _allot(view, row[1], get_fund(view, row[1]), amount - row[3], deficit)
-    ctx.emit(ALLOTTED, line, amount)
+    if amount < row.spent + row.committed:
+        fail(TreasuryError.BUDGET, "treasury.line_used", row.spent + row.committed, amount)
+    LINES.put(view, LINES.key(line), replace(row, amount=amount))
+    _allot(view, row.fund, get_fund(view, row.fund), amount - row.amount, deficit)
+    ctx.emit(Allotted(line, amount))
     return amount
 
 
-def lapse(ctx: Context, line: int) -> Value:
-    """Give a fund back what a line of a past year, which does not carry over, has left; returns how much."""
+@method(ID, 17, *BY_ANYBODY, gas=40)
+def lapse(ctx: Context, line: LineId) -> Amount:
+    """Give back what a line of a past year has left, unless it carries over; returns it. For anybody."""
     view = ctx.view
     row = get_line(view, line)
     this_year = date_from_days(ctx.environment.day)[0]
-    if row[7] or row[6] >= this_year:
-        fail(TreasuryError.TOO_EARLY, "treasury.line_year", None if row[7] else row[6] + 1, this_year)
-    left = row[3] - row[4] - row[5]
+    if row.carry or row.year >= this_year:
+        fail(TreasuryError.TOO_EARLY, "treasury.line_year", None if row.carry else row.year + 1, this_year)
+    left = row.left
     if not left:
         fail(TreasuryError.NOTHING, "treasury.lapse", 0, 0)
-    LINES.put(view, LINES.key(line), (*row[:3], row[3] - left, *row[4:]))
-    _allot(view, row[1], get_fund(view, row[1]), -left, False)
-    ctx.emit(ALLOTTED, line, row[3] - left)
+    LINES.put(view, LINES.key(line), replace(row, amount=row.amount - left))
+    _allot(view, row.fund, get_fund(view, row.fund), -left, False)
+    ctx.emit(Allotted(line, row.amount - left))
     return left
 
 
-def _allot(view: View, number: int, fund: FundRow, more: int, deficit: bool) -> None:
-    new = (*fund[:5], check_amount(fund[5] + more))
+def _allot(view: View, number: int, fund: Fund, more: int, deficit: bool) -> None:
+    new = replace(fund, allotted=check_amount(fund.allotted + more))
     FUNDS.put(view, FUNDS.key(number), new)
     if more > 0:
         _check_allotted(view, number, new, deficit)
 
 
-def _check_allotted(view: View, number: int, fund: FundRow, deficit: bool) -> None:
+def _check_allotted(view: View, number: int, fund: Fund, deficit: bool) -> None:
     balance = fund_balance(view, number, fund)
-    if fund[5] > balance and not deficit:
-        fail(TreasuryError.ALLOTMENT, "treasury.allotted", balance, fund[5])
+    if fund.allotted > balance and not deficit:
+        fail(TreasuryError.ALLOTMENT, "treasury.allotted", balance, fund.allotted)
 
 
-def fund_balance(view: View, number: int, fund: FundRow) -> int:
+def fund_balance(view: View, number: int, fund: Fund) -> int:
     """Return what a fund has."""
     row = get_account(view, reserve_key(number, fund[3]))
     assert row is not None, "create_fund has opened it"
     return row[5] - row[3]
 
 
-def set_tiers(ctx: Context, asset: int, first: int, second: int, delay_seconds: int) -> Value:
-    """Set who must approve how much."""
-    if first > second:
-        fail(TreasuryError.TERMS, "treasury.tiers", second, first)
-    TIERS.put(ctx.view, TIERS.key(asset), (SCHEMA, first, second, delay_seconds))
+@method(ID, 7, GOV, gas=20)
+def set_tiers(ctx: Context, asset: AssetId, tiers: Inline[Tiers]) -> bool:
+    """Set who approves how much."""
+    if tiers.first > tiers.second:
+        fail(TreasuryError.TERMS, "treasury.tiers", tiers.second, tiers.first)
+    TIERS.put(ctx.view, TIERS.key(asset), tiers)
     return True
 
 
-def close_year(ctx: Context, asset: int, year: int) -> Value:
-    """Take every class of income and cost to zero against the surplus; returns the result.
+@method(ID, 15, *BY_BOARD, gas=400)
+def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
+    """Close income and cost into the surplus; returns the result.
 
     Rules: 1. the year is over. 2. each year once. 3. one leg for each class, against a closing account of the
         class, because its accounts belong to many.
@@ -225,6 +275,6 @@ def close_year(ctx: Context, asset: int, year: int) -> Value:
         leg(ctx, debit, credit, check_amount(abs(balance)), CODE_CLOSE)
     result = compute_result(balances)
     check_amount(abs(result))
-    YEARS.put(view, key, (SCHEMA, result))
-    ctx.emit(CLOSED, asset, year, result)
+    YEARS.put(view, key, ClosedYear(result))
+    ctx.emit(YearClosed(asset, year, result))
     return result

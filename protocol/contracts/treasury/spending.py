@@ -3,9 +3,8 @@
 Funds and lines are `funds.py`.
 """
 
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts import auth, sched
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
@@ -14,30 +13,30 @@ from protocol.contracts.members.roles import is_active
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
-    APPROVED,
+    BY_ANYBODY,
+    BY_BOARD,
     COST,
-    DELAY_SECONDS_DEFAULT,
+    COUNTER,
     FUNDS,
     ID,
-    LINE,
     LINES,
-    PAID,
-    PAYMENT,
-    PAYMENT_STATE,
     PAYMENTS,
-    REJECTED,
-    REQUESTED,
-    STREAM,
     STREAMS,
     TIERS,
     TREASURER,
-    LineRow,
-    PaymentRow,
-    StreamRow,
+    Line,
+    LineId,
+    Payment,
+    PaymentId,
+    PaymentState,
+    RatePart,
+    State,
+    Stream,
+    StreamId,
+    Tiers,
     get_fund,
     get_line,
     holds_any,
-    next_number,
     reserve_key,
     surplus_key,
 )
@@ -45,48 +44,64 @@ from protocol.errors import Code
 from protocol.money import check_amount, date_from_days
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV, EventType
-from protocol.vm.kinds import ADDRESS, AMOUNT, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import GOV, Signed, System
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, Hash, Positive, Time
 from protocol.vm.view import View
 
 CODE_PAY: Final = 2010
 CODE_FREE: Final = 2012
 
-PAY_DUE_METHOD: Final = 16
 PAY_DUE_GAS: Final = 100_000
 
-ASKED: Final = EventType(
-    ID,
-    5,
-    "requested",
-    (Field("payment", PAYMENT), Field("line", LINE), Field("payee", ADDRESS), Field("amount", AMOUNT)),
-    "Somebody asks for a payment.",
-)
-DECIDED: Final = EventType(
-    ID, 6, "decided", (Field("payment", PAYMENT), PAYMENT_STATE), "A payment is in another state."
-)
-STREAMED: Final = EventType(
-    ID, 7, "streamed", (Field("stream", STREAM), Field("paid", AMOUNT)), "A stream has paid so much more."
-)
+
+@event(ID, 5)
+class Requested(EventRecord):
+    """Somebody asks for a payment."""
+
+    payment: PaymentId
+    line: LineId
+    payee: Address
+    amount: Amount
+
+
+@event(ID, 6)
+class Decided(EventRecord):
+    """A payment is in another state."""
+
+    payment: PaymentId
+    state: State
+
+
+@event(ID, 7)
+class Streamed(EventRecord):
+    """A stream has paid so much more."""
+
+    stream: StreamId
+    paid: Amount
 
 
 # --- payments
 
 
-def request(ctx: Context, line: int, payee: Address, amount: int, document: bytes) -> Value:
+@method(ID, 8, Signed(), gas=40)
+def request(
+    ctx: Context, line: LineId, payee: Address, amount: Positive, document: Annotated[Hash, "the invoice"]
+) -> PaymentId:
     """Ask for a payment; returns its number."""
     view, actor = ctx.view, ctx.actor
     row = get_line(view, line)
     assert actor is not None, "the capability asks for an actor"
-    may = holds_any(ctx, row[8]) if row[8] else is_active(view, actor)
+    may = holds_any(ctx, row.owner) if row.owner else is_active(view, actor)
     if not may and not holds_any(ctx, TREASURER, BOARD):
-        fail(Code.ROLE, "treasury.requester", row[8] or "member", actor)
+        fail(Code.ROLE, "treasury.requester", row.owner or "member", actor)
     _check_payee(view, payee)
     _check_line(ctx, row, amount)
-    number = next_number(view, 2)
-    PAYMENTS.put(view, PAYMENTS.key(number), (SCHEMA, line, payee, amount, document, actor, REQUESTED, (), 0))
-    ctx.emit(ASKED, number, line, payee, amount)
+    number = COUNTER.count_up(view, "payments")
+    PAYMENTS.put(view, PAYMENTS.key(number), Payment(line, payee, amount, document, requester=actor))
+    ctx.emit(Requested(number, line, payee, amount))
     return number
 
 
@@ -95,13 +110,12 @@ def _check_payee(view: View, payee: Address) -> None:
         fail(Code.NO_ACCOUNT, "treasury.payee", None, payee)
 
 
-def _check_line(ctx: Context, row: LineRow, amount: int) -> None:
+def _check_line(ctx: Context, row: Line, amount: int) -> None:
     year = date_from_days(ctx.environment.day)[0]
-    if year < row[6] or (year > row[6] and not row[7]):
-        fail(TreasuryError.LINE_YEAR, "treasury.line_year", row[6], year)
-    left = row[3] - row[4] - row[5]
-    if amount > left:
-        fail(TreasuryError.BUDGET, "treasury.budget", left, amount)
+    if year < row.year or (year > row.year and not row.carry):
+        fail(TreasuryError.LINE_YEAR, "treasury.line_year", row.year, year)
+    if amount > row.left:
+        fail(TreasuryError.BUDGET, "treasury.budget", row.left, amount)
 
 
 def count_approvals_needed(amount: int, first: int, second: int) -> int:
@@ -109,100 +123,108 @@ def count_approvals_needed(amount: int, first: int, second: int) -> int:
     return 1 if amount <= first else 2 if amount <= second else 3
 
 
-def approve(ctx: Context, number: int) -> Value:
-    """Approve a payment; the last approval pays it when it has no delay. Returns the state.
+@method(ID, 9, *BY_ANYBODY, gas=60)
+def approve(ctx: Context, payment: PaymentId) -> State:
+    """Approve a payment; the last approval pays it unless it has a delay. Returns the state.
 
     Rules: 1. neither who asked nor who is paid approves, and nobody twice. 2. one approval up to the first
         tier, by a treasurer or the line's owner; two treasurers up to the second; above it three and the
         delay. 3. gov's approval is enough, the delay stays.
     """
     view, actor = ctx.view, ctx.actor
-    row = _get_payment(view, number)
-    if row[6] != REQUESTED:
-        fail(TreasuryError.STATE, "treasury.approve", REQUESTED, row[6])
-    line = get_line(view, row[1])
-    asset = get_fund(view, line[1])[3]
-    _, first, second, delay = TIERS.get(view, TIERS.key(asset)) or (SCHEMA, 0, 0, DELAY_SECONDS_DEFAULT)
-    amount = row[3]
-    needed = count_approvals_needed(amount, first, second)
+    row = _get_payment(view, payment)
+    if row.state != PaymentState.REQUESTED:
+        fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, row.state)
+    line = get_line(view, row.line)
+    asset = get_fund(view, line.fund).asset
+    tiers = TIERS.get(view, TIERS.key(asset)) or Tiers()
+    amount = row.amount
+    needed = count_approvals_needed(amount, tiers.first, tiers.second)
     is_gov = ctx.environment.system == GOV.name
-    approvals = row[7]
+    approvals = row.approvals
     if not is_gov:
-        if not holds_any(ctx, TREASURER, line[8] if needed == 1 else ""):
+        if not holds_any(ctx, TREASURER, line.owner if needed == 1 else ""):
             fail(Code.ROLE, "treasury.approver", TREASURER, actor)
         assert actor is not None, "who holds a role is somebody"
-        if actor in (row[5], row[2]) or actor in approvals:
+        if actor in (row.requester, row.payee) or actor in approvals:
             fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
         approvals = (*approvals, actor)
     if not is_gov and len(approvals) < needed:
-        PAYMENTS.put(view, PAYMENTS.key(number), (*row[:7], approvals, 0))
-        return REQUESTED
+        PAYMENTS.put(view, PAYMENTS.key(payment), replace(row, approvals=approvals))
+        return PaymentState.REQUESTED
     _check_line(ctx, line, amount)
-    LINES.put(view, LINES.key(row[1]), (*line[:5], line[5] + amount, *line[6:]))
-    due = int(ctx.environment.time) + (delay if amount > second else 0)
-    PAYMENTS.put(view, PAYMENTS.key(number), (*row[:6], APPROVED, approvals, due))
-    ctx.emit(DECIDED, number, APPROVED)
+    LINES.put(view, LINES.key(row.line), replace(line, committed=line.committed + amount))
+    due = int(ctx.environment.time) + (tiers.delay_seconds if amount > tiers.second else 0)
+    PAYMENTS.put(
+        view, PAYMENTS.key(payment), replace(row, state=PaymentState.APPROVED, approvals=approvals, due=due)
+    )
+    ctx.emit(Decided(payment, PaymentState.APPROVED))
     if due <= ctx.environment.time:
-        return pay(ctx, number)
-    program = ((), ((ID, PAY_DUE_METHOD, 0, (number,)),))
+        return pay(ctx, payment)
+    program = ((), (pay_due.instruction(payment),))
     sched.schedule(ctx, program, (), due, gas=PAY_DUE_GAS)
-    return APPROVED
+    return PaymentState.APPROVED
 
 
-def reject(ctx: Context, number: int) -> Value:
-    """Refuse a payment before it is paid, or take one's own request back; returns the state."""
+@method(ID, 10, *BY_ANYBODY, gas=40, pause_seconds_max=0)
+def reject(ctx: Context, payment: PaymentId) -> State:
+    """Refuse a payment, or take one's own request back; returns the state."""
     view = ctx.view
-    row = _get_payment(view, number)
-    if row[6] not in (REQUESTED, APPROVED):
-        fail(TreasuryError.STATE, "treasury.reject", APPROVED, row[6])
-    is_own = ctx.actor == row[5] and not ctx.grant
+    row = _get_payment(view, payment)
+    if not row.is_open:
+        fail(TreasuryError.STATE, "treasury.reject", PaymentState.APPROVED, row.state)
+    is_own = ctx.actor == row.requester and not ctx.grant
     if not is_own and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.reject", TREASURER, ctx.actor)
-    if row[6] == APPROVED:
-        line = get_line(view, row[1])
-        LINES.put(view, LINES.key(row[1]), (*line[:5], line[5] - row[3], *line[6:]))
-    PAYMENTS.put(view, PAYMENTS.key(number), (*row[:6], REJECTED, *row[7:]))
-    ctx.emit(DECIDED, number, REJECTED)
-    return REJECTED
+    if row.state == PaymentState.APPROVED:
+        line = get_line(view, row.line)
+        LINES.put(view, LINES.key(row.line), replace(line, committed=line.committed - row.amount))
+    PAYMENTS.put(view, PAYMENTS.key(payment), replace(row, state=PaymentState.REJECTED))
+    ctx.emit(Decided(payment, PaymentState.REJECTED))
+    return PaymentState.REJECTED
 
 
-def pay(ctx: Context, number: int) -> Value:
+@method(ID, 11, *BY_ANYBODY, gas=40)
+def pay(ctx: Context, payment: PaymentId) -> State:
     """Pay an approved payment that is due; returns the state. For anybody."""
     view, now = ctx.view, int(ctx.environment.time)
-    row = _get_payment(view, number)
-    if row[6] != APPROVED:
-        fail(TreasuryError.STATE, "treasury.pay", APPROVED, row[6])
-    if now < row[8]:
-        fail(TreasuryError.TOO_EARLY, "treasury.due", row[8], now)
-    PAYMENTS.put(view, PAYMENTS.key(number), (*row[:6], PAID, *row[7:]))
-    _spend(ctx, row[1], row[2], row[3])
-    ctx.emit(DECIDED, number, PAID)
-    return PAID
+    row = _get_payment(view, payment)
+    if row.state != PaymentState.APPROVED:
+        fail(TreasuryError.STATE, "treasury.pay", PaymentState.APPROVED, row.state)
+    if now < row.due:
+        fail(TreasuryError.TOO_EARLY, "treasury.due", row.due, now)
+    PAYMENTS.put(view, PAYMENTS.key(payment), replace(row, state=PaymentState.PAID))
+    _spend(ctx, row.line, row.payee, row.amount)
+    ctx.emit(Decided(payment, PaymentState.PAID))
+    return PaymentState.PAID
 
 
-def pay_due(ctx: Context, number: int) -> Value:
-    """Pay what is due by itself, unless it was paid or rejected meanwhile; returns the state."""
-    state = _get_payment(ctx.view, number)[6]
-    return pay(ctx, number) if state == APPROVED else state
+@method(ID, 16, System("sched:treasury"), gas=40)
+def pay_due(ctx: Context, payment: PaymentId) -> State:
+    """Pay what is due, by the chain itself; returns the state."""
+    state = _get_payment(ctx.view, payment).state
+    return pay(ctx, payment) if state == PaymentState.APPROVED else state
 
 
 def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
     """Book a committed cost, and free the fund's reserve for it."""
     view = ctx.view
     line = get_line(view, number)
-    fund = get_fund(view, line[1])
-    asset = fund[3]
+    fund = get_fund(view, line.fund)
+    asset = fund.asset
     cost = account_key(ADDRESS_OF, COST, asset, number)
     claim = account_key(payee, MEMBER_FREE, asset)
     open_account(view, cost)
     open_account(view, claim)
-    leg(ctx, reserve_key(line[1], asset), surplus_key(asset), amount, CODE_FREE)
+    leg(ctx, reserve_key(line.fund, asset), surplus_key(asset), amount, CODE_FREE)
     leg(ctx, cost, claim, amount, CODE_PAY)
-    LINES.put(view, LINES.key(number), (*line[:4], line[4] + amount, line[5] - amount, *line[6:]))
-    FUNDS.put(view, FUNDS.key(line[1]), (*fund[:5], fund[5] - amount))
+    LINES.put(
+        view, LINES.key(number), replace(line, spent=line.spent + amount, committed=line.committed - amount)
+    )
+    FUNDS.put(view, FUNDS.key(line.fund), replace(fund, allotted=fund.allotted - amount))
 
 
-def _get_payment(view: View, number: int) -> PaymentRow:
+def _get_payment(view: View, number: int) -> Payment:
     return PAYMENTS.need(
         view, PAYMENTS.key(number), TreasuryError.UNKNOWN_PAYMENT, "treasury.payment", number
     )
@@ -211,67 +233,68 @@ def _get_payment(view: View, number: int) -> PaymentRow:
 # --- streams
 
 
+@method(ID, 12, *BY_BOARD, gas=40)
 def open_stream(
-    ctx: Context, line: int, payee: Address, numerator: int, denominator: int, start: int, until: int
-) -> Value:
-    """Promise a payment that grows with every second; all of it is committed. Returns its number."""
+    ctx: Context,
+    line: LineId,
+    payee: Address,
+    rate_numerator: RatePart,
+    rate_denominator: Annotated[RatePart, "seconds"],
+    from_time: Time,
+    until: Time,
+) -> StreamId:
+    """Promise a payment that grows with every second; returns its number."""
     view = ctx.view
-    if start >= until or start < ctx.environment.time:
-        fail(TreasuryError.TERMS, "treasury.stream_time", until, start)
+    if from_time >= until or from_time < ctx.environment.time:
+        fail(TreasuryError.TERMS, "treasury.stream_time", until, from_time)
     row = get_line(view, line)
     _check_payee(view, payee)
-    whole = check_amount((until - start) * numerator // denominator)
+    new = Stream(line, payee, rate_numerator, rate_denominator, from_time, until)
+    whole = check_amount(new.compute_due(until))
     _check_line(ctx, row, whole)
-    LINES.put(view, LINES.key(line), (*row[:5], row[5] + whole, *row[6:]))
-    number = next_number(view, 3)
-    new = (SCHEMA, line, payee, numerator, denominator, start, until, 0, True)
+    LINES.put(view, LINES.key(line), replace(row, committed=row.committed + whole))
+    number = COUNTER.count_up(view, "streams")
     STREAMS.put(view, STREAMS.key(number), new)
     return number
 
 
-def compute_due(row: StreamRow, time: int) -> int:
-    """Compute what a stream has earned at a time and not paid: floor(rate * elapsed) - paid."""
-    _, _, _, numerator, denominator, start, until, paid, is_open = row
-    if not is_open:
-        return 0
-    return max(0, min(time, until) - start) * numerator // denominator - paid
-
-
-def claim_stream(ctx: Context, number: int) -> Value:
-    """Pay what a stream has earned; returns the amount. For anybody: the money goes to the payee."""
-    row = _get_stream(ctx.view, number)
-    due = compute_due(row, int(ctx.environment.time))
+@method(ID, 13, *BY_ANYBODY, gas=40)
+def claim_stream(ctx: Context, stream: StreamId) -> Amount:
+    """Pay what a stream has earned; returns the amount. For anybody."""
+    row = _get_stream(ctx.view, stream)
+    due = row.compute_due(int(ctx.environment.time))
     if not due:
         fail(TreasuryError.NOTHING, "treasury.stream", 0, 0)
-    _pay_stream(ctx, number, row, due)
+    _pay_stream(ctx, stream, row, due)
     return due
 
 
-def stop_stream(ctx: Context, number: int) -> Value:
-    """End a stream: pays up to now and frees what it had promised; returns the amount paid."""
+@method(ID, 14, *BY_BOARD, gas=40, pause_seconds_max=0)
+def stop_stream(ctx: Context, stream: StreamId) -> Amount:
+    """End a stream and pay it up to now; returns the amount."""
     view = ctx.view
-    row = _get_stream(view, number)
-    if not row[8]:
-        fail(TreasuryError.STATE, "treasury.stream_open", None, number)
-    due = compute_due(row, int(ctx.environment.time))
+    row = _get_stream(view, stream)
+    if not row.is_open:
+        fail(TreasuryError.STATE, "treasury.stream_open", None, stream)
+    due = row.compute_due(int(ctx.environment.time))
     if due:
-        row = _pay_stream(ctx, number, row, due)
-    rest = (row[6] - row[5]) * row[3] // row[4] - row[7]
-    line = get_line(view, row[1])
-    LINES.put(view, LINES.key(row[1]), (*line[:5], line[5] - rest, *line[6:]))
-    STREAMS.put(view, STREAMS.key(number), (*row[:8], False))
+        row = _pay_stream(ctx, stream, row, due)
+    rest = row.compute_due(row.until)
+    line = get_line(view, row.line)
+    LINES.put(view, LINES.key(row.line), replace(line, committed=line.committed - rest))
+    STREAMS.put(view, STREAMS.key(stream), replace(row, is_open=False))
     return due
 
 
-def _pay_stream(ctx: Context, number: int, row: StreamRow, due: int) -> StreamRow:
-    new = (*row[:7], row[7] + due, row[8])
+def _pay_stream(ctx: Context, number: int, row: Stream, due: int) -> Stream:
+    new = replace(row, paid=row.paid + due)
     STREAMS.put(ctx.view, STREAMS.key(number), new)
-    _spend(ctx, row[1], row[2], due)
-    ctx.emit(STREAMED, number, due)
+    _spend(ctx, row.line, row.payee, due)
+    ctx.emit(Streamed(number, due))
     return new
 
 
-def _get_stream(view: View, number: int) -> StreamRow:
+def _get_stream(view: View, number: int) -> Stream:
     return STREAMS.need(
         view, STREAMS.key(number), TreasuryError.UNKNOWN_STREAM, "treasury.stream_number", number
     )

@@ -8,6 +8,7 @@ from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.treasury import records as t
 from protocol.contracts.treasury.errors import TreasuryError
+from protocol.contracts.treasury.records import PaymentState
 from protocol.errors import Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.view import View
@@ -130,29 +131,29 @@ def test_tiers(coop: Coop) -> None:
 
 def test_one_approval_up_to_the_first_tier(coop: Coop) -> None:
     assert coop.do(ALICE, request(100)) == (1,)
-    assert coop.ask("treasury", "waiting", t.REQUESTED) == (coop.ask("treasury", "payment", 1),)
-    assert coop.do(T1, call(9, 1)) == (t.PAID,)
+    assert coop.ask("treasury", "waiting", PaymentState.REQUESTED) == (coop.ask("treasury", "payment", 1),)
+    assert coop.do(T1, call(9, 1)) == (PaymentState.PAID,)
     assert coop.free(BOB) == 100 and line(coop) == (600, 100, 0) and fund(coop) == (500, 900)
     assert (total(coop, t.COST), total(coop, t.SURPLUS)) == (100, 100)
     assert coop.code(T2, call(9, 1)) == TreasuryError.STATE
     assert coop.code(T2, call(11, 1)) == TreasuryError.STATE
     assert coop.code(T2, call(10, 1)) == TreasuryError.STATE
-    assert coop.ask("treasury", "waiting", t.REQUESTED) == ()
+    assert coop.ask("treasury", "waiting", PaymentState.REQUESTED) == ()
     check_books(coop)
 
 
 def test_two_approvals_above_it(coop: Coop) -> None:
     coop.do(ALICE, request(101), request(300))
     for number in (1, 2):
-        assert coop.do(T1, call(9, number)) == (t.REQUESTED,)
+        assert coop.do(T1, call(9, number)) == (PaymentState.REQUESTED,)
         assert coop.code(T1, call(9, number)) == TreasuryError.SECOND_PERSON
-        assert coop.do(T2, call(9, number)) == (t.PAID,)
+        assert coop.do(T2, call(9, number)) == (PaymentState.PAID,)
     assert coop.free(BOB) == 401
 
 
 def test_three_and_a_delay_above_the_second(coop: Coop) -> None:
     coop.do(ALICE, request(301))
-    assert [coop.do(who, call(9, 1)) for who in (T1, T2, T3)] == [(1,), (1,), (t.APPROVED,)]
+    assert [coop.do(who, call(9, 1)) for who in (T1, T2, T3)] == [(1,), (1,), (PaymentState.APPROVED,)]
     assert line(coop) == (600, 0, 301)
     coop.run(seconds=2 * DAY - 2)
     assert coop.code(STRANGER_OPEN, call(11, 1)) == TreasuryError.TOO_EARLY
@@ -178,16 +179,16 @@ STRANGER_OPEN = CAROL
 
 def test_gov_approves_alone_but_waits(coop: Coop) -> None:
     coop.do(ALICE, request(300), request(300))
-    assert coop.gov(gov_call(9, 1)) == (t.PAID,)
+    assert coop.gov(gov_call(9, 1)) == (PaymentState.PAID,)
     coop.gov(gov_call(7, COOP, 0, 299, DAY))
-    assert coop.gov(gov_call(9, 2)) == (t.APPROVED,)
+    assert coop.gov(gov_call(9, 2)) == (PaymentState.APPROVED,)
 
 
 def test_without_tiers_everything_needs_three() -> None:
     coop = found()
     coop.state.apply({t.TIERS.key(COOP): None})
     coop.do(ALICE, request(1))
-    assert [coop.do(who, call(9, 1)) for who in (T1, T2, T3)] == [(1,), (1,), (t.APPROVED,)]
+    assert [coop.do(who, call(9, 1)) for who in (T1, T2, T3)] == [(1,), (1,), (PaymentState.APPROVED,)]
     row = t.PAYMENTS.get(View(coop.state), t.PAYMENTS.key(1))
     assert row is not None and len(row[7]) == t.APPROVALS_MAX
     coop.gov((AUTH, 4, NONE, (BOB.address, "treasurer")))
@@ -207,7 +208,7 @@ def test_the_owner_of_a_line(coop: Coop) -> None:
     coop.do(BOARD1, call(5, 1, "Wall", 400, YEAR, False, "mason", False))
     assert coop.code(ALICE, request(1, line=2)) == Code.ROLE
     coop.do(CAROL, request(100, payee=ALICE, line=2), request(101, payee=ALICE, line=2))
-    assert coop.do(BOB, call(9, 1)) == (t.PAID,)
+    assert coop.do(BOB, call(9, 1)) == (PaymentState.PAID,)
     assert coop.code(BOB, call(9, 2)) == Code.ROLE  # above the first tier only treasurers
 
 
@@ -228,14 +229,14 @@ def test_a_budget_is_committed_by_the_last_approval(coop: Coop) -> None:
     coop.do(T1, call(9, 2))
     assert coop.code(T2, call(9, 2)) == TreasuryError.BUDGET
     assert coop.code(STRANGER_OPEN, call(10, 1)) == Code.ROLE
-    assert coop.do(BOARD1, call(10, 1)) == (t.REJECTED,)
-    assert coop.do(T2, call(9, 2)) == (t.PAID,)
+    assert coop.do(BOARD1, call(10, 1)) == (PaymentState.REJECTED,)
+    assert coop.do(T2, call(9, 2)) == (PaymentState.PAID,)
     assert line(coop) == (600, 300, 0)
 
 
 def test_a_request_is_taken_back(coop: Coop) -> None:
     coop.do(ALICE, request(10))
-    assert coop.do(ALICE, call(10, 1)) == (t.REJECTED,)
+    assert coop.do(ALICE, call(10, 1)) == (PaymentState.REJECTED,)
     assert coop.code(T1, call(9, 1)) == TreasuryError.STATE
 
 
@@ -395,10 +396,10 @@ def check_treasury(coop: Coop) -> None:
     streams = [row for _, row in t.STREAMS.scan(view)]
     for number, (_, _, _, amount, spent, committed, _, _, _) in lines.items():
         assert spent + committed <= amount
-        paid = sum(p[3] for p in payments if p[1] == number and p[6] == t.PAID)
+        paid = sum(p[3] for p in payments if p[1] == number and p[6] == PaymentState.PAID)
         assert spent == paid + sum(s[7] for s in streams if s[1] == number)
         promised = sum((s[6] - s[5]) * s[3] // s[4] - s[7] for s in streams if s[1] == number and s[8])
-        waiting = sum(p[3] for p in payments if p[1] == number and p[6] == t.APPROVED)
+        waiting = sum(p[3] for p in payments if p[1] == number and p[6] == PaymentState.APPROVED)
         assert committed == promised + waiting
     for key, row in t.FUNDS.scan(view):
         number = t.FUNDS.parts(key)[0]

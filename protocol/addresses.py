@@ -4,7 +4,7 @@ Knows the text only. How 20 bytes come from a key policy is said where policies 
 address that parses need not belong to anybody.
 
 Source: BIP-173 for the alphabet and the rules of the text, BIP-350 for the checksum constant.
-Departs: no witness version; the data part is the bytes alone, in 5-bit groups.
+There is no witness version; the data part is the bytes alone, in 5-bit groups.
 """
 
 from typing import Final

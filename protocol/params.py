@@ -62,7 +62,7 @@ STATE_KEY_BYTES_MAX: Final = 64
 # --- vote: gas (docs/programs.md#limits, #gas, #fees)
 TX_GAS_MAX: Final = 2_000_000
 BLOCK_GAS_MAX: Final = 120_000_000
-"""Gas of one block. The tighter bounds are 250 ms of execution and 5,000 transactions."""
+"""Gas of one block. The tighter bounds are the builder's time budget and `BLOCK_TXS_MAX`."""
 QUOTA_GAS_PER_DAY: Final = 200_000
 QUOTA_DAYS: Final = 5
 GAS_PRICE_PARTS: Final = 1_000_000
@@ -80,7 +80,7 @@ EPOCH_AHEAD_BLOCKS_MAX: Final = 1_000_000
 EPOCH_AHEAD_SECONDS_MAX: Final = 90 * 86_400
 """A decided change seals within so many blocks, and waits for no time further ahead."""
 RAFT_RETURN_SECONDS: Final = 7 * 86_400
-"""From the decision to go back from BFT to Raft to its seal, so that everybody can object (1.6)."""
+"""From the decision to go back from BFT to Raft to its seal, so that everybody can object."""
 KEY_GRACE_SECONDS: Final = 7 * 86_400
 """How long after its last epoch a consensus key is kept; then it is destroyed (M10, M12)."""
 READY_BLOCKS_MAX: Final = 1_000

@@ -12,7 +12,7 @@ Rules:
     4. GossipSub's own death is counted, and it is started anew; it never ends the node.
     5. A neighbour's messages are read one by one, within its share of the time (`peer_scheduler.py`).
 
-Departs from libp2p's defaults, each measured: its spam guard silences a node at 10 messages a second, its
+Differs from libp2p's defaults, each measured: its spam guard silences a node at 10 messages a second, its
 adaptive mode turns a heartbeat of 1 s into 30 s, its ids repeat after a restart, its message cache and its
 equivocation map use those ids whatever ids we give, and its queues hold 32 messages.
 """

@@ -12,7 +12,7 @@ Rules:
     3. Both sides of a stream close independently (FIN); RST ends both at once.
 
 Source: hashicorp/yamux spec.md; libp2p specs, yamux/README.md.
-Departs: window beyond the initial 256 KiB is shared by all streams of a connection, first come first served.
+Window beyond the initial 256 KiB is shared by all streams of a connection, first come first served.
 So a connection's memory is bounded, and the few long-lived lanes get wide windows.
 """
 

@@ -48,7 +48,7 @@ class Settings:
             return
         changed = {f.name for f in fields(Config) if getattr(self.config, f.name) != getattr(found, f.name)}
         secrets = _read_secrets(found)
-        of_gateway = {name for name in changed if _is_of_gateway(name)} if self._renew_gateway else set()
+        of_gateway = {name for name in changed if is_of_gateway(name)} if self._renew_gateway else set()
         if self._renew_gateway and (of_gateway or changed & LOG or secrets != self._secrets):
             self._renew_gateway()
         taken = changed & TAKEN | of_gateway
@@ -80,7 +80,8 @@ def check_certificate(config: Config) -> None:
         ) from None
 
 
-def _is_of_gateway(name: str) -> bool:
+def is_of_gateway(name: str) -> bool:
+    """Return whether the gateway reads a setting."""
     return name.startswith(("gateway_", "metrics_", "page_", "chinese_")) and name != "gateway_with_node"
 
 

@@ -3,7 +3,7 @@
 A block commit holds block, certificate, receipts, state, journal, indexes, undo, head, and at a seal the next
 epoch record and the end of the old safety record: so crossing an epoch is atomic (M7), and no two parts ever
 disagree after a crash. It is on disk when `commit_blocks` returns. The safety record is a write of its own,
-on disk before any signature that it stands for leaves (W1).
+on disk before any signature that it stands for leaves (W1, W4).
 
 Threads: `commit_blocks` and `save_safety` wait for the disk, so the driver calls them in a worker thread, one
 at a time; everything else reads, takes microseconds and may run anywhere, also meanwhile. A view is used by

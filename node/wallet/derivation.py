@@ -4,7 +4,7 @@ Knows no words (`phrase.py`) and no files (`keyring.py`). The text forms xprv an
 are fingerprints, which exist only inside them: nothing here travels.
 
 Source: BIP-32; BIP-44 for the path; SLIP-44 for the coin type.
-Departs: a child outside the group raises instead of moving to the next index; its chance is 2^-127.
+A child outside the group raises instead of moving to the next index; its chance is 2^-127.
 """
 
 import hmac

@@ -5,7 +5,7 @@ keys, and the other way round. `address` is that of the key on Ethereum: geth pa
 It tells nothing new, since the chain shows the public key.
 
 Source: Ethereum wiki, Web3 Secret Storage Definition; RFC 7914 (scrypt); FIPS 197 (AES).
-Departs: only AES-128-CTR, a 32-byte derived key and a 32-byte secret are read, and the cost has an upper
+Only AES-128-CTR, a 32-byte derived key and a 32-byte secret are read, and the cost has an upper
 bound.
 
 The primitives are PyCryptodome's: OpenSSL lacks Keccak-256 in the versions in use, and refuses scrypt with

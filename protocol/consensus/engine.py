@@ -9,7 +9,7 @@ of a seal is the only trigger, and the new engine keeps nothing of the old one.
 It has no clock, chance, disk, network, keys or log. See `effects.py` for the contract with the driver, and
 `raft.py` and `bft.py` for the protocols.
 
-*Source*: docs/internals/consensus.md#m3, #m4, #m7, #m8, #m9, #w5, #interface.
+*Source*: docs/internals/consensus.md#m3, #m4, #m6, #m7, #m8, #m9, #w5, #interface.
 """
 
 from typing import Final, assert_never

@@ -26,7 +26,7 @@ BACKLOG_TXS: Final = 256
 BACKLOG_SECONDS: Final = 2.0
 
 
-class Patience:
+class AdaptiveTimeouts:
     """Learn how long blocks take, from when something waits for one to its commit."""
 
     __slots__ = ("_committed_at", "_profile_seconds", "_took_seconds", "_work_since")

@@ -34,7 +34,7 @@ CLAIMS_MAX: Final = 16
 """Restarts not accepted that are remembered, so that each is logged once."""
 
 
-class Crossing:
+class ChainRestart:
     """Fetch the record of an accepted restart from who shows it.
 
     Args:

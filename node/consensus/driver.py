@@ -18,13 +18,13 @@ from typing import Final, Protocol, assert_never
 import trio
 
 from node.clock import Clock
-from node.consensus.adaptive_timeouts import Patience
+from node.consensus.adaptive_timeouts import AdaptiveTimeouts
 from node.consensus.block_builder import Builder
 from node.consensus.compact_blocks import list_leaves
 from node.consensus.consensus_keys import Keychain
 from node.consensus.evidence_pool import EvidencePool
 from node.consensus.inbox import Inbox
-from node.consensus.peer_messages import Hearing
+from node.consensus.peer_messages import PeerMessages
 from node.consensus.signer import Signer
 from node.errors import OperationError
 from node.log import get_logger
@@ -123,6 +123,22 @@ class Network(Protocol):
         ...
 
 
+class Listener(Protocol):
+    """What the driver reports to the rest of the node."""
+
+    def on_committed(self, block: Block, certificate: Certificate) -> None:
+        """Handle a block that is durable and has become the head."""
+        ...
+
+    def on_behind(self, peer: PeerId, height: Height) -> None:
+        """Fetch the blocks up to a height from a validator."""
+        ...
+
+    def on_own_key(self, signer: Signer) -> bool:
+        """Take the key that is ours from the next height on; return whether it may not sign yet."""
+        ...
+
+
 @dataclass(frozen=True, slots=True)
 class _Timer:
     """A timer that runs.
@@ -143,14 +159,12 @@ class Driver:
 
     Args:
         machine: not yet started.
-        on_committed: called after a block is durable and is the head.
-        on_sync: called when blocks up to a height should be fetched from a validator.
-        on_own_key: called when another key is ours from the next height on; tells whether it is held.
     """
 
     def __init__(
         self,
         machine: Consensus,
+        *,
         executor: Executor,
         builder: Builder,
         intake: Intake,
@@ -160,9 +174,7 @@ class Driver:
         keys: Keychain,
         network: Network,
         clock: Clock,
-        on_committed: Callable[[Block, Certificate], None],
-        on_sync: Callable[[PeerId, Height], None],
-        on_own_key: Callable[[Signer], bool] = lambda signer: False,
+        listener: Listener,
     ) -> None:
         self._machine = machine
         self._executor = executor
@@ -174,19 +186,17 @@ class Driver:
         self._keys = keys
         self._network = network
         self._clock = clock
-        self._on_committed = on_committed
-        self._on_sync = on_sync
-        self._on_own_key = on_own_key
+        self._listener = listener
         self._genesis_hash: Hash32 = executor.rules.genesis_hash
         self._inbox = Inbox()
         self.fairness = Fairness(
             executor, mempool, network, lambda digest: keys.signer(executor.record.number).attest(digest)
         )
-        self.hearing = Hearing(
+        self.peer_messages = PeerMessages(
             machine, executor, intake, self.fairness, network, self._inbox, self.decode_block
         )
         self._timers: dict[TimerKind, _Timer] = {}
-        self._patience = Patience(machine.timeouts)
+        self._patience = AdaptiveTimeouts(machine.timeouts)
         self._lost: frozenset[bytes] = frozenset()
         self._waits: dict[tuple[Height, View], float] = {}
         self._serve_after: dict[int, float] = {}
@@ -251,7 +261,7 @@ class Driver:
     async def run(self) -> None:
         """Carry out inputs, one at a time, for ever."""
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(self.hearing.run)
+            nursery.start_soon(self.peer_messages.run)
             while True:
                 self._busy_since = math.inf
                 event = await self._next()
@@ -268,7 +278,7 @@ class Driver:
                     await self._perform(effect, nursery)
                 if self._machine.record.number != epoch:
                     self._keys.leave_before(self._machine.record.number)
-                    self.hearing.cross()
+                    self.peer_messages.cross()
                 self._note_leader()
 
     def _note_leader(self) -> None:
@@ -352,7 +362,7 @@ class Driver:
             case RequestSync(validator, target_height):
                 record = self._machine.record
                 if validator < len(record.validators):
-                    self._on_sync(PeerId(record.validators[validator].node_key), target_height)
+                    self._listener.on_behind(PeerId(record.validators[validator].node_key), target_height)
             case ReportEvidence(evidence):
                 self.evidence.report(evidence)
             case Alarm(reason):
@@ -380,7 +390,8 @@ class Driver:
         me = self._machine.own_index
         others = range(len(record.validators)) if receivers is None else receivers
         data: bytes | None = None
-        # What goes to one was lacking there, so it goes whole.
+        # A proposal to one validator answers a request, so it carries its transactions;
+        # a broadcast sends an outline.
         is_for_all = receivers is None
         outlined = self._outline(record, message) if is_for_all and isinstance(message, Proposal) else ()
         for index in others:
@@ -393,12 +404,12 @@ class Driver:
 
     def _outline(self, record: EpochRecord, proposal: Proposal) -> tuple[int, ...]:
         """Send a proposal that is said to all as an outline, and return who got it so."""
-        self.hearing.bodies.keep(proposal.block)
+        self.peer_messages.bodies.keep(proposal.block)
         found = tuple(
             index
             for index, validator in enumerate(record.validators)
             if index != self._machine.own_index
-            and not self.hearing.bodies.is_whole(PeerId(validator.node_key), proposal.block)
+            and not self.peer_messages.bodies.is_whole(PeerId(validator.node_key), proposal.block)
         )
         if found:
             data = encode_outline(proposal, list_leaves(proposal.block.transactions))
@@ -518,7 +529,7 @@ class Driver:
             self._head_since = trio.current_time()
         for block, proof in fresh:
             self._let_go(block)
-            self._on_committed(block, proof)
+            self._listener.on_committed(block, proof)
         self._mempool.prune(last.block.header.time_ms // 1_000)
         own = None if following is None else self._take_key(following)
         if len(fresh) == 1 and self._machine.is_validating:
@@ -548,13 +559,13 @@ class Driver:
             return None
         self._builder.sign_as(signer.public_key)
         self._log.info("key.taken", key=signer.public_key.hex(), epoch=following.number)
-        return OwnKey(signer.public_key, self._on_own_key(signer))
+        return OwnKey(signer.public_key, self._listener.on_own_key(signer))
 
     def _let_go(self, block: Block) -> None:
         """Forget what waited for a block that is final now."""
         self.blocks_committed += 1
         self.txs_committed += len(block.transactions)
-        self.hearing.gathering.forget(block.height)
+        self.peer_messages.gathering.forget(block.height)
         self._intake.forget(block.transactions)
         self._mempool.remove_committed([t.id for t in block.transactions])
         self._mempool.drop_overtaken(block.transactions)

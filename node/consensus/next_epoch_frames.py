@@ -28,7 +28,7 @@ HELD_BYTES_MAX: Final = 16 * 1024 * 1024
 Read: TypeAlias = Callable[[PeerId, bytes], None]
 
 
-class Held:
+class NextEpochFrames:
     """Hold frames in the order in which they came."""
 
     __slots__ = ("_frames", "_size_bytes")

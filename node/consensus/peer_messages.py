@@ -12,7 +12,7 @@ import trio
 
 from node.consensus.compact_blocks import Ask, Bodies, Deliver, Gathering
 from node.consensus.inbox import Inbox
-from node.consensus.next_epoch_frames import Held, Read
+from node.consensus.next_epoch_frames import NextEpochFrames, Read
 from node.log import get_logger
 from node.net.transport import Channel, PeerId
 from node.net.wire import decode_get_txs, decode_outline, decode_txs, encode_get_txs, encode_txs
@@ -40,7 +40,7 @@ GATHER_SECONDS: Final = 0.05
 """How often proposals that lack transactions are looked at."""
 
 
-class Hearing:
+class PeerMessages:
     """Take the frames of other validators.
 
     Args:
@@ -65,7 +65,7 @@ class Hearing:
         self._inbox = inbox
         self._decode_block = decode_block
         self._genesis_hash: Hash32 = executor.rules.genesis_hash
-        self._held = Held()
+        self._held = NextEpochFrames()
         self.gathering = Gathering(intake.find, intake.decode)
         self._gathering_begun = trio.Event()
         self.bodies = Bodies()

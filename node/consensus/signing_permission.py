@@ -45,7 +45,7 @@ BLOCKS_LOOKED_AT: Final = 64
 _VOTES: Final = (SignKind.PREVOTE, SignKind.PRECOMMIT, SignKind.ACK)
 
 
-class Vigil:
+class SigningPermission:
     """Hold one validator back until it may sign, and listen for its key.
 
     Args:

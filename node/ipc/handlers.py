@@ -11,7 +11,7 @@ from typing import Final
 import trio
 
 from node.clock import SystemClock
-from node.config import VERSION, Config
+from node.config import VERSION
 from node.ipc.messages import BlockState, Network, NodeState, Peers, PeerState, Proved, Status, Verdict
 from node.ipc.metric_samples import take_samples
 from node.log import LEVELS, set_level
@@ -37,10 +37,6 @@ class NodeHandlers:
 
     def __init__(self, parts: Parts) -> None:
         self._parts = parts
-
-    def take(self, config: Config) -> None:
-        """Go on with other settings."""
-        self._parts = replace(self._parts, config=config)
 
     async def submit(self, transactions: tuple[bytes, ...]) -> tuple[Verdict, ...]:
         """Take transactions into the mempool and pass them on."""

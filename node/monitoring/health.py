@@ -44,8 +44,8 @@ def find_warnings(parts: Parts) -> list[Warned]:
     """Return all that is wrong with a node now, the gravest first."""
     found = [*_find_quorum(parts), *_find_silence(parts), *_find_lag(parts), *_find_disk(parts)]
     found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
-    found += [Warned("restart_unknown", parts.crossing.warning)] if parts.crossing.warning else []
-    found += [Warned("not_prepared", text) for text in parts.foresight.warnings]
+    found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
+    found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
     found += [Warned("jobs_late", text) for text in parts.backlog.warnings]
     if damaged := len(parts.store.damaged):
         found.append(
@@ -73,7 +73,7 @@ def is_named_validator(parts: Parts) -> bool:
 
 def is_signing(parts: Parts) -> bool:
     """Return whether this node signs blocks now."""
-    is_held = bool(parts.vigil.why) or parts.driver.is_disk_low
+    is_held = bool(parts.permission.why) or parts.driver.is_disk_low
     return parts.driver.machine.own_index is not None and not is_held
 
 
@@ -126,8 +126,8 @@ def _find_silence(parts: Parts) -> list[Warned]:
     if parts.driver.machine.own_index is None:
         why = "its consensus key is not on this machine"
     else:
-        why = parts.vigil.why
-    kind = "below_signing_record" if parts.vigil.is_below_record else "not_signing"
+        why = parts.permission.why
+    kind = "below_signing_record" if parts.permission.is_below_record else "not_signing"
     return [Warned(kind, f"this validator does not sign: {why}")] if why else []
 
 

@@ -23,7 +23,7 @@ from protocol.params import KEY_GRACE_SECONDS
 from protocol.types import EpochNumber, Height, PublicKey, TimeMs
 
 
-class Retirement:
+class KeyExpiry:
     """Watch the keys of one node."""
 
     __slots__ = ("_executor", "_keys", "_last_epochs", "_log", "_scanned", "_store")

@@ -33,7 +33,7 @@ class _Upgrade:
     is_here: bool
 
 
-class Foresight:
+class UpcomingChanges:
     """Watch what is decided, for one node.
 
     Args:

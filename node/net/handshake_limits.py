@@ -30,7 +30,7 @@ def source_of(ip: str) -> str:
     return str(ipaddress.ip_network((address, 64), strict=False))
 
 
-class Doorstep:
+class HandshakeLimits:
     """Count who stands before the door."""
 
     __slots__ = ("_inside", "_spent", "_total")

@@ -13,7 +13,7 @@ from node.net.host import Host
 from node.net.transport import Channel, PeerId, Transport
 
 
-class Spread:
+class BatchBroadcast:
     """Send batches both ways and take in what gossip brings.
 
     Gossip runs only while somebody observes: `observe` says so, at the start and when an epoch changes.

@@ -151,7 +151,7 @@ class _Waiting:
                 return False
 
 
-class Joining:
+class SnapshotSync:
     """Fetch a snapshot when this node is empty and far behind; make and serve snapshots in any case.
 
     Args:

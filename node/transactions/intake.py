@@ -19,7 +19,7 @@ from node.net.transport import Channel, PeerId
 from node.net.wire import BATCH_FLUSH_BYTES, BATCH_TXS_MAX, encode_batch
 from node.transactions.backpressure import Backpressure
 from node.transactions.mempool import Mempool
-from node.transactions.signature_queue import Batches
+from node.transactions.signature_queue import SignatureQueue
 from protocol import crypto
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.errors import Code, Rejected
@@ -120,7 +120,7 @@ class Intake:
         self._by_leaf: dict[Hash32, SignedTransaction] = {}
         self._turn = trio.Lock()
         self._backpressure = Backpressure()
-        self.batches = Batches()
+        self.batches = SignatureQueue()
         self.signatures_checked = 0
         self.phase_seconds = {"decode": 0.0, "verify": 0.0, "admit": 0.0}
 

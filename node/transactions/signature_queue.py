@@ -31,7 +31,7 @@ REFUSED_BYTE_SECONDS: Final = 0.5e-6
 """What a byte of a transaction costs until it is refused: 100 of them can be a signature."""
 
 
-class Batches:
+class SignatureQueue:
     """Queue batches a sender, and take them out in turn. `None` sends what came by gossip."""
 
     __slots__ = ("_arrived", "_by_leaf", "_held_bytes", "_leaves", "_turns", "_unnamed")

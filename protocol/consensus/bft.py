@@ -45,10 +45,10 @@ from typing import Final, assert_never
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate, Vote, VoteKind
 from protocol.chain.validators import EpochRecord
-from protocol.consensus.bft_height import Heard
-from protocol.consensus.bft_requests import Exchange
+from protocol.consensus.bft_height import BftHeight
+from protocol.consensus.bft_requests import BftRequests
 from protocol.consensus.bft_rounds import is_near
-from protocol.consensus.bft_state import FIRST_VIEW, Promises
+from protocol.consensus.bft_state import FIRST_VIEW, BftState
 from protocol.consensus.effects import (
     Alarm,
     Broadcast,
@@ -60,7 +60,7 @@ from protocol.consensus.effects import (
     Send,
     ServeDecided,
 )
-from protocol.consensus.epoch_rules import Course
+from protocol.consensus.epoch_rules import EpochRules
 from protocol.consensus.equivocation import Witness
 from protocol.consensus.inputs import Verdict
 from protocol.consensus.messages import (
@@ -80,7 +80,7 @@ from protocol.consensus.messages import (
     signer_of,
 )
 from protocol.consensus.polka import Polka, list_votes
-from protocol.consensus.proposal_delays import Arrivals
+from protocol.consensus.proposal_delays import ProposalDelays
 from protocol.consensus.safety import BftSafety
 from protocol.consensus.timeouts import ROUND_MS_MAX, Timeouts, TimerKey, TimerKind, compute_round_ms
 from protocol.consensus.timers import Timers
@@ -104,7 +104,7 @@ class Bft:
 
     __slots__ = (
         "_arrivals",
-        "_course",
+        "_rules",
         "_exchange",
         "_heard",
         "_height",
@@ -115,7 +115,7 @@ class Bft:
         "_own",
         "_parent_id",
         "_phase",
-        "_promises",
+        "_state",
         "_record",
         "_timeouts",
         "_timers",
@@ -133,13 +133,13 @@ class Bft:
         parent_id: BlockId,
         timeouts: Timeouts,
     ) -> None:
-        self._course = Course(genesis_hash, record)
+        self._rules = EpochRules(genesis_hash, record)
         self._record = record
         self._own = own
         self._timeouts = timeouts
-        self._arrivals = Arrivals(len(record.validators))
+        self._arrivals = ProposalDelays(len(record.validators))
         self._witness = Witness(record)
-        self._exchange = Exchange(record.number, len(record.validators), own)
+        self._exchange = BftRequests(record.number, len(record.validators), own)
         self._timers = Timers(record.number)
         self._out: list[Effect] = []
         self._lost: list[int] = []
@@ -152,13 +152,13 @@ class Bft:
         self._is_awake = False
 
         # Changed only together with a PersistSafety before the next signature.
-        self._promises = Promises(self._record.number, height, self._own)
+        self._state = BftState(self._record.number, height, self._own)
 
         # This round. Its view is never below that of a promise.
         self._view = FIRST_VIEW
         self._phase = Phase.PROPOSE
         self._waited: set[TimerKind] = set()
-        self._heard = Heard(self._course, height, parent_id)
+        self._heard = BftHeight(self._rules, height, parent_id)
 
     # --- what the outside may look at
 
@@ -170,7 +170,7 @@ class Bft:
     @property
     def leader(self) -> int:
         """Return the proposer of the current round."""
-        return self._course.proposer_of(self._height, self._view)
+        return self._rules.proposer_of(self._height, self._view)
 
     @property
     def phase(self) -> Phase:
@@ -180,12 +180,12 @@ class Bft:
     @property
     def locked(self) -> tuple[View, BlockId] | None:
         """Return view and block of our lock."""
-        return self._promises.locked
+        return self._state.locked
 
     @property
     def valid(self) -> tuple[View, BlockId] | None:
         """Return view and block of the newest polka that we could propose again."""
-        valid = self._promises.valid
+        valid = self._state.valid
         return None if valid is None else (valid[0].view, valid[0].block_id)
 
     # --- inputs
@@ -199,7 +199,7 @@ class Bft:
         """
         if restored is None or restored.height != self._height:
             if restored is not None and restored.early and restored.height + 1 == self._height:
-                self._promises.proposed_view = FIRST_VIEW
+                self._state.proposed_view = FIRST_VIEW
             self._begin_view(FIRST_VIEW)
         else:
             self._restore(restored)
@@ -292,10 +292,10 @@ class Bft:
 
     def advance(self, height: Height, parent_id: BlockId) -> list[Effect]:
         """Go on to the next undecided height: the one below is final and stored. Locks end with theirs."""
-        is_proposed = self._promises.has_early and height == self._height + 1
+        is_proposed = self._state.has_early and height == self._height + 1
         self._begin_height(height, parent_id)
         if is_proposed:
-            self._promises.proposed_view = FIRST_VIEW
+            self._state.proposed_view = FIRST_VIEW
         self._begin_view(FIRST_VIEW)
         self._set_timer(TimerKind.STATUS, self._timeouts.status_idle_ms)
         return self._take()
@@ -309,7 +309,7 @@ class Bft:
     def _begin_view(self, view: View, phase: Phase = Phase.PROPOSE) -> None:
         self._view, self._phase = view, phase
         self._waited.clear()
-        valid = self._promises.valid
+        valid = self._state.valid
         self._heard.forget(view, None if valid is None else valid[0].block_id)
         if view > FIRST_VIEW or self._is_awake:
             self._wait_for_proposal()
@@ -350,12 +350,12 @@ class Bft:
 
     def _is_my_turn(self) -> bool:
         """Return whether we may still sign a proposal in this round (B6)."""
-        return self.leader == self._own and self._promises.may_propose(self._view) and not self._is_decided
+        return self.leader == self._own and self._state.may_propose(self._view) and not self._is_decided
 
     def _propose_or_build(self) -> None:
         if not self._is_my_turn():
             return
-        valid = self._promises.valid
+        valid = self._state.valid
         if valid is None:
             self._out.append(BuildBlock(self._height, self._view, self._parent_id))
         else:
@@ -364,15 +364,15 @@ class Bft:
     def _propose(self, block: Block, polka: Polka | None) -> None:
         self._heard.blocks.keep(self._view, block)
         is_in_time = self._phase is Phase.PROPOSE
-        self._out += self._promises.propose(self._view, block, polka, is_in_time=is_in_time)
+        self._out += self._state.propose(self._view, block, polka, is_in_time=is_in_time)
         if is_in_time:
             self._phase = Phase.PREVOTE
             self._is_awake = True
 
     def _propose_early(self, block: Block) -> None:
-        if self._promises.may_propose_early(self._course, block.header.parent_id):
-            assert self._course.is_next(block, Height(self._height + 1), block.header.parent_id)
-            self._out += self._promises.propose_early(block)
+        if self._state.may_propose_early(self._rules, block.header.parent_id):
+            assert self._rules.is_next(block, Height(self._height + 1), block.header.parent_id)
+            self._out += self._state.propose_early(block)
 
     # --- what others say
 
@@ -471,7 +471,7 @@ class Bft:
         proposal = self._heard.proposals.get(self._view)
         if self._phase is not Phase.PROPOSE or proposal is None:
             return False
-        is_allowed = self._promises.may_prevote(proposal.valid_view)
+        is_allowed = self._state.may_prevote(proposal.valid_view)
         verdict = self._judge(proposal.block) if is_allowed else Verdict.INVALID
         if verdict is None:
             return False
@@ -489,7 +489,7 @@ class Bft:
         has_moved = self._follow_newest()
         if self._phase is not Phase.PREVOTE:
             return has_moved
-        valid = self._promises.valid
+        valid = self._state.valid
         if valid is not None and valid[0].view == self._view:
             self._say_precommit(valid[0])
             return True
@@ -515,7 +515,7 @@ class Bft:
 
     def _follow_newest(self) -> bool:
         """Stand on the newest polka once its block is executed; propose it if it is still our turn."""
-        newest, valid = self._heard.newest, self._promises.valid
+        newest, valid = self._heard.newest, self._state.valid
         if newest is None or (valid is not None and valid[0].view >= newest.view):
             return False
         if newest.view >= self._view and self._phase is Phase.PROPOSE:
@@ -524,7 +524,7 @@ class Bft:
         block = self._heard.blocks.find(newest.block_id)
         if block is None or self._judge(block) in (None, Verdict.INVALID):
             return False
-        self._promises.valid = (newest, block)
+        self._state.valid = (newest, block)
         if newest.view < self._view:
             self._propose_or_build()
         return True
@@ -553,21 +553,21 @@ class Bft:
     # --- what we say
 
     def _say_prevote(self, block_id: BlockId | None, valid_view: View | None) -> None:
-        self._out += self._promises.say_prevote(self._view, block_id, valid_view)
+        self._out += self._state.say_prevote(self._view, block_id, valid_view)
         self._phase = Phase.PREVOTE
         self._is_awake = True
 
     def _say_precommit(self, polka: Polka | None) -> None:
         """Lock on the block of a polka, or not at all; who proposes first above it asks for a block on it."""
-        promises = self._promises
+        promises = self._state
         self._out += promises.say_precommit(self._view, polka)
         self._phase = Phase.PRECOMMIT
-        if polka is not None and promises.may_look_ahead(self._course):
+        if polka is not None and promises.may_look_ahead(self._rules):
             self._out.append(BuildBlock(Height(self._height + 1), FIRST_VIEW, polka.block_id))
 
     def _restore(self, record: BftSafety) -> None:
         """Stand where we last signed, and say the same again: it may not have left."""
-        promises = self._promises
+        promises = self._state
         promises.restore(record)
         if promises.valid is not None:
             polka, block = promises.valid
@@ -587,7 +587,7 @@ class Bft:
         self._set_timer(TimerKind.STATUS, timeouts.status_ms if self._is_awake else timeouts.status_idle_ms)
 
     def _make_status(self) -> BftStatus:
-        return self._exchange.make_status(self._height, self._view, self._phase, self._heard, self._promises)
+        return self._exchange.make_status(self._height, self._view, self._phase, self._heard, self._state)
 
     def _on_status(self, sender: int, status: BftStatus) -> None:
         if sender == self._own:

@@ -7,14 +7,14 @@ told by `bft_height.py`.
 *Source*: docs/internals/consensus.md#bft, #timers.
 """
 
-from protocol.consensus.bft_height import Heard
+from protocol.consensus.bft_height import BftHeight
 from protocol.consensus.bft_rounds import to_bitmap
-from protocol.consensus.bft_state import Promises
+from protocol.consensus.bft_state import BftState
 from protocol.consensus.messages import BftStatus, Phase, PolkaShown, VoteBundle
 from protocol.types import EpochNumber, Height, View
 
 
-class Exchange:
+class BftRequests:
     """Take turns in asking, and give each validator its share."""
 
     __slots__ = ("_asked", "_epoch", "_helped", "_n", "_own")
@@ -34,7 +34,7 @@ class Exchange:
         self._helped = 0
 
     def make_status(
-        self, height: Height, view: View, phase: Phase, heard: Heard, promises: Promises
+        self, height: Height, view: View, phase: Phase, heard: BftHeight, promises: BftState
     ) -> BftStatus:
         """Say where we are and what we have."""
         votes, valid = heard.rounds.get(view), promises.valid
@@ -51,7 +51,7 @@ class Exchange:
         )
 
     def list_help(
-        self, sender: int, status: BftStatus, view: View, heard: Heard
+        self, sender: int, status: BftStatus, view: View, heard: BftHeight
     ) -> list[PolkaShown | VoteBundle]:
         """List what to send a validator at our height, who is there in a round as it says."""
         is_asked = status.asked == self._own and not self._helped >> sender & 1

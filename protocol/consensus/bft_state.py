@@ -12,7 +12,7 @@ from typing import Final
 from protocol.chain.block import Block
 from protocol.chain.certificate import Vote, VoteKind
 from protocol.consensus.effects import Broadcast, Effect, PersistSafety
-from protocol.consensus.epoch_rules import Course
+from protocol.consensus.epoch_rules import EpochRules
 from protocol.consensus.messages import Phase, PolkaShown, Proposal
 from protocol.consensus.polka import Polka
 from protocol.consensus.safety import BftSafety, Said
@@ -21,7 +21,7 @@ from protocol.types import BlockId, EpochNumber, Height, View
 FIRST_VIEW: Final = View(0)
 
 
-class Promises:
+class BftState:
     """Note what we sign at a height.
 
     *Rules*: 1. one proposal, one prevote and one precommit a round, in rounds that ascend. 2. who
@@ -78,18 +78,18 @@ class Promises:
             return None
         return self.locked_view, self.locked_id
 
-    def may_look_ahead(self, course: Course) -> bool:
+    def may_look_ahead(self, rules: EpochRules) -> bool:
         """Return whether to build on what we precommitted: we propose first above it, and it is no seal."""
         valid = self.valid
-        return valid is not None and not valid[1].header.is_seal and self._is_ours_above(course)
+        return valid is not None and not valid[1].header.is_seal and self._is_ours_above(rules)
 
-    def may_propose_early(self, course: Course, parent_id: BlockId) -> bool:
+    def may_propose_early(self, rules: EpochRules, parent_id: BlockId) -> bool:
         """Return whether we may propose on a block at the height above: we have precommitted it."""
-        return parent_id == self.locked_id and self._is_ours_above(course)
+        return parent_id == self.locked_id and self._is_ours_above(rules)
 
-    def _is_ours_above(self, course: Course) -> bool:
+    def _is_ours_above(self, rules: EpochRules) -> bool:
         above = Height(self._height + 1)
-        return not self.has_early and course.proposer_of(above, FIRST_VIEW) == self._own
+        return not self.has_early and rules.proposer_of(above, FIRST_VIEW) == self._own
 
     def may_prevote(self, valid_view: View | None) -> bool:
         """Return whether our lock allows a block whose proposal stands on a polka of a view, or on none."""

@@ -23,7 +23,7 @@ def order_proposers(record: EpochRecord) -> tuple[int, ...]:
     return tuple(sorted(range(len(places)), key=places.__getitem__))
 
 
-class Course:
+class EpochRules:
     """What is the same at all heights of an epoch: the chain, the record, and the order of proposers."""
 
     __slots__ = ("_epoch_hash", "_genesis_hash", "_proposers", "record")

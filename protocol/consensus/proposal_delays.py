@@ -19,7 +19,7 @@ PATIENCE: Final = 4
 """A proposal may take so many times as long as others did."""
 
 
-class Arrivals:
+class ProposalDelays:
     """Remember how long proposals took, in milliseconds from the beginning of the wait.
 
     Args:

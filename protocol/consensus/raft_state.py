@@ -18,7 +18,7 @@ from protocol.types import EpochNumber, Height, View
 NO_TERM: Final = View(0)
 
 
-class Pledges:
+class RaftState:
     """Note what we sign.
 
     *Rules*: 1. terms ascend. 2. one grant a term. 3. one acknowledgement a term and height. 4. a candidate

@@ -10,6 +10,7 @@ import tempfile
 import time
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import trio
 
@@ -28,7 +29,6 @@ from node.sync.block_sync import BlockSync
 from node.transactions.executor import Executor
 from node.transactions.intake import Intake
 from node.transactions.mempool import Mempool
-from protocol.chain.block import Block
 from protocol.chain.transaction import SignedTransaction
 from protocol.consensus.engine import Consensus
 from protocol.consensus.inputs import Start
@@ -75,23 +75,20 @@ def make_node(folder: Path, chain: SmallChain, executor: Executor, index: int, w
     head = executor.head
     sync: BlockSync
 
-    def advance(block: Block, *_: object) -> None:
-        sync.advance(block)
-
+    listener = SimpleNamespace(on_committed=lambda block, _: sync.advance(block), on_behind=lambda *_: None)
     store = executor._store
     driver = Driver(
         Consensus(chain.genesis_hash, me, executor.record, head.height, head.block_id, LOCAL),
-        executor,
-        Builder(executor, mempool, evidence, SystemClock(), me, Pace(5, 10, 1_000)),
-        intake,
-        mempool,
-        evidence,
-        store,
-        Keychain(Signer.open(folder / f"guard{index}", secret), executor.record),
-        wire,
-        SystemClock(),
-        advance,
-        lambda peer, height: None,
+        executor=executor,
+        builder=Builder(executor, mempool, evidence, SystemClock(), me, Pace(5, 10, 1_000)),
+        intake=intake,
+        mempool=mempool,
+        evidence=evidence,
+        store=store,
+        keys=Keychain(Signer.open(folder / f"guard{index}", secret), executor.record),
+        network=wire,
+        clock=SystemClock(),
+        listener=listener,
     )
     driver.machine.step(Start(None))
     sync = BlockSync(store, executor, driver, wire)  # type: ignore[arg-type]

@@ -88,13 +88,13 @@ async def test_three_of_four_ban_the_fourth_alone_and_go_on(tmp_path, logged, by
 
     async with cluster(tmp_path, validators_count=4, engine=EngineKind.BFT) as net:
         for node in net.nodes.values():
-            node.spread.observe(by_gossip)
+            node.broadcast.observe(by_gossip)
         liar, numbers, forgeries = net.nodes.pop(3), count(), make_forgeries()
 
         def lie():
             if by_gossip:
-                liar.spread._gossip.publish(
-                    liar.spread._topic, frame(FrameKind.TRANSACTIONS, b"junk %d" % next(numbers))
+                liar.broadcast._gossip.publish(
+                    liar.broadcast._topic, frame(FrameKind.TRANSACTIONS, b"junk %d" % next(numbers))
                 )
             else:
                 liar.network.broadcast(Channel.BULK, next(forgeries))
@@ -117,5 +117,5 @@ async def test_an_outline_makes_no_larger_block_than_could_be_handed_on(tmp_path
     stage = make_stage(tmp_path, 3)
     empty, signed = Play().make_block(), stage.chain.pay("ada", "bo", 1)
     size = 2 * BLOCK_BYTES_MAX - len(fill(BLOCK_BYTES_MAX).encode()) + above
-    stage.driver.hearing._gather([(stage.peer(1), stage.propose(1, 1, fill(size)), size)], [])
+    stage.driver.peer_messages._gather([(stage.peer(1), stage.propose(1, 1, fill(size)), size)], [])
     assert len(stage.waiting()) == 1 - above

@@ -8,7 +8,6 @@ them.
 from dataclasses import dataclass
 
 RAFT = "protocol/consensus/raft.py"
-TRUST = "protocol/consensus/leader_trust.py"
 ENGINE = "protocol/consensus/engine.py"
 BFT = "protocol/consensus/bft.py"
 HEARD = "protocol/consensus/bft_height.py"
@@ -25,7 +24,7 @@ CERTIFICATE = "protocol/chain/certificate.py"
 PLEDGES = "protocol/consensus/raft_state.py"
 SAFETY = "protocol/consensus/safety.py"
 WITNESS = "protocol/consensus/equivocation.py"
-OFFICE = "protocol/consensus/raft_leader.py"
+RAFT_ROLES = "protocol/consensus/raft_roles.py"
 COURSE = "protocol/consensus/epoch_rules.py"
 TRANSITION = "protocol/transition.py"
 
@@ -118,7 +117,7 @@ MUTANTS = (
     Mutant(
         "two-votes-in-a-term",
         RAFT,
-        "self._is_worthy(sender, claim) and self._pledges.voted_for in (None, sender)",
+        "self._is_worthy(sender, claim) and self._state.voted_for in (None, sender)",
         "self._is_worthy(sender, claim)",
         "sim raft 200",
     ),
@@ -138,7 +137,7 @@ MUTANTS = (
     ),
     Mutant(
         "no-check-quorum",
-        OFFICE,
+        RAFT_ROLES,
         "return is_heard and self._stuck_periods",
         "return self._stuck_periods",
         T_RAFT + "test_check_quorum_steps_down",
@@ -146,8 +145,8 @@ MUTANTS = (
     Mutant(
         "persisted-after-the-acknowledgement",
         RAFT,
-        "        self._persist()\n        self._out.append(Broadcast(self._pledges.make_ack()))\n",
-        "        self._out.append(Broadcast(self._pledges.make_ack()))\n        self._persist()\n",
+        "        self._persist()\n        self._out.append(Broadcast(self._state.make_ack()))\n",
+        "        self._out.append(Broadcast(self._state.make_ack()))\n        self._persist()\n",
         "sim raft 400",
     ),
     Mutant(
@@ -168,7 +167,7 @@ MUTANTS = (
     Mutant(
         "two-blocks-accepted-in-a-term",
         RAFT,
-        "        elif accepted is not None and self._pledges.has_accepted:\n",
+        "        elif accepted is not None and self._state.has_accepted:\n",
         "        elif False:\n",
         T_ENGINE + "test_leader_with_two_proposals_gets_one_acknowledgement_and_is_convicted",
     ),
@@ -181,7 +180,7 @@ MUTANTS = (
     ),
     Mutant(
         "leader-without-election-obeyed",
-        TRUST,
+        RAFT_ROLES,
         "        return proof is not None and (proof.claim.term, ",
         "        return proof is not None or (proof.claim.term, ",
         T_RAFT + "test_election_without_proof_gets_no_acknowledgement",
@@ -477,10 +476,10 @@ MUTANTS = (
     Mutant(
         "bft-lock-kept-over-the-height",
         BFT,
-        "        self._promises = Promises(self._record.number, height, self._own)\n",
-        '        if not hasattr(self, "_promises"):\n'
-        "            self._promises = Promises(self._record.number, height, self._own)\n"
-        "        self._promises._height = height\n",
+        "        self._state = BftState(self._record.number, height, self._own)\n",
+        '        if not hasattr(self, "_state"):\n'
+        "            self._state = BftState(self._record.number, height, self._own)\n"
+        "        self._state._height = height\n",
         T_BFT + "test_locks_end_with_their_height",
     ),
     Mutant(

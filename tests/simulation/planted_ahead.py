@@ -8,11 +8,11 @@ from tests.simulation.planted import (
     ENGINE,
     PROMISES,
     RAFT,
+    RAFT_ROLES,
     T_BFT,
     T_CONVICTION,
     T_ENGINE,
     T_RAFT,
-    TRUST,
     Mutant,
 )
 
@@ -29,7 +29,7 @@ AHEAD = (
     ),
     Mutant(
         "raft-unwelcome-leader-keeps-our-patience",
-        TRUST,
+        RAFT_ROLES,
         "return term not in (self._refused_term, self._doubted_term)",
         "return term != self._refused_term",
         T_RAFT + "test_unwelcome_block_is_not_acknowledged_and_its_leader_makes_way",
@@ -116,8 +116,8 @@ AHEAD = (
     Mutant(
         "bft-early-proposal-across-the-seal",
         PROMISES,
-        "valid is not None and not valid[1].header.is_seal and self._is_ours_above(course)",
-        "valid is not None and self._is_ours_above(course)",
+        "valid is not None and not valid[1].header.is_seal and self._is_ours_above(rules)",
+        "valid is not None and self._is_ours_above(rules)",
         T_EARLY + "test_nothing_is_early_across_a_seal",
     ),
 )

@@ -10,7 +10,7 @@ EPOCH_CHAIN = "node/cli/member/epoch_chain.py"
 BLOCKS = "node/store/blocks.py"
 DRIVER = "node/consensus/driver.py"
 SIGNER = "node/consensus/signer.py"
-VIGIL = "node/consensus/signing_permission.py"
+PERMISSION = "node/consensus/signing_permission.py"
 RETIREMENT = "node/monitoring/key_expiry.py"
 HELD = "node/consensus/next_epoch_frames.py"
 
@@ -20,7 +20,7 @@ T_EPOCH_CHAIN = "tests/node/cli/member/test_epoch_chain.py::"
 T_STORE = "tests/node/store/test_store.py::"
 T_LOST = "tests/protocol/consensus/test_bft_lost.py::"
 T_SIGNER = "tests/node/consensus/test_signer.py::"
-T_VIGIL = "tests/node/consensus/test_signing_permission.py::"
+T_PERMISSION = "tests/node/consensus/test_signing_permission.py::"
 
 _SEAL_IS_DUE = "height < pending[2] or time < pending[3]"
 
@@ -208,17 +208,17 @@ AROUND = (
     ),
     Mutant(
         "lost-vote-cast-again",
-        VIGIL,
+        PERMISSION,
         "        if promised > known and promised[0] >= store.head().epoch and not self._signer.is_mute:",
         "        if False:",
-        T_VIGIL + "test_a_vote_whose_record_is_lost_is_not_cast_again",
+        T_PERMISSION + "test_a_vote_whose_record_is_lost_is_not_cast_again",
     ),
     Mutant(
         "copied-key-signs-at-once",
-        VIGIL,
+        PERMISSION,
         '            return "it listens whether its key is in use elsewhere"',
         '            return ""',
-        T_VIGIL + "test_a_copy_listens_and_signs_when_nobody_else_does",
+        T_PERMISSION + "test_a_copy_listens_and_signs_when_nobody_else_does",
     ),
     Mutant(
         "key-destroyed-before-its-grace",

@@ -8,7 +8,7 @@ from node.consensus.adaptive_timeouts import (
     BACKLOG_TXS,
     EXTRA_SECONDS_MAX,
     MEMORY_SECONDS,
-    Patience,
+    AdaptiveTimeouts,
 )
 from protocol.consensus.messages import Beat
 from protocol.consensus.timeouts import LOCAL
@@ -26,7 +26,7 @@ from tests.node.consensus.test_driver import EPOCH, running
     ],
 )
 def test_waits_follow_what_blocks_usually_take(blocks_took, extra):
-    patience, now = Patience(LOCAL), 0.0
+    patience, now = AdaptiveTimeouts(LOCAL), 0.0
     for seconds in blocks_took:
         patience.note_work(now := now + 30)
         patience.note_block(now := now + seconds)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.consensus.chain_restart import CLAIMS_MAX, Crossing, begin_epoch
+from node.consensus.chain_restart import CLAIMS_MAX, ChainRestart, begin_epoch
 from node.errors import OperationError
 from node.net.transport import Channel, PeerId
 from node.net.wire import FrameKind, split
@@ -71,8 +71,8 @@ class Newcomer:
             self.executor.write(ahead.blocks)
             self.executor.advance(ahead.blocks[-1][0])
 
-    def crossing(self, *accepted: Hash32) -> Crossing:
-        return Crossing(accepted, self.executor, self, self.stop)  # type: ignore[arg-type]
+    def crossing(self, *accepted: Hash32) -> ChainRestart:
+        return ChainRestart(accepted, self.executor, self, self.stop)  # type: ignore[arg-type]
 
     def stop(self) -> None:
         self.stops += 1

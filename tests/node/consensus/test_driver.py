@@ -113,7 +113,7 @@ class Stage:
 
     def hear(self, index: int, message: Message) -> None:
         """Let a frame of another validator arrive."""
-        self.driver.hearing.on_frame(self.peer(index), encode_message(message))
+        self.driver.peer_messages.on_frame(self.peer(index), encode_message(message))
 
     def said(self, kind: type[Message]) -> list[Message]:
         return [message for _, message in self.sent if isinstance(message, kind)]
@@ -149,6 +149,15 @@ class Stage:
             index, Vote(EPOCH, VoteKind.ACK, block.height, View(term), block.id, None, index, UNSIGNED)
         )
 
+    def on_committed(self, block: Block, certificate: object) -> None:
+        self.committed.append(block.height)
+
+    def on_behind(self, peer: PeerId, height: Height) -> None:
+        pass
+
+    def on_own_key(self, signer: Signer) -> bool:
+        return False
+
     def waiting(self) -> list[Input]:
         return [event for event, _, _ in self.driver._inbox._waiting]
 
@@ -165,17 +174,16 @@ def make_stage(folder: Path, validators: int) -> Stage:
     head = executor.head
     driver = Driver(
         Consensus(chain.genesis_hash, me, executor.record, head.height, head.block_id, LOCAL),
-        executor,
-        Builder(executor, mempool, evidence, clock, me, Pace(5, 10, 1_000)),
-        intake,
-        mempool,
-        evidence,
-        chain.store,
-        Keychain(Signer.open(folder / "guard", secret), executor.record),
-        stage,
-        clock,
-        lambda block, _: stage.committed.append(block.height),
-        lambda peer, height: None,
+        executor=executor,
+        builder=Builder(executor, mempool, evidence, clock, me, Pace(5, 10, 1_000)),
+        intake=intake,
+        mempool=mempool,
+        evidence=evidence,
+        store=chain.store,
+        keys=Keychain(Signer.open(folder / "guard", secret), executor.record),
+        network=stage,
+        clock=clock,
+        listener=stage,
     )
     Stage.__init__(stage, chain, driver, clock, mempool)
     return stage
@@ -437,7 +445,7 @@ async def test_a_stranger_is_refused_before_anything_is_decoded(
     stage = make_stage(tmp_path, 3)
     monkeypatch.setattr(hearing_module, "decode_message", None)
     with pytest.raises(Rejected, match="no validator"):
-        stage.driver.hearing.on_frame(PeerId(b"\2" + bytes(32)), b"anything")
+        stage.driver.peer_messages.on_frame(PeerId(b"\2" + bytes(32)), b"anything")
 
 
 async def test_a_signature_that_does_not_hold_is_refused(tmp_path: Path) -> None:
@@ -457,7 +465,7 @@ async def test_a_signature_that_does_not_hold_is_refused(tmp_path: Path) -> None
 async def test_nonsense_is_refused(tmp_path: Path, data: bytes) -> None:
     stage = make_stage(tmp_path, 3)
     with pytest.raises(Rejected):
-        stage.driver.hearing.on_frame(stage.peer(1), data)
+        stage.driver.peer_messages.on_frame(stage.peer(1), data)
 
 
 async def test_who_floods_loses_only_its_own_messages(tmp_path: Path) -> None:

@@ -254,7 +254,7 @@ def test_no_place_ever_has_two_contents(
 WRITER = """
 import sys
 from pathlib import Path
-from node.signer import Place, Signer, SignKind
+from node.consensus.signer import Place, Signer, SignKind
 from protocol import crypto
 from protocol.crypto import SecretKey
 signer = Signer.open(Path(sys.argv[1]), SecretKey(crypto.sha256(b"a validator")))

@@ -11,7 +11,7 @@ import trio
 from trio.testing import MockClock
 
 from node.consensus.signer import Place, Signer, SignKind
-from node.consensus.signing_permission import HEIGHTS_HEARD, IDLE_SECONDS, LOOK_SECONDS, Vigil
+from node.consensus.signing_permission import HEIGHTS_HEARD, IDLE_SECONDS, LOOK_SECONDS, SigningPermission
 from node.errors import OperationError
 from protocol import crypto
 from protocol.chain.block import Header
@@ -26,7 +26,7 @@ DIGEST = Hash32(bytes(31) + b"\1")
 
 
 class Life:
-    """One run of a validator: its signer and its vigil, over a chain that somebody else makes."""
+    """One run of a validator: its signer and its permission, over a chain that somebody else makes."""
 
     def __init__(
         self, chain: SmallChain, guard: Path, secret: SecretKey, restored: RaftSafety | None = None
@@ -35,14 +35,16 @@ class Life:
         self.signer = Signer.open(guard, secret)
         self.releases = 0
         self.is_catching_up = False
-        self.vigil = Vigil(self.signer, chain.executor.head.height, lambda: self.is_catching_up, self.release)
-        self.vigil.begin(chain.store, restored)
+        self.permission = SigningPermission(
+            self.signer, chain.executor.head.height, lambda: self.is_catching_up, self.release
+        )
+        self.permission.begin(chain.store, restored)
 
     def release(self) -> None:
         self.releases += 1
 
     def note(self, header: Header, certificate: Certificate) -> None:
-        self.vigil.note(header, certificate, self.chain.executor.record)
+        self.permission.note(header, certificate, self.chain.executor.record)
 
     def block(self, *signers: int, proposer: int = 2) -> Header:
         """Commit a block that these validators sign."""
@@ -87,14 +89,18 @@ def copied(guard: Path, tmp_path: Path) -> Path:
 
 
 def test_a_restart_where_nothing_was_lost_holds_nobody(chain: SmallChain, guard: Path) -> None:
-    assert not Life(chain, guard, chain.secret(0)).vigil.is_holding
+    assert not Life(chain, guard, chain.secret(0)).permission.is_holding
 
 
 def test_a_key_without_its_record_is_silent(chain: SmallChain, tmp_path: Path) -> None:
     signer = Signer.mute(tmp_path / "none", chain.secret(0))
-    vigil = Vigil(signer, Height(1), lambda: False, lambda: None)
-    vigil.begin(chain.store, None)
-    assert vigil.is_holding and "coopd keys adopt" in vigil.why and "validator rotate" in vigil.why
+    permission = SigningPermission(signer, Height(1), lambda: False, lambda: None)
+    permission.begin(chain.store, None)
+    assert (
+        permission.is_holding
+        and "coopd keys adopt" in permission.why
+        and "validator rotate" in permission.why
+    )
     with pytest.raises(OperationError):
         vote(signer, 2)
 
@@ -104,15 +110,15 @@ async def test_a_copy_listens_and_signs_when_nobody_else_does(
 ) -> None:
     path = copied(guard, tmp_path)
     life = Life(chain, path, chain.secret(0))
-    assert life.vigil.is_holding
+    assert life.permission.is_holding
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(life.vigil.run)
+        nursery.start_soon(life.permission.run)
         await trio.sleep(IDLE_SECONDS - 2 * LOOK_SECONDS)
         assert not life.releases
         await trio.sleep(4 * LOOK_SECONDS)
-    assert life.releases == 1 and not life.vigil.is_holding
+    assert life.releases == 1 and not life.permission.is_holding
     life.signer.close()
-    assert not Life(chain, path, chain.secret(0)).vigil.is_holding, "it lives here now"
+    assert not Life(chain, path, chain.secret(0)).permission.is_holding, "it lives here now"
 
 
 @pytest.mark.parametrize("heights", [HEIGHTS_HEARD - 1, HEIGHTS_HEARD])
@@ -121,7 +127,7 @@ async def test_two_heights_are_enough(
 ) -> None:
     life = Life(chain, copied(guard, tmp_path), chain.secret(0))
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(life.vigil.run)
+        nursery.start_soon(life.permission.run)
         await trio.sleep(LOOK_SECONDS)
         for _ in range(heights):
             life.block(1, 2)
@@ -136,7 +142,7 @@ async def test_old_blocks_are_no_news(
     life = Life(chain, copied(guard, tmp_path), chain.secret(0))
     life.is_catching_up = True
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(life.vigil.run)
+        nursery.start_soon(life.permission.run)
         for _ in range(3):
             life.block(1, 2)
         await trio.sleep(3 * IDLE_SECONDS)
@@ -155,10 +161,10 @@ async def test_a_key_that_is_heard_elsewhere_is_silent_for_good(
 ) -> None:
     life = Life(chain, copied(guard, tmp_path), chain.secret(0))
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(life.vigil.run)
+        nursery.start_soon(life.permission.run)
         life.block(*((1, 2) if proposer == 0 else (0, 1)), proposer=proposer)
         await trio.sleep(3 * IDLE_SECONDS)
-    assert not life.releases and "elsewhere" in life.vigil.why
+    assert not life.releases and "elsewhere" in life.permission.why
     with pytest.raises(OperationError) as caught:
         vote(life.signer, 9)
     assert caught.value.slug == "sign_state.elsewhere"
@@ -168,9 +174,9 @@ def test_a_second_copy_that_signs_later_ends_all_signing(chain: SmallChain, guar
     life = Life(chain, guard, chain.secret(0))
     vote(life.signer, 2)
     life.block(0, 1)
-    assert not life.vigil.why
+    assert not life.permission.why
     life.block(0, 1)
-    assert "block 3" in life.vigil.why
+    assert "block 3" in life.permission.why
     with pytest.raises(OperationError):
         vote(life.signer, 9)
 
@@ -181,7 +187,7 @@ def test_own_votes_and_proposals_are_no_alarm(chain: SmallChain, guard: Path) ->
         vote(life.signer, height, SignKind.PROPOSAL)
         vote(life.signer, height)
         life.block(0, 1, proposer=0)
-    assert not life.vigil.why
+    assert not life.permission.why
 
 
 def test_a_guard_that_was_set_back_is_found_by_the_chain(chain: SmallChain, guard: Path) -> None:
@@ -192,7 +198,7 @@ def test_a_guard_that_was_set_back_is_found_by_the_chain(chain: SmallChain, guar
     life.signer.close()
     guard.write_bytes(old)
     again = Life(chain, guard, chain.secret(0))
-    assert "set back" in again.vigil.why and again.vigil.is_holding
+    assert "set back" in again.permission.why and again.permission.is_holding
 
 
 @pytest.mark.parametrize(("known", "held"), [(None, True), (4, True), (5, False)])
@@ -206,9 +212,9 @@ async def test_a_vote_whose_record_is_lost_is_not_cast_again(
     if known is not None:
         restored = RaftSafety(EpochNumber(0), Height(known), View(1), None, View(0), None)
     life = Life(chain, guard, chain.secret(0), restored)
-    assert life.vigil.is_holding is held
+    assert life.permission.is_holding is held
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(life.vigil.run)
+        nursery.start_soon(life.permission.run)
         while life.chain.executor.head.height < 4:
             life.block(1, 2)
         await trio.sleep(3 * IDLE_SECONDS)
@@ -225,25 +231,25 @@ def test_a_vote_of_an_ended_epoch_holds_nobody(chain: SmallChain, guard: Path) -
     vote(signer, 9)
     signer.close()
     life = Life(chain, guard, chain.secret(0))
-    assert life.vigil.is_holding and "9" in life.vigil.why
+    assert life.permission.is_holding and "9" in life.permission.why
     life.signer.close()
     header = chain.store.header(1)
     assert header is not None
     record = chain.executor.record
     names = tuple(validator.operator for validator in record.validators)
     chain.store.restart(make_record(header, record, record.engine, names))
-    assert not Life(chain, guard, chain.secret(0)).vigil.is_holding
+    assert not Life(chain, guard, chain.secret(0)).permission.is_holding
 
 
 def test_an_adopted_key_signs_above_what_its_operator_named(chain: SmallChain, tmp_path: Path) -> None:
     Signer.create(tmp_path / "adopted", crypto.public_key_of(chain.secret(0)), 3)
     life = Life(chain, tmp_path / "adopted", chain.secret(0))
-    assert life.vigil.is_holding
+    assert life.permission.is_holding
     life.block(0, 1)
     life.block(0, 1)
-    assert "signature" not in life.vigil.why, "up to there its operator knows"
+    assert "signature" not in life.permission.why, "up to there its operator knows"
     life.block(0, 1)
-    assert "signature" in life.vigil.why
+    assert "signature" in life.permission.why
 
 
 def test_a_machine_that_was_started_anew_listens(
@@ -252,13 +258,13 @@ def test_a_machine_that_was_started_anew_listens(
     other = tmp_path / "boot_id"
     other.write_text("another start\n")
     monkeypatch.setattr("node.consensus.signer._BOOT_ID", other)
-    assert Life(chain, guard, chain.secret(0)).vigil.is_holding
+    assert Life(chain, guard, chain.secret(0)).permission.is_holding
 
 
 def test_a_lease_that_is_lost_costs_time_only(chain: SmallChain, guard: Path) -> None:
     os.unlink(guard.with_name(guard.name + ".lease"))
     life = Life(chain, guard, chain.secret(0))
-    assert life.vigil.is_holding and "listens" in life.vigil.why
+    assert life.permission.is_holding and "listens" in life.permission.why
     vote(life.signer, 2)
 
 
@@ -267,4 +273,4 @@ def test_the_header_is_what_counts_not_its_order(chain: SmallChain, guard: Path)
     life = Life(chain, guard, chain.secret(0))
     header = life.block(1, 2)
     life.note(replace(header, height=Height(900)), chain.certify_by(Height(900), header.compute_id(), (1, 2)))
-    assert not life.vigil.why
+    assert not life.permission.why

@@ -9,7 +9,7 @@ import pytest
 from node.config import CONSENSUS_KEY, Config
 from node.consensus.consensus_keys import OwnKeys
 from node.consensus.signer import Signer
-from node.monitoring.key_expiry import Retirement
+from node.monitoring.key_expiry import KeyExpiry
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
 from protocol.crypto import public_key_of
@@ -31,7 +31,7 @@ class Town:
         Keyring(self.config.keys_path).save(CONSENSUS_KEY, secret, None)
         Signer.create(self.config.guard_path, self.first)
         self.keys = OwnKeys(self.config, lambda: None)
-        self.retirement = Retirement(self.keys, self.chain.store, self.chain.executor)
+        self.key_expiry = KeyExpiry(self.keys, self.chain.store, self.chain.executor)
 
     @property
     def held(self) -> list[PublicKey]:
@@ -41,7 +41,7 @@ class Town:
         """Commit a block of a time, and look."""
         block = self.chain.build(time_ms=time_ms)
         self.commit(block)
-        self.retirement.look()
+        self.key_expiry.look()
 
     def commit(self, block) -> None:  # type: ignore[no-untyped-def]
         prepared = self.chain.executor.prepared(block.id)
@@ -70,7 +70,7 @@ def test_who_stays_keeps_its_key(tmp_path: Path) -> None:
 def test_a_key_goes_when_the_grace_is_over_and_not_before(leaver: Town) -> None:
     fresh = leaver.keys.create().public_key
     seal_ms = leaver.leave()
-    leaver.retirement.look()
+    leaver.key_expiry.look()
     leaver.pass_until(seal_ms + GRACE_MS - 1)
     assert leaver.held == [leaver.first, fresh]
     leaver.pass_until(seal_ms + GRACE_MS)
@@ -95,9 +95,9 @@ def test_a_key_that_is_wanted_again_is_kept(leaver: Town) -> None:
 def test_a_restart_counts_from_the_same_seal(leaver: Town) -> None:
     seal_ms = leaver.leave()
     leaver.pass_until(seal_ms + GRACE_MS // 2)
-    leaver.retirement = Retirement(leaver.keys, leaver.chain.store, leaver.chain.executor)
+    leaver.key_expiry = KeyExpiry(leaver.keys, leaver.chain.store, leaver.chain.executor)
     key = leaver.keys.list()[0]
-    found = leaver.retirement.find_seal(key)
+    found = leaver.key_expiry.find_seal(key)
     assert found is not None and found[1] == TimeMs(seal_ms)
     leaver.pass_until(seal_ms + GRACE_MS)
     assert leaver.first not in leaver.held
@@ -112,5 +112,5 @@ def test_a_key_that_does_not_go_is_told_and_tried_again(leaver: Town, logged: li
     assert [one["event"] for one in logged] == ["key.not_destroyed"]
     strange.unlink()
     assert leaver.first in leaver.held
-    leaver.retirement.look()
+    leaver.key_expiry.look()
     assert leaver.first not in leaver.held and logged[-1]["event"] == "key.destroyed"

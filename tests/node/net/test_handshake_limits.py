@@ -8,13 +8,13 @@ from node.net.handshake_limits import (
     BURST_PER_SOURCE,
     RATE_PER_SOURCE_PER_S,
     SOURCES_MAX,
-    Doorstep,
+    HandshakeLimits,
     source_of,
 )
 
 
 def test_one_source_gets_so_many_at_once_and_no_more() -> None:
-    door = Doorstep()
+    door = HandshakeLimits()
     assert all(door.enter("10.0.0.1", 0.0) for _ in range(AT_ONCE_PER_SOURCE_MAX))
     assert not door.enter("10.0.0.1", 0.0)
     assert door.enter("10.0.0.2", 0.0)
@@ -23,13 +23,13 @@ def test_one_source_gets_so_many_at_once_and_no_more() -> None:
 
 
 def test_all_sources_together_get_so_many_at_once() -> None:
-    door = Doorstep()
+    door = HandshakeLimits()
     assert all(door.enter(f"10.0.0.{n}", 0.0) for n in range(AT_ONCE_MAX))
     assert not door.enter("10.0.1.1", 0.0)
 
 
 def test_a_burst_runs_out_and_time_gives_back() -> None:
-    door = Doorstep()
+    door = HandshakeLimits()
     for _ in range(BURST_PER_SOURCE):
         assert door.enter("10.0.0.1", 0.0)
         door.leave("10.0.0.1")
@@ -38,7 +38,7 @@ def test_a_burst_runs_out_and_time_gives_back() -> None:
 
 
 def test_memory_is_bounded_and_paused_sources_make_room() -> None:
-    door = Doorstep()
+    door = HandshakeLimits()
     for n in range(SOURCES_MAX):
         ip = f"10.{n >> 16}.{n >> 8 & 255}.{n & 255}"
         assert door.enter(ip, 0.0)

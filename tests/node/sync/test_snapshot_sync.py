@@ -23,7 +23,7 @@ from node.sync.snapshot_sync import (
     REQUEST_SECONDS_MAX,
     TICK_SECONDS,
     UNASKED_BYTES_MAX,
-    Joining,
+    SnapshotSync,
 )
 from node.sync.snapshots import adopt_snapshot, create_snapshot
 from protocol.errors import Code, Rejected
@@ -57,7 +57,7 @@ class Node:
         self.stops = 0
         config = Config(folder.path.parent, snapshot_lag_blocks=10)
         self.liars: list[PeerId] = []
-        self.joining = Joining(config, store, self, lambda: self.height, self.stop, self.liars.append)  # type: ignore[arg-type]
+        self.joining = SnapshotSync(config, store, self, lambda: self.height, self.stop, self.liars.append)  # type: ignore[arg-type]
 
     def stop(self) -> None:
         self.stops += 1

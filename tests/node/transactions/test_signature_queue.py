@@ -5,13 +5,13 @@ import trio
 
 from node.net.transport import PeerId
 from node.transactions import signature_queue as batches_module
-from node.transactions.signature_queue import RAW_BYTES, Batches
+from node.transactions.signature_queue import RAW_BYTES, SignatureQueue
 from tests.patience import PATIENCE_SECONDS
 
 ONE, TWO = PeerId(b"\2" + bytes(32)), PeerId(b"\3" + bytes(32))
 
 
-async def take_all(batches: Batches) -> list[tuple[bytes, ...]]:
+async def take_all(batches: SignatureQueue) -> list[tuple[bytes, ...]]:
     taken = []
     with trio.move_on_after(0):
         while batches._held_bytes.total():
@@ -20,7 +20,7 @@ async def take_all(batches: Batches) -> list[tuple[bytes, ...]]:
 
 
 async def test_senders_take_turns() -> None:
-    batches = Batches()
+    batches = SignatureQueue()
     for number in range(4):
         assert batches.put(ONE, (b"one %d" % number,))
     assert batches.put(TWO, (b"two",)) and batches.put(None, (b"gossip",))
@@ -39,7 +39,7 @@ async def test_bytes_of_one_sender_are_limited_and_nobody_elses(
     monkeypatch: pytest.MonkeyPatch, room: int
 ) -> None:
     monkeypatch.setattr(batches_module, "WAITING_BYTES_MAX", 2 * (100 + 2 * RAW_BYTES) + room)
-    batches, raws = Batches(), (bytes(100),)
+    batches, raws = SignatureQueue(), (bytes(100),)
     assert [batches.put(ONE, raws) for _ in range(3)] == [True, room == 0, False]
     assert batches.put(TWO, raws)
     assert len(await take_all(batches)) == 3 + room
@@ -47,14 +47,14 @@ async def test_bytes_of_one_sender_are_limited_and_nobody_elses(
 
 
 async def test_batches_of_nothing_end_too() -> None:
-    batches = Batches()
+    batches = SignatureQueue()
     with trio.fail_after(PATIENCE_SECONDS):
         while batches.put(ONE, ()):
             await trio.lowlevel.checkpoint()
 
 
 async def test_take_waits(nursery: trio.Nursery) -> None:
-    batches = Batches()
+    batches = SignatureQueue()
     found: list[tuple[bytes, ...]] = []
 
     async def take() -> None:

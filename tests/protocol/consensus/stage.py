@@ -98,7 +98,7 @@ class Actor:
     @property
     def accepted(self) -> Block | None:
         assert isinstance(self.machine.engine, Raft)
-        return self.machine.engine._pledges.accepted
+        return self.machine.engine._state.accepted
 
     @property
     def head(self) -> Head:

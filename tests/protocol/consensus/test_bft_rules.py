@@ -7,7 +7,7 @@ import pytest
 from protocol.chain.certificate import Vote
 from protocol.chain.evidence import EvidenceKind
 from protocol.consensus.bft_rounds import VIEWS_AHEAD_MAX
-from protocol.consensus.bft_state import Promises
+from protocol.consensus.bft_state import BftState
 from protocol.consensus.effects import Broadcast, Effect
 from protocol.consensus.inputs import WorkWaiting
 from protocol.consensus.messages import (
@@ -328,9 +328,9 @@ def test_a_hidden_lock_is_over_in_three_rounds(place: int, taste: int) -> None:
 def test_a_hidden_lock_without_b2_never_ends(monkeypatch: pytest.MonkeyPatch) -> None:
     """So the liar above is no straw man."""
 
-    def show_precommit_alone(promises: Promises) -> list[Effect]:
+    def show_precommit_alone(promises: BftState) -> list[Effect]:
         return [Broadcast(promises.make_vote(PRECOMMIT))]
 
-    monkeypatch.setattr(Promises, "_show_precommit", show_precommit_alone)
+    monkeypatch.setattr(BftState, "_show_precommit", show_precommit_alone)
     ends = [HiddenLock(place, taste).play(rounds=60) for place in range(4) for taste in range(3)]
     assert None in ends, ends

@@ -16,7 +16,7 @@ from protocol.consensus.engine import (
     SYNC_LAG_HEIGHTS,
     Consensus,
 )
-from protocol.consensus.epoch_rules import Course
+from protocol.consensus.epoch_rules import EpochRules
 from protocol.consensus.inputs import BlockCommitted, OwnKey, Received, Released, Start
 from protocol.consensus.messages import Beat, Decided, Grant, Proposal, Status, Step, VoteRequest
 from protocol.consensus.raft import Raft
@@ -38,7 +38,7 @@ def settle(stage: Stage, leader: int) -> None:
 def called_to_lead(stage: Stage) -> int:
     """Return who campaigns at once in the second epoch."""
     record = stage.plan.records[1]
-    return Course(GENESIS_HASH, record).proposer_of(record.first_height, View(0))
+    return EpochRules(GENESIS_HASH, record).proposer_of(record.first_height, View(0))
 
 
 # --- epochs

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from protocol.consensus.epoch_rules import Course
+from protocol.consensus.epoch_rules import EpochRules
 from protocol.types import Height, View
 from tests.protocol.consensus.itf import Replay, load_traces
 from tests.protocol.consensus.itf_parts import replay_machine, replay_votes
@@ -14,13 +14,13 @@ STATES_MIN = {"directed": 900, "random": 1_600}
 DIFFERENCES = {"queued", "proposer", "hopeless", "entered", "shown", "decided"}
 
 
-def propose_as_the_model_does(course: Course, height: Height, view: View) -> int:
-    return (view + 1) % len(course.record.validators)
+def propose_as_the_model_does(rules: EpochRules, height: Height, view: View) -> int:
+    return (view + 1) % len(rules.record.validators)
 
 
 @pytest.mark.parametrize("group", TRACES)
 def test_states_and_votes_are_those_of_the_model(group: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Course, "proposer_of", propose_as_the_model_does)
+    monkeypatch.setattr(EpochRules, "proposer_of", propose_as_the_model_does)
     states = votes = traces = 0
     different: Counter[str] = Counter()
     for name, trace in load_traces(f"{group}.tar.xz"):

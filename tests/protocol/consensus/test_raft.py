@@ -13,7 +13,7 @@ from protocol.consensus.election import Role
 from protocol.consensus.inputs import BlockChecked, Verdict
 from protocol.consensus.messages import Beat, Decided, Grant, HandOver, Proposal, Status, Step, VoteRequest
 from protocol.consensus.raft import TERM_AHEAD_MAX
-from protocol.consensus.raft_leader import STUCK_PERIODS_MAX
+from protocol.consensus.raft_roles import STUCK_PERIODS_MAX
 from protocol.consensus.timeouts import TimerKind
 from protocol.types import EpochNumber, Height, View
 from tests.protocol.consensus.stage import Stage

@@ -102,7 +102,7 @@ def _same(value: Any) -> Any:
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """What an annotation says.
+    """What an annotation says; it may carry one itself, as for a wide integer that is stored as bytes.
 
     Args:
         read: turns a plain value of the kind into the annotated type.
@@ -162,7 +162,7 @@ def shape_of(annotation: Any) -> Shape:
         elif isinstance(note, type) and issubclass(note, Choice):
             choice = note
         elif note is not _INLINE:
-            shape = Shape(note)
+            shape = note if isinstance(note, Shape) else Shape(note)
     shape = shape or _shape_of_type(base)
     kind = shape.kind
     if choice is not None:

@@ -24,3 +24,4 @@ Hash: TypeAlias = Annotated[bytes, kinds.HASH]
 
 Page: TypeAlias = Annotated[tuple[T, ...], AtMost(QUERY_ITEMS_MAX)]
 """As many as a query lists at once."""
+After: TypeAlias = Annotated[T | None, "the last of the previous page"]

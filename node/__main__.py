@@ -1,4 +1,4 @@
-"""`coopd`, and `python -m node`."""
+"""The entry point of `coopd` and of `python -m node`."""
 
 from node.cli.main import main
 

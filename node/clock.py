@@ -1,4 +1,4 @@
-"""What time it is: the only place of the node that asks the machine.
+"""The node's wall clock and monotonic clock.
 
 The wall clock gives block times and is trusted for nothing else; durations are measured by the monotonic one.
 Tests use `FakeClock`; tasks that sleep do so by trio's own clock, which tests replace apart.

@@ -1,8 +1,7 @@
-"""What an operator may set: one flat list of keys, the same name in the file, the environment and the flags.
+"""The operator's settings: one flat list of keys, named alike in the file, the environment and the flags.
 
 A flag wins over the environment (`COOPD_LISTEN_PORT`), that over the file (`coopd.toml`), that over the
-default. Every key carries its own explanation, from which `render` writes the default file. This file knows
-nothing of what is done with a value, and opens no key.
+default. Every key carries its own explanation, from which `render` writes the default file.
 """
 
 import ipaddress

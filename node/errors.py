@@ -1,4 +1,4 @@
-"""What goes wrong on our own machine: disk, network, configuration, keys.
+"""Operational errors of this machine: disk, network, configuration, keys.
 
 The fourth family of errors (the other three are in `protocol/errors.py`). The three lines that a person
 reads are part of the error; numbers and translations are `catalog.py`.

@@ -1,7 +1,6 @@
-"""Files that are there whole and on disk or not at all, and files whose content is destroyed.
+"""Atomic, durable writes of files, and secure erasure.
 
-All are for their owner alone (mode 0600). This file knows no content, and what goes wrong leaves it as an
-`OSError`: whoever calls knows what was lost by it, and says so.
+All files have mode 0600. A failure raises `OSError`; the caller explains what it means.
 """
 
 import os
@@ -43,7 +42,7 @@ def write_new(path: Path, data: bytes) -> None:
 
 
 def write_part(path: Path, data: bytes) -> None:
-    """Write a file that nobody looks for yet; content on disk when it returns, name after `sync`."""
+    """Write a file that has no reader yet; content on disk when it returns, name after `sync`."""
     with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600), "wb") as file:
         file.write(data)
         file.flush()
@@ -69,7 +68,7 @@ def sync(path: Path) -> None:
 
 
 def find_file_system(path: Path) -> str:
-    """Return the type of the file system that holds a path, such as `ext4`; empty when nobody knows."""
+    """Return the type of the file system that holds a path, such as `ext4`; empty when unknown."""
     with suppress(OSError):
         device = path.stat().st_dev
         wanted = f"{os.major(device)}:{os.minor(device)}"

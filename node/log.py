@@ -1,7 +1,7 @@
 """Logs: one event a line, JSON for machines or text for a terminal, never both on one stream.
 
 An event is a stable name in past tense with values beside it, so that it can be searched and counted; secrets
-are never given to it. Everything goes to standard error. It does not know who logs what.
+are never given to it. Everything goes to standard error.
 """
 
 import logging
@@ -25,7 +25,7 @@ _setup: Final[dict[str, Any]] = {"level": "info", "form": "auto", "stream": None
 """What `set_up` was last told."""
 
 operators: Final[dict[str, str]] = {}
-"""Who runs a peer, by its node key in hexadecimal digits: lines that name the key name him, too."""
+"""The operator of each peer, by node key in hexadecimal: a log line with the key also gets the name."""
 
 _NODE_KEY: Final = re.compile(r"\b0[23][0-9a-f]{64}\b")
 

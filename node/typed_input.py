@@ -1,7 +1,6 @@
-"""The one reader of what people type and save: dates, amounts, numbers, names, and files of text or JSON.
+"""Parsers of user input: dates, amounts, numbers, names, and files of text or JSON.
 
-What can mean one thing only is read as that. Everything else is a `BadInput` that names the cause; nothing is
-guessed. It knows no command, no clock and no asset. The Chinese of its refusals is `zh_input.py`.
+Ambiguous input raises a `BadInput` that names the cause; nothing is guessed.
 """
 
 import datetime

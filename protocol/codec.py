@@ -1,11 +1,11 @@
-"""Canonical bytes: one value, one byte string, and back; the only way in for data from outside.
+"""The canonical encoding: one byte string for each value, and the only decoder of outside data.
 
 Canonical form: MessagePack restricted to integers in their shortest form, byte strings, UTF-8 text,
 booleans, nil and arrays. No maps, no floats, no extension types. A decoded value re-encodes to exactly its
 input, so two byte strings can never mean one thing.
 
-This file does not know what a value means: `Reader` is how the record types of `chain/` and of the consensus
-messages take one apart, field by field, with bounds. It is the only file that imports msgpack.
+`Reader` is how the record types of `chain/` and of the consensus messages take a value apart, field by field,
+with bounds. It is the only file that imports msgpack.
 """
 
 import unicodedata

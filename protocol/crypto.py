@@ -1,8 +1,7 @@
 """Hashes with a domain, ECDSA signatures over them, and the point arithmetic that key derivation needs.
 
-The only file that knows libsecp256k1. It makes no chance: keys come in from outside, and nonces are
-those of RFC 6979, so one key and one digest give one signature on every machine. It does not know what is
-signed (`chain/`), how an address is made from a key policy, or where keys are kept (`node/wallet/`).
+The only file that knows libsecp256k1. It uses no randomness: keys come in from outside, and nonces are those
+of RFC 6979, so one key and one digest give one signature on every machine.
 
 Every call into the curve library releases the GIL, so worker threads may verify beside the main loop; the
 cache of parsed keys is safe to share between them.

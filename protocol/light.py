@@ -1,10 +1,8 @@
 """The light client: check one receipt or one entry of the state against the identity of the chain, offline.
 
 It trusts a `Trust` and nothing else: the genesis hash with the record of epoch 0 (both from the genesis
-document that the co-op published), or what `cross_epoch` made of them. Whoever hands it headers,
-certificates and proofs may lie. Every refusal is `Rejected(BAD_PROOF)` and names the step that fails.
-
-It knows neither network nor files, and nothing about how blocks came to be certified.
+document that the co-op published), or what `cross_epoch` made of them. The source of headers, certificates
+and proofs may lie. Every refusal is `Rejected(BAD_PROOF)` and names the step that fails.
 
 *Source*: docs/internals/consensus.md#sync: one certificate per epoch change plus one for the newest header,
 no skipping rules.

@@ -1,6 +1,6 @@
 """The NewTypes that every file shares: one name for every number and byte string that has a meaning.
 
-This file knows no behaviour. Bounds live in `params.py`, wire forms in `codec.py`.
+Bounds live in `params.py`, wire forms in `codec.py`.
 """
 
 from typing import NewType

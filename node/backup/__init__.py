@@ -1,1 +1,1 @@
-"""Backups of the books: the blocks of the chain in a folder elsewhere. Start reading at `folder.py`."""
+"""Backups: the blocks of the chain in a separate folder. Start at `folder.py`."""

@@ -1,7 +1,7 @@
-"""Add to a backup what it lacks of the chain, from a node that goes on meanwhile.
+"""Incremental backup of a running node.
 
-Blocks never change once they are committed, so no moment has to be held: each is read for itself, and held
-against the certificate of its quorum before it is written.
+Committed blocks never change, so no long read transaction is needed: each block is read alone, and verified
+against its certificate before it is written.
 """
 
 from collections.abc import Callable, Iterator, Sequence

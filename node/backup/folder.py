@@ -1,4 +1,4 @@
-"""What a backup holds: the founding document, and every block with what committed it.
+"""The layout of a backup: the genesis document, and every block with its certificate.
 
     genesis.bin                         founding document
     coopd.toml                          settings of the node that made it

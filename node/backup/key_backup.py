@@ -1,4 +1,4 @@
-"""The keys of a node in its backup: only when its operator asks, sealed with a passphrase of their own.
+"""Optional backup of a node's keys, encrypted with a passphrase of their own.
 
 No signing record goes with them: a restored key may have signed more than any backup knows, so it signs
 nothing until its operator adopts it. Keys that came after the set-up are never kept, else a destroyed one

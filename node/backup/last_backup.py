@@ -1,4 +1,4 @@
-"""When this node made its last backup, for who watches over it."""
+"""The time of this node's last backup, for health checks."""
 
 import msgspec
 
@@ -21,7 +21,7 @@ class LastBackup(msgspec.Struct, frozen=True):
 
 
 def load_last_backup(config: Config) -> LastBackup | None:
-    """Return the last backup that this node made; None when there is none, or nobody knows."""
+    """Return the last backup that this node made; None when there is none, or it is unknown."""
     try:
         return msgspec.json.decode(config.last_backup_path.read_bytes(), type=LastBackup)
     except (OSError, msgspec.MsgspecError, UnicodeDecodeError):

@@ -1,8 +1,8 @@
-"""Read a backup, trusting the founding document alone: to check it, or to make a database of it.
+"""Verify a backup or restore a database from it, trusting only the genesis document.
 
-Each header is held against the certificate of its quorum, each quorum against the seal of the epoch before,
-each body against its header. Making a database executes every block again and compares the roots of the
-state: that is the proof of everything, and needs every version of a contract that the chain ever ran.
+Each header is verified against the certificate of its quorum, each quorum against the seal of the epoch
+before, each body against its header. Making a database executes every block again and compares the roots of
+the state: that is the proof of everything, and needs every version of a contract that the chain ever ran.
 
 Cost: about 0.5 ms a block to check, 2 ms to execute, and as much again for ten transactions.
 """

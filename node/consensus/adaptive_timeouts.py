@@ -1,4 +1,4 @@
-"""How much longer than its profile says this node waits for others: who is slow is not gone.
+"""Adaptive timeouts: wait longer for other validators while blocks are slow.
 
 A new leader or round does not make a slow chain faster; it adds work. Pure: the time is handed in. Timers
 decide nothing that safety stands on, so nodes need not agree on this.
@@ -6,8 +6,8 @@ decide nothing that safety stands on, so nodes need not agree on this.
 Rules:
     1. A wait is longer by what `PACE_TIMES` usual blocks take above the profile's shortest election timeout.
        Usual is the median of the last `BLOCKS_KEPT`: one failure, or one liar of four, stretches nothing.
-    2. A flood comes before its first block. So under Raft, where nobody lies, a leader has `BACKLOG_SECONDS`
-       more while `BACKLOG_TXS` wait.
+    2. A flood comes before its first block. So under Raft, which assumes no liars, a leader has
+       `BACKLOG_SECONDS` more while `BACKLOG_TXS` wait.
 """
 
 import math

@@ -1,11 +1,8 @@
-"""When to propose, and with what: waits until a block is worth building, then builds it.
+"""The block builder: waits until a block is worth proposing, then fills it from the mempool.
 
-A leader that is asked for a block waits for the first transaction, then a batch window for company; with
-nothing to do it proposes an empty block only as a heartbeat. Consensus knows nothing of this: it asked,
-and the answer may take minutes. Execution of a block is held to a time budget by the measured cost of the
-last ones, so that a leader is never deaf for longer than its heartbeat allows.
-
-It does not know what a transaction does (`executor.py`), nor which of those that wait are due (`mempool.py`).
+A leader that is asked for a block waits for the first transaction, then one batch window for more. When idle
+it proposes an empty block only as a heartbeat, so consensus may wait minutes for the answer. The measured
+cost of the last blocks keeps execution within a time budget, so that the leader does not miss its heartbeat.
 """
 
 import math

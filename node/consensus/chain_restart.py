@@ -1,9 +1,9 @@
-"""How a node follows the chain over a restart by people, once its operator accepted the hash of its record.
+"""Follow a manual restart of the chain, once the operator has accepted the hash of its epoch record.
 
 Block sync sees that a peer's next block is of an epoch which no seal named. If the operator accepted that
 record (`accepted_restarts`), it is asked of that peer, proved, and the node ends its parts and begins anew in
 the next epoch, because nothing in memory may stand on a record that is replaced. If not, the node says so and
-stays where it is; who showed the restart did nothing wrong.
+stays where it is; the peer is not blamed.
 
 What proves a restart is `protocol/light.py`; who ratified it was judged by those who applied it
 (`cli/operator/restart.py`): here the operator's word counts. *Source*: docs/internals/consensus.md#m14.

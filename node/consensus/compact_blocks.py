@@ -1,4 +1,4 @@
-"""Proposals that come without their transactions: found here, or fetched from whoever has them.
+"""Compact blocks: complete a proposal from the transactions that this node has, and fetch the rest.
 
 A proposal travels as an outline (`wire.py`). What this node has is put in at once; the rest is asked of the
 proposer, then of peers that voted for the block, one after the other, and arrives with its proposal as if it
@@ -7,11 +7,11 @@ had come whole: consensus never sees a part of a block. So a vote always stands 
 Pure in-memory structures for the loop thread: no task, clock, disk or socket. Time is handed in.
 
 Rules:
-    1. Who lies harms himself: digests are checked against the header before anything is asked, transactions
-       against their digests when they come, and an answer counts only from whoever was asked.
+    1. Everything is verified: digests are checked against the header before anything is asked, transactions
+       against their digests when they come, and an answer counts only from the peer that was asked.
     2. What waits is bounded for each sender; a newer proposal of a sender pushes his oldest out. Bounded are
        also the questions for one proposal, and what a peer is served of one block.
-    3. Whoever lacked more than a fifth of a block gets the next ones whole: it saves him the way back.
+    3. A peer that lacked more than a fifth of a block gets the next ones whole: it saves a round trip.
 
 A node asks for exactly the missing transactions; if no peer answers, the engines repeat the proposal whole.
 Transactions already found are kept here, even if the mempool drops them meanwhile.
@@ -32,7 +32,7 @@ from protocol.merkle.proof import hash_leaf
 from protocol.types import BlockId, Hash32, Height
 
 WHOLE_BYTES_MAX: Final = 4 * 1024
-"""A block with less than this in transactions goes whole: it fits a few packets, and nobody needs to ask."""
+"""A block with less than this in transactions goes whole: it fits a few packets, and saves a request."""
 
 WAITING_MAX: Final = 3
 """Proposals of one sender that may wait: this height, the next one, and one of another round."""
@@ -170,7 +170,7 @@ class Gathering:
                 try:
                     waiting.found[place] = self._decode(raw)
                 except Rejected:
-                    # The proposer signed for these bytes, not whoever has served them.
+                    # The proposer signed for these bytes, not the peer that served them.
                     self._waiting.remove(waiting)
                     break
                 del waiting.missing[leaf]

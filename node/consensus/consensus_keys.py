@@ -1,4 +1,4 @@
-"""The consensus keys of this node: where they lie, which one stands in an epoch, and how one is destroyed.
+"""This node's consensus keys: their files, the choice of one for an epoch, and their destruction.
 
 A node may hold several consensus keys: the one of the epoch that runs, a fresh one that waits for an epoch,
 and old ones until their time is over (`monitoring/key_expiry.py`). Which one signs in an epoch follows from
@@ -11,7 +11,7 @@ is destroyed could come back.
 *Rules*: 1. the guard is there before its key is: a key without a guard may have signed anything, and signs no
 more. 2. a key loses its name before its content, so half of one is never read.
 
-It knows files, not what the chain says of a key. *Source*: docs/internals/consensus.md#m10, #m12, #w7.
+*Source*: docs/internals/consensus.md#m10, #m12, #w7.
 """
 
 import secrets
@@ -84,7 +84,7 @@ class OwnKeys:
         return tuple(found)
 
     def find_in(self, record: EpochRecord) -> OwnKey | None:
-        """Return the key that stands in an epoch, or None; the first one, though nobody certifies twice."""
+        """Return the key that stands in an epoch, or None; the first one, though there is one at most."""
         held = {key.public_key: key for key in self.list()}
         return next((held[v.consensus_key] for v in record.validators if v.consensus_key in held), None)
 

@@ -1,11 +1,9 @@
-"""The one loop that feeds consensus and carries out its effects, in their order.
+"""The driver: the loop that feeds inputs to consensus and carries out its effects in order.
 
 Everything that happens to consensus passes the inbox and leaves as effects; the contract it fulfils is
 written in `protocol/consensus/effects.py`. The driver signs what the machine says behind the double-sign
 guard, and turns commits into durable blocks. It keeps the last inputs, so that a broken invariant leaves a
 trace that can be replayed. What other validators say comes through `peer_messages.py`.
-
-It does not know what a message means, what a transaction does or how bytes travel.
 """
 
 import math
@@ -302,7 +300,7 @@ class Driver:
         return round((now - self._waits.get((proposal.height, proposal.view), now)) * 1_000)
 
     async def _next(self) -> Input:
-        """Wait for an input or a timer. Who keeps the inbox full holds a timer up for a moment at most."""
+        """Wait for an input or a timer. A full inbox delays a timer for a moment at most."""
         while True:
             now = trio.current_time()
             kind, timer = min(self._timers.items(), key=lambda item: item[1].due, default=(None, None))
@@ -522,7 +520,7 @@ class Driver:
             last, certificate = ahead.blocks[-1]
             following = last.execution.next_record
             if following is not None:
-                # Before the seal is stored: whoever crosses can sign at once, or not at all.
+                # Before the seal is stored: in the new epoch this node signs at once, or not at all.
                 await trio.to_thread.run_sync(self._keys.prepare, following)
             await self._write("write", lambda: self._executor.write(ahead.blocks))
             self._executor.advance(last)

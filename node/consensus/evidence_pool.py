@@ -1,8 +1,8 @@
-"""Evidence that waits for a block: bounded, told to the other validators, and kept over a restart.
+"""The evidence pool: bounded, shared with the other validators, and kept over a restart.
 
-Who signs twice is noticed by some validators, maybe by one alone, and the next proposer may be the culprit.
-So evidence goes to every validator, at once and again until a block says it; each checks it for itself before
-it keeps or passes it on, and whoever proposes next puts it first.
+Double signing may be seen by one validator alone, and the next proposer may be the culprit. So evidence goes
+to every validator, at once and again until a block includes it. Each verifies it
+(`protocol/chain/conviction.py`) before it keeps or forwards it, and the next proposer puts it first.
 
 Rules:
     1. One piece for each validator, epoch and kind: another pair for the same deed says nothing new.
@@ -11,8 +11,6 @@ Rules:
     3. A full pool refuses; it holds more than three blocks take, and validators cannot do more than six deeds
        an epoch each.
     4. A restart finds what waited, unless the disk was full; then other validators have it.
-
-It does not know what convicts (`protocol/chain/conviction.py`) or what follows (`protocol/contracts`).
 
 *Source*: docs/internals/consensus.md#evidence.
 """
@@ -53,7 +51,7 @@ class EvidencePool:
         path: of the file that survives a restart.
         check: raises Rejected when evidence could not stand in the next block.
         spread: tells every validator.
-        on_news: called after something was added, to wake whoever makes blocks.
+        on_news: called after something was added, to wake the block builder.
     """
 
     def __init__(
@@ -98,7 +96,7 @@ class EvidencePool:
         """Take what a peer shows.
 
         Raises:
-            Rejected: it convicts nobody; the peer is at fault.
+            Rejected: it proves no offence; the peer is at fault.
         """
         evidence, now = decode_evidence(payload), trio.current_time()
         if now < self._deaf_until.get(peer, now):
@@ -150,7 +148,7 @@ class EvidencePool:
                 self._save()
 
     async def run(self) -> None:
-        """Tell again what waits; for ever."""
+        """Resend pending evidence, for ever."""
         while True:
             await trio.sleep(REPEAT_SECONDS)
             for evidence in self._waiting.values():

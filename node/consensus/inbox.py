@@ -1,7 +1,6 @@
-"""What waits for the driver: inputs of our own making, and a bounded share for each peer.
+"""The driver's input queue: local inputs, and a bounded share for each peer.
 
-Whoever floods loses only its own messages, so a correct validator is always heard. This file does not know
-what an input means.
+A peer that floods loses only its own messages, so those of a correct validator always get through.
 """
 
 from collections import deque

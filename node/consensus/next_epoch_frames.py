@@ -1,8 +1,7 @@
-"""Frames of the next epoch that came before this node has crossed into it.
+"""A buffer for frames of the next epoch that arrive before this node has entered it.
 
-Nobody can verify them yet: their signatures are by keys of a record that is not in force. They wait as bytes,
-bounded by sender, height and size, and are read again after the crossing; what does not fit is lost, as a
-network may lose it. This file does not know what a frame means.
+They cannot be verified yet, since their validator set is not in force. They wait as bytes, bounded by sender,
+height and size, and are read when the epoch begins. A frame that does not fit is dropped.
 
 *Source*: docs/internals/consensus.md#m9.
 """

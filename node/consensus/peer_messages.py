@@ -1,8 +1,7 @@
-"""What other validators say: decoded, verified, put together, and queued for the machine.
+"""Consensus messages of peers: decoded, verified, completed and queued for the driver.
 
-Nothing that a peer sent reaches consensus but through here: its sender holds an office, its signatures hold,
-and its proposal is whole. Frames of the next epoch wait until this node has crossed into it. This file does
-not know what a message means, what is done about it, or what this node says itself (`driver.py`).
+This is the only way from a peer to consensus: the sender is a validator, the signatures are valid, and a
+proposal has all its transactions. Frames of the next epoch wait until this node has entered it.
 """
 
 from collections.abc import Callable

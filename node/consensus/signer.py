@@ -1,4 +1,4 @@
-"""Sign consensus messages behind a guard against double signing, the one mistake that evidence convicts.
+"""Sign consensus messages behind a guard against double signing.
 
 For each kind of signature the guard keeps the last place (epoch, height, view) and digest in a file of its
 own, outside the database and outside every backup, on disk before the signature leaves. The same content at
@@ -9,12 +9,11 @@ say two things.
 File: two slots of constant size in blocks of their own, written in turn and synced (0.1 to 2 ms). A write
 that is torn by a power cut leaves the slot before it, and its signature was not given out yet.
 
-No places are reserved ahead to save the sync. After a crash nobody could tell which reserved places were
+No places are reserved ahead to save the sync. After a crash it would be unknown which reserved places were
 used; trusting the database for that would give up the guard in the very case it exists for, and refusing them
 all would stop the chain when every validator restarts at once.
 
-It does not know whether a message is right (`protocol/consensus/`). The safety record there comes first: a
-validator that keeps its word never meets this guard.
+The safety record (`protocol/consensus/safety.py`) comes first: a correct engine never trips this guard.
 """
 
 import fcntl
@@ -208,7 +207,7 @@ class Signer:
 
     @classmethod
     def mute(cls, path: Path, secret: SecretKey) -> "Signer":
-        """Return a signer of a key whose signing record is missing: nobody knows what it has signed."""
+        """Return a signer of a key whose signing record is missing: its past signatures are unknown."""
         state = _State(0, crypto.public_key_of(secret), INT64_MAX, (None,) * _LASTS)
         return cls(path, -1, state, secret)
 
@@ -334,7 +333,7 @@ def has_signed(path: Path) -> bool:
 
 
 def load_newest_height(path: Path, *kinds: SignKind) -> tuple[EpochNumber, Height]:
-    """Read epoch and height of the newest signature of these kinds out of a record that nobody writes now.
+    """Read epoch and height of the newest signature of these kinds out of a record that is not in use.
 
     Raises:
         OperationError: `sign_state.missing`, `sign_state.damaged`, `sign_state.other_version`.

@@ -1,9 +1,9 @@
-"""Whether this validator may sign yet, and whether its key is in use somewhere else.
+"""Decide whether this validator may sign yet, and detect use of its key on another machine.
 
 A validator only follows, and signs nothing,
 
-1. while its double-sign guard is missing: nobody knows what the key has signed. It gets a new key by a change
-   of epoch, or its operator adopts the old one.
+1. while its double-sign guard is missing: it is unknown what the key has signed. It gets a new key by a
+   change of epoch, or its operator adopts the old one.
 2. while the guard knows of a vote that the safety record does not: the database was lost or set back, and
    with it the block that the vote was for. From the height of that vote on it may sign again (W5).
 3. while it listens: after a start with a guard that was not written by this machine since it was started, or
@@ -11,12 +11,10 @@ A validator only follows, and signs nothing,
 
 A guard that never left this machine needs no listening: its lock admits one process, and a twin must have
 been made by a copy, which has to listen itself. So a restart costs nothing, and a cluster whose machines were
-all started anew, and where everybody listens and nobody speaks, waits for `IDLE_SECONDS` once.
+all started anew, so that all listen, waits for `IDLE_SECONDS` once.
 
 What it listens to is the chain: a certificate or a proposal with our signature above what the guard knows was
 made by another holder of the key. That is looked for in every block, also later, and ends all signing.
-
-It does not know what a vote means: it says held or released, and the driver is told.
 
 *Source*: docs/internals/consensus.md#w5, #w6, #w7.
 """
@@ -50,7 +48,7 @@ class SigningPermission:
 
     Args:
         height: our head when this process began.
-        is_catching_up: tells whether blocks are missing that others have: those are no news.
+        is_catching_up: returns whether blocks are missing that others have: those are no news.
         release: called once, when the validator may sign.
     """
 
@@ -99,7 +97,7 @@ class SigningPermission:
         return not self._signer.is_mute and self._height < self._sign_from
 
     def take(self, signer: Signer) -> bool:
-        """Watch over another key from now on; tells whether it is held. What held the one before back says
+        """Watch over another key from now on; returns whether it is held. What held the one before back says
         nothing of this one."""
         self._signer, self._sign_from, self._heard = signer, Height(0), ""
         self._has_listened = signer.is_at_home
@@ -116,8 +114,8 @@ class SigningPermission:
         self._look_at(header, certificate, record)
 
     def begin(self, store: Store, restored: SafetyRecord | None) -> None:
-        """Hold the guard against the safety record, and against our signatures in the newest stored blocks: a
-        guard that was set back lacks them. Afterwards `is_holding` tells how to start."""
+        """Check the guard against the safety record, and against our signatures in the newest stored blocks:
+        a guard that was set back lacks them. Afterwards `is_holding` tells how to start."""
         promised = self._signer.newest_height(*_VOTES)
         known = (restored.epoch, restored.height) if restored is not None else (0, 0)
         # A vote binds in its own epoch alone: after a restart by people a chain may be below it.

@@ -1,1 +1,1 @@
-"""Founding a chain: founding.toml and the cards of its people become one founding document everywhere."""
+"""Founding a chain: founding.toml and the founders' key cards become the genesis document."""

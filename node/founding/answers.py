@@ -1,4 +1,4 @@
-"""What a founder has answered, as a founding file says it."""
+"""Turn a founder's answers into the tables of founding.toml."""
 
 import re
 import unicodedata

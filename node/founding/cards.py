@@ -35,7 +35,7 @@ assert NAME_CHARS_MAX <= OPERATOR_BYTES_MAX
 
 @dataclass(frozen=True, slots=True)
 class Card:
-    """Who takes part in a founding, with public keys.
+    """A participant of a founding, with public keys.
 
     Args:
         purpose: one of `PURPOSES`.

@@ -1,7 +1,7 @@
-"""What people do with a founding folder that somebody else has put together: check it, and accept its number.
+"""The founding ceremony: check a founding folder and accept its number.
 
-Each one makes the document anew from founding.toml and the cards, so nobody need trust the one who made it,
-and finds the own keys in it: an exchanged card is seen by the one it was to replace.
+Each participant rebuilds the genesis document from founding.toml and the cards and looks for their own keys
+in it. So its author need not be trusted, and the owner of a replaced card notices.
 """
 
 from collections.abc import Mapping

@@ -1,4 +1,4 @@
-"""Make the founding document of a folder: founding.toml and `cards/` in, canonical bytes out.
+"""Build the genesis document from founding.toml and `cards/`.
 
 The bytes depend on these files alone: no clock, no chance, no path, no order of files, lines or comments. The
 time of day only says whether the beginning lies ahead.
@@ -160,7 +160,7 @@ def _read_cards(folder: Path, faults: list[Fault]) -> list[tuple[str, Card]]:
 
 
 def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> dict[tuple[str, str], Card]:
-    """Return the cards by purpose and name; nobody is there twice, and no two share a key."""
+    """Return the cards by purpose and name; no name occurs twice, and no two share a key."""
     found: dict[tuple[str, str], Card] = {}
     owners: dict[PublicKey, Card] = {}
     for place, card in cards:

@@ -1,4 +1,4 @@
-"""What this machine says about where it stands: time zone, currency; only to be offered as an answer."""
+"""The time zone and currency of this machine, offered as default answers."""
 
 import locale
 import os

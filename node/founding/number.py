@@ -1,8 +1,8 @@
 """The founding number: the identity of a chain as people read it to each other on the phone.
 
-Digits, since letters are misheard and unknown in many tongues; 132 bits, since whoever makes a document
-could prepare two that share a shorter number. It is no list of words: nobody shall learn to read out words
-that look like a recovery phrase.
+Digits, since letters are misheard and unknown in many languages; 132 bits, since the author of a document
+could prepare two that share a shorter number. No words: people must not get used to reading out what looks
+like a recovery phrase.
 """
 
 import re

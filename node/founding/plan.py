@@ -1,7 +1,7 @@
-"""What founding.toml says: the co-op that shall be founded, every value written out.
+"""The plan of a co-op: founding.toml, parsed and checked.
 
-There are no defaults here: a later program reads the same file the same way. Whose keys the names stand for,
-cards say (`cards.py`).
+There are no defaults here: a later program reads the same file the same way. Cards map its names to keys
+(`cards.py`).
 """
 
 from dataclasses import dataclass

@@ -1,6 +1,6 @@
-"""Write founding.toml with every value in it: what somebody has said, and what is usual for the rest.
+"""Write founding.toml with every value in it: the given ones, and defaults for the rest.
 
-So whoever reads the file sees all that will count, and making the chain needs no defaults.
+So a reader of the file sees all that will count, and making the chain needs no defaults.
 """
 
 import tomllib

@@ -1,4 +1,4 @@
-"""What keeps a co-op from being founded: all faults of a folder at once, each with file and line."""
+"""Collect all problems of a founding folder, each with file and line."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,7 @@
-"""One person founds a co-operative in one sitting: eight answers become a founding folder and all keys.
+"""Founding by one person: eight answers become a founding folder and all keys.
 
-The founder is operator, board, cashier and registrar at once, until there are others. This file asks nobody
-(`cli/operator/found_alone.py` does).
+The founder is operator, board, cashier and registrar at once, until there are others.
+`cli/operator/found_alone.py` asks the questions.
 """
 
 from collections.abc import Mapping

@@ -1,4 +1,4 @@
-"""How values are written that only founding.toml has, and a reader for tables of them."""
+"""Formats of the values that only founding.toml has, and a reader for tables of them."""
 
 import re
 import unicodedata

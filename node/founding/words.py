@@ -1,7 +1,4 @@
-"""What founding says to people, in English and Chinese: questions, the summary, and what comes next.
-
-Refusals are not here: they have their codes, and their Chinese stands in `zh_founding.py`.
-"""
+"""Texts of founding in English and Chinese: questions, the summary, and next steps."""
 
 from typing import Final
 

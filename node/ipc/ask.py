@@ -1,4 +1,4 @@
-"""One blocking question to the daemon, for the command line and tests."""
+"""One blocking request to the daemon, for the command line and tests."""
 
 import socket
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The gateway's side of the socket (asyncio): asks the daemon, hears of commits, reconnects by itself.
+"""The gateway's side of the socket (asyncio): sends requests, receives commits, reconnects by itself.
 
 Submissions of one round of the loop travel as one request, because the daemon checks signatures in batches;
 so do single ones of rounds that follow each other.

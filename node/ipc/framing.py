@@ -1,4 +1,4 @@
-"""Frames on a stream: four bytes of length, big-endian, then that many bytes. Knows no socket.
+"""Length-prefixed frames on the local socket: four bytes of length, big-endian, then that many bytes.
 
 A frame longer than the limit is refused before a byte of it is kept.
 """

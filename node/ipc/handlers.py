@@ -1,8 +1,4 @@
-"""What the daemon answers to its gateway and its operator: submissions, proofs, how the node is, acts.
-
-It reads the parts that `daemon.py` built and decides nothing about consensus or money. The language is
-`ipc/messages.py`; whether the node is ready says `health.py`.
-"""
+"""The daemon's request handlers: submissions, proofs, status, and commands of the operator."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -65,7 +61,7 @@ class NodeHandlers:
         """Take evidence against a validator.
 
         Raises:
-            Rejected: it does not decode, convicts nobody, is known, or there is no room.
+            Rejected: it does not decode, proves no offence, is known, or there is no room.
         """
         self._parts.driver.evidence.add(decode_evidence(evidence))
         await trio.lowlevel.checkpoint()
@@ -96,7 +92,7 @@ class NodeHandlers:
         await trio.lowlevel.checkpoint()
 
     def status(self) -> Status:
-        """Tell how the node is."""
+        """Report the status of the node."""
         parts = self._parts
         machine, head, pool = parts.driver.machine, parts.executor.head, parts.mempool.figures()
         record, leader = machine.record, machine.leader
@@ -152,7 +148,7 @@ class NodeHandlers:
         return Peers(tuple(found))
 
     def network(self) -> Network:
-        """Tell what this node knows of all nodes of the roster, and who signed the last blocks."""
+        """Return what this node knows of all nodes of the roster, and who signed the last blocks."""
         parts = self._parts
         me, machine = parts.links.me, parts.driver.machine
         validators = {PeerId(one.node_key): place for place, one in enumerate(machine.record.validators)}

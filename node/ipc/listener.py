@@ -1,7 +1,7 @@
-"""The daemon's side of the socket (trio): answers requests, tells every client of each commit.
+"""The daemon's side of the socket (trio): answers requests and notifies every client of each commit.
 
-It knows frames and clients; what an answer says is the business of its handlers. A client that sends
-nonsense, or too much at once, loses its connection; no client can delay another, nor the daemon.
+A client that sends nonsense, or too much at once, loses its connection; no client can delay another, nor the
+daemon.
 """
 
 import os

@@ -1,4 +1,4 @@
-"""The language between gateway and daemon: requests, answers and one notice, as canonical bytes.
+"""The messages between gateway and daemon: requests, answers and one notice, as canonical bytes.
 
 Both ends are of one user, still nothing is believed that does not decode. What the daemon does with a request
 is `handlers.py`; what a member sees of it is `rpc/`.
@@ -6,7 +6,7 @@ is `handlers.py`; what a member sees of it is `rpc/`.
 While a program is replaced one end may be of another release for a moment, so a message never changes: what
 is new is a new message at the end of `_READERS`. A daemon refuses a request that it does not know.
 
-An envelope is `(request id, kind, fields)`. Id 0 is a notice, which nobody answers. An answer carries the id
+An envelope is `(request id, kind, fields)`. Id 0 is a notice, which has no answer. An answer carries the id
 of its request; answers may come in any order.
 """
 
@@ -166,7 +166,7 @@ class Sample:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """Tell how the node is.
+    """Report the status of the node.
 
     Args:
         height: last committed block.
@@ -236,7 +236,7 @@ class Status:
 
 @dataclass(frozen=True, slots=True)
 class PeerState:
-    """Tell of one node of the roster.
+    """One node of the roster.
 
     Args:
         rtt_us: round trip in microseconds; 0 when unknown.
@@ -278,7 +278,7 @@ class Peers:
 
 @dataclass(frozen=True, slots=True)
 class NodeState:
-    """Tell what one node knows of another, or of itself.
+    """What one node knows of another, or of itself.
 
     Args:
         role: as in `Status`; empty when the node is not connected.
@@ -315,7 +315,7 @@ class NodeState:
 
 @dataclass(frozen=True, slots=True)
 class BlockState:
-    """Tell by operator who proposed and who certified a block."""
+    """The operators that proposed and certified a block."""
 
     height: int
     time_ms: int
@@ -330,7 +330,7 @@ class BlockState:
 
 @dataclass(frozen=True, slots=True)
 class Network:
-    """Tell what the node knows of the whole network: this node first, and the newest block last."""
+    """What the node knows of the whole network: this node first, and the newest block last."""
 
     nodes: tuple[NodeState, ...]
     blocks: tuple[BlockState, ...]
@@ -379,7 +379,7 @@ class Refused:
 
 @dataclass(frozen=True, slots=True)
 class Committed:
-    """Tell that everything up to this height can be read from disk; notices in between may be left out."""
+    """Notice that everything up to this height can be read from disk; notices in between may be left out."""
 
     height: Height
 

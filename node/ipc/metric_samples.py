@@ -1,4 +1,4 @@
-"""The numbers that a node gives to /metrics; what they mean stands in `node/monitoring/metrics.py`."""
+"""Collect the daemon's samples for /metrics; `node/monitoring/metrics.py` describes them."""
 
 from collections import Counter
 from collections.abc import Iterator

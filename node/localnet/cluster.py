@@ -1,8 +1,8 @@
-"""A co-operative on one machine: N nodes with their gateways, in one folder, found and run by one command.
+"""A local cluster: several nodes with their gateways in one folder, founded and run by one command.
 
 `create` makes folders, keys and genesis; `start` forks the processes after the imports, so that they start
 fast and share memory; everything that is known lies in `localnet.json`, so other commands find the processes
-again. It does not know terminals (`cli/operator/localnet.py`).
+again.
 """
 
 import shutil

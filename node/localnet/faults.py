@@ -1,4 +1,4 @@
-"""Disturb a local cluster on purpose: kill, pause, cut, and take it back.
+"""Fault injection for a local cluster: kill, pause, partition, and undo each.
 
 A cut is made inside the nodes: each drops the frames to and from the named others (test chains only).
 """

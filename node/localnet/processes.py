@@ -71,7 +71,7 @@ def spawn(arguments: Sequence[str], log: Path, program: str = "node") -> Started
             stderr=out,
             start_new_session=True,
         )
-    # Whoever waits for it is the caller, by its id; Popen shall not complain that nobody did.
+    # The caller waits for it by its id; Popen shall not warn that it still runs.
     child.returncode = 0
     return Started(child.pid, _began(child.pid) or 0)
 

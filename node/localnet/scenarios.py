@@ -1,4 +1,4 @@
-"""What a local cluster can be founded as: `plain` for tests of machines, `village` for tests of people."""
+"""The scenarios of a local cluster: `plain` for technical tests, `village` for the demo co-op."""
 
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -4,10 +4,10 @@ Block times follow the clocks, so what comes due runs, in order and at its time.
 caller; a node refuses to move its clock on any chain but one of development (`handlers.py`).
 
 Rules:
-    1. a clock never goes back. 2. whoever builds the next block is told last, so that its block is early for
-    nobody. 3. a step waits until every node has a block of that time, and goes on by a second as long as what
-    ran leaves more for the next one, so nothing is half done when it ends. 4. at most `steps_max` steps, so
-    years pass in minutes; then what is due within one step runs at the end of it, still in order.
+    1. a clock never goes back. 2. the next proposer is told last, so that no node finds its block early. 3. a
+       step waits until every node has a block of that time, and goes on by a second as long as what ran
+       leaves more for the next one, so nothing is half done when it ends. 4. at most `steps_max` steps, so
+       years pass in minutes; then what is due within one step runs at the end of it, still in order.
 """
 
 import time

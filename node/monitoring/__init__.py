@@ -1,1 +1,1 @@
-"""What looks on while the node works, and changes no block. Start reading at `after_block.py`."""
+"""Health, metrics and background checks of a running node. Start at `health.py`."""

@@ -1,8 +1,7 @@
-"""Has the watchers of a node look again after each block, one after the other, in a worker thread.
+"""Run the node's watchers after each block, one after the other, in a worker thread.
 
-A watcher is a plain call: it reads the head state and the store, tells what is new by the log, and keeps the
-rest for who asks (`handlers.py`). This file does not know what they look for. `scrubber.py` takes no part: it
-goes by the time that it took and not by blocks.
+A watcher is a plain call: it reads the head state and the store, logs what is new, and keeps its findings for
+`health.py`. The scrubber runs by time instead.
 """
 
 from collections.abc import Callable, Sequence

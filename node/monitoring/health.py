@@ -1,4 +1,4 @@
-"""What is wrong with this node, and whether it is ready: a validator signs then, any other node follows.
+"""Warnings and readiness of this node: a ready validator signs, any other ready node follows.
 
 `KINDS` is the list that /metrics counts and operators' alerts name. This file changes and logs nothing.
 """
@@ -87,7 +87,7 @@ def count_validators_up(parts: Parts) -> int:
 def has_quorum(parts: Parts) -> bool:
     """Return whether enough validators are there for the next block, as far as this one can see.
 
-    A Raft follower that hears its leader needs to see nobody else.
+    A Raft follower that hears its leader needs no other peer.
     """
     machine = parts.driver.machine
     if machine.is_validating and machine.leader is None:

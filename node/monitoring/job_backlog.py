@@ -1,8 +1,8 @@
-"""Watches the jobs of the chain: how many are late, how many runs failed, which job waits in quarantine.
+"""Monitor scheduled jobs: late ones, failed runs, and jobs in quarantine.
 
-A job never stops a block, so nobody would notice one that always fails, or a block's budget that no longer
-suffices. Its owner finds it in the events of his account; the operators, and through them the auditors, are
-told here: by the log, `coopd status` and /metrics. It changes nothing, and does not know who asks.
+A job never stops a block, so one that always fails, or a budget that no longer suffices, would go unnoticed.
+Its owner finds it in the events of his account; the operators, and through them the auditors, are told here:
+by the log, `coopd status` and /metrics.
 
 *Source*: docs/programs.md#jobs.
 """

@@ -1,14 +1,11 @@
-"""Destroys consensus keys whose time is over: a week of chain time after the seal of their last epoch.
+"""Destroy expired consensus keys: a week of chain time after the seal of their last epoch.
 
-Until then an operator who left, or has a newer key, can still answer for the old epoch; afterwards nobody who
-breaks into the machine can sign a second history with it.
+Until then an operator who left, or has a newer key, can still answer for the old epoch; afterwards an
+intruder cannot sign a second history with it.
 
 *Rules*: 1. a key that stands in no epoch so far waits for one and is kept. 2. so is one of the epoch that
 runs, or of the one that is decided, and one that said after its last epoch that it is ready, while its word
 counts. 3. a node whose last key goes gets a fresh one first, so that it can be ready again.
-
-It goes by what the chain says of a key, and does not know where keys lie (`node/consensus/consensus_keys.py`)
-or who signs.
 
 *Source*: docs/internals/consensus.md#m10, #m12.
 """

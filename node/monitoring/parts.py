@@ -1,4 +1,4 @@
-"""The parts of a running node that its operator, its gateway and its watchers ask about."""
+"""The parts of a running node that health checks, metrics and request handlers read."""
 
 from typing import Protocol
 

@@ -1,14 +1,15 @@
-"""Reads everything that is stored again, slowly, and holds it against its hashes: a disk may rot in silence.
+"""The scrubber: slowly rereads the database and verifies its hashes, to find silent disk corruption.
 
 A damaged block or certificate is noted in `Store.damaged`; `block_sync.py` fetches it again from a peer. A
-damaged state ends the node: no node goes on with wrong books. The state is held against the tree in memory,
-which was built from it at start, when its root was that of the head. Damaged receipts, indexes and journals
-are reported: what members are told of their past may be missing until the operator fetches the chain anew.
+damaged state ends the node: no node goes on with wrong books. The state is verified against the tree in
+memory, which was built from it at start, when its root was that of the head. Damaged receipts, indexes and
+journals are reported: what members are told of their past may be missing until the operator fetches the chain
+anew.
 
-It looks at a little at a time and rests in between, so that it never takes more than its share of a core. It
-does not know who votes. What blocks replaced in the state is left to `coopd db check`: it is held against
-the roots below by undoing block after block from the head, which takes a tree of its own, as large as the one
-that the node works with, and a head that stays where it is.
+It looks at a little at a time and rests in between, so that it never takes more than its share of a core.
+What blocks replaced in the state is left to `coopd db check`: it is verified against the roots below by
+undoing block after block from the head, which takes a tree of its own, as large as the one that the node
+works with, and a head that stays where it is.
 """
 
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Which validators signed the last blocks: by the certificates that came, and by the votes heard here.
+"""Track which validators signed the last blocks, from certificates and from the votes received here.
 
 A certificate holds the votes that were there when the block became final. Under Raft that is often a bare
 majority, so an operator may sign everything and stand in no certificate. The leader hears all votes and
@@ -23,7 +23,7 @@ BLOCKS_KEPT: Final = 64
 
 @dataclass(frozen=True, slots=True)
 class Signed:
-    """Who proposed and who certified a block, by operator."""
+    """The operators that proposed and certified a block."""
 
     height: Height
     time_ms: TimeMs

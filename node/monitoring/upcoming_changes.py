@@ -1,10 +1,10 @@
-"""Sees in time what will keep this node from going on: a decided version or a consensus key that is not here.
+"""Warn of decided changes for which this node lacks a contract version or a consensus key.
 
 An upgrade whose code is missing stops a node when it begins (`executor.require_versions`), and in an epoch
 that names a key of ours which is not on this machine we are silent. Both are decided some blocks before, so
 the operator is told while there is time, and when a decided upgrade begins, lapses or is cancelled.
 
-It changes nothing, and does not know who asks. *Source*: docs/internals/consensus.md#m2, #m12.
+*Source*: docs/internals/consensus.md#m2, #m12.
 """
 
 from collections.abc import Callable, Iterable

@@ -1,8 +1,8 @@
-"""Says for a validator that it has a decided version of a builtin.
+"""Announce on the chain that this validator has a decided version of a builtin contract.
 
 That can be said only once the version is decided, weeks after it was proposed, and a decision lapses within
-days without it. So no operator has to be there: who installs a release has its rules. A plugin is other
-people's code, and stays with `coopd contract installed`.
+days without it. So no operator has to be there: installing the release is enough. A plugin is other people's
+code, and stays with `coopd contract installed`.
 """
 
 from typing import Final

@@ -1,6 +1,6 @@
 """Length-prefixed frames on a byte stream: 4-byte big-endian length, then that many bytes.
 
-Pure: no socket and no clock, and no idea what a frame means. The lanes that use it stand in `links.py`.
+Pure; the lanes of `links.py` use it.
 """
 
 import struct

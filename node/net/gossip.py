@@ -1,9 +1,8 @@
 """Spread transaction batches and announcements to nodes without a direct link, by GossipSub 1.1.
 
 Nothing that consensus needs goes this way: validators speak over `links.py`. A message may be lost, and may
-come from anybody; whoever receives it checks it as if a stranger had sent it.
-It knows topics and bytes, not transactions. To batch is the sender's business: a message costs every node
-about 5 ms of CPU whatever its size, so send at 64 KiB or every 200 ms.
+come from anybody; the receiver checks it as if a stranger had sent it. To batch is the sender's business: a
+message costs every node about 5 ms of CPU whatever its size, so send at 64 KiB or every 200 ms.
 
 Rules:
     1. Messages are signed by their origin and named by their content; nothing is lost by a restart.
@@ -249,7 +248,7 @@ class GossipNet:
     Args:
         host: the running host whose connections carry the gossip.
         topics: what to take part in; nothing else is spoken of.
-        check: tells whether a message of a topic may be taken and passed on; must be cheap.
+        check: returns whether a message of a topic may be taken and passed on; must be cheap.
     """
 
     def __init__(self, host: Host, topics: Sequence[str], check: Check) -> None:
@@ -356,7 +355,7 @@ class GossipNet:
                 await self._queued.park()
             queues = pubsub.peer_queues
             with trio.move_on_after(PATIENCE_S):
-                # libp2p's queues tell nobody when they drain.
+                # libp2p's queues give no signal when they drain.
                 while any(len(queue) >= PEER_QUEUE_MAX for queue in queues.values()):  # noqa: ASYNC110
                     await trio.sleep(PAUSE_S)
             topic, data = self._outbox.popleft()

@@ -1,7 +1,7 @@
-"""Decide whether a caller who has proved nothing yet may begin a handshake: few at once, and not too often.
+"""Limits on the rate and number of handshakes by unauthenticated callers.
 
-A handshake costs about 20 ms of CPU, and its sender almost nothing. Pure: the caller brings the time.
-Who passes is asked for a key by `host.py`; this file knows addresses only.
+A handshake costs about 20 ms of CPU, and its sender almost nothing. Pure: the caller brings the time. Limits
+are by address; `host.py` checks the key afterwards.
 """
 
 import ipaddress
@@ -31,7 +31,7 @@ def source_of(ip: str) -> str:
 
 
 class HandshakeLimits:
-    """Count who stands before the door."""
+    """Count the handshakes in progress, and their rate."""
 
     __slots__ = ("_inside", "_spent", "_total")
 

@@ -1,4 +1,4 @@
-"""What two nodes say to each other first: which versions of the messages they speak, and their program's.
+"""Version negotiation: the first message between two nodes.
 
 A release speaks a range of versions, and two nodes use the newest that both speak. So a network is upgraded
 one node at a time, in any order, as long as the ranges of the releases in it overlap.
@@ -9,7 +9,7 @@ Rules:
     3. A frame of unknown kind is ignored when its sender speaks a newer version than this node; else it is an
        offence.
     4. A release that brings a version goes on speaking the one before; the next release may give that up.
-    5. A hello may get more fields at its end; who does not know them ignores them.
+    5. A hello may get more fields at its end; an older node ignores them.
 
 A node of a release before the hello does not serve its protocol, and speaks version 1.
 """

@@ -1,7 +1,7 @@
 """The records of a finished Noise session: 2-byte length, then ChaCha20-Poly1305 ciphertext, a nonce each.
 
-Pure: given a cipher and bytes. It knows neither the handshake (libp2p does it, see `host.py`) nor sockets.
-Source: libp2p specs, noise/README.md, "Wire format"; Noise specification revision 34, sections 5.1 and 11.4.
+Pure: given a cipher and bytes. libp2p does the handshake (`host.py`). Source: libp2p specs, noise/README.md,
+"Wire format"; Noise specification revision 34, sections 5.1 and 11.4.
 """
 
 from typing import Protocol

@@ -1,7 +1,7 @@
-"""Spread transaction batches: directly to every validator, by gossip to the nodes that observe.
+"""Broadcast transaction batches: directly to validators, by gossip to observers.
 
-Validators never depend on gossip, and without observers it is not even started. It does not know what a batch
-holds; what comes in by gossip is checked as if a stranger had sent it.
+Validators never depend on gossip, and without observers it is not even started. What comes in by gossip is
+checked as if a stranger had sent it.
 """
 
 from collections.abc import Callable

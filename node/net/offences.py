@@ -1,4 +1,4 @@
-"""Who costs us more than his share: frames above the rate of their kind, and frames that are wrong.
+"""Peer scoring: rate limits for frames, penalties for invalid ones, and temporary bans.
 
 Pure: time is handed in, and what a kind means is the caller's affair. Peers are those of the roster, so what
 is kept is bounded by it.
@@ -7,11 +7,11 @@ Rules:
     1. Of each peer and kind so many frames a second are read, and a burst above that; the rest is dropped
        unread and counts `OVER_RATE_POINTS` each. Rates are far above what a correct node sends.
     2. A wrong frame counts `WRONG_POINTS`, its size and the CPU time that it cost. Points are forgiven with
-       time, `FORGIVEN_A_SECOND`. What is right counts nothing, however dear: its sender rests
-       (`peer_scheduler.py`). 3. Who has `POINTS_MAX` or more is to be cut off, and is not heard for
-       `BAN_SECONDS`: short, because every validator counts. Each further ban lasts twice as long, until he
-       has behaved for `BAN_SECONDS_MAX`. 4. Nobody waits for the proposal of a suspect, who has
-       `SUSPECT_POINTS`. A ban leaves `PARDONED_POINTS`.
+       time, `FORGIVEN_A_SECOND`. What is right counts nothing, however costly: its sender rests
+       (`peer_scheduler.py`). 3. A peer with `POINTS_MAX` or more is to be cut off, and is not heard for
+       `BAN_SECONDS`: short, because every validator counts. Each further ban lasts twice as long, until it
+       has behaved for `BAN_SECONDS_MAX`. 4. The proposal of a peer with `SUSPECT_POINTS` is not waited for. A
+       ban leaves `PARDONED_POINTS`.
 
 *Source*: docs/internals/network-and-storage.md#peers.
 """
@@ -29,7 +29,7 @@ WRONG_POINTS: Final = 100
 POINTS_A_CPU_SECOND: Final = 4_000
 WRONG_BYTES_A_POINT: Final = 4 * 1024
 LATE_BYTES_A_POINT: Final = 32 * 1024
-"""An answer that nobody waits for may only be late, and counts its size alone."""
+"""An unexpected answer may only be late, and counts its size alone."""
 SUSPECT_POINTS: Final = 200
 PARDONED_POINTS: Final = 800
 POINTS_MAX: Final = 1_000

@@ -1,7 +1,7 @@
-"""A transport whose links can be cut on purpose: frames to and from named peers vanish in both directions.
+"""Network partitions for tests: a transport that drops all frames to and from named peers.
 
 For tests of a development chain only (`coopd localnet cut`); the connection below stays up, so this is the
-partition that keepalives do not see. It knows no libp2p and no meaning of a frame.
+partition that keepalives do not see.
 """
 
 from collections.abc import Iterable

@@ -1,4 +1,4 @@
-"""Senders take turns, and each has a share of this node's time: who has used it rests, and loses nothing.
+"""Fair scheduling of peers: each has a share of this node's CPU time, and waits when it has used it.
 
 Pure: the time of day and the cost of work are handed in. Cost is CPU time, so on a busy machine a share lasts
 longer, never shorter. To rest is no offence (`offences.py`).

@@ -1,7 +1,6 @@
-"""The port through which the driver speaks to other nodes, and the values that cross it.
+"""The `Transport` interface between a node and its peers, and its value types.
 
-It knows no socket, no libp2p and no meaning of a frame: a frame is bytes from an authenticated peer.
-Real links stand in `links.py`, simulated ones in `simulated.py`.
+A frame is bytes from an authenticated peer. `links.py` and `simulated.py` implement the interface.
 """
 
 from dataclasses import dataclass
@@ -83,7 +82,7 @@ class Transport(Protocol):
         1. A peer is named only after it proved its key; its frames come between its PeerUp and its PeerDown,
            except that bulk frames read before a PeerDown may come after it.
         2. A frame is delivered whole and in the order of its channel, or not at all; PeerDown announces loss.
-        3. `receive` lets other tasks run every few frames, so a flood stops nobody.
+        3. `receive` lets other tasks run every few frames, so a flood blocks none.
     """
 
     @property
@@ -112,7 +111,7 @@ def dials(me: PeerEntry, other: PeerEntry) -> bool:
     """Return whether `me` is the one of the two that opens the connection.
 
     Rules:
-        1. Whoever cannot be reached dials; between two that can be reached the smaller PeerId dials.
+        1. A node that cannot be reached dials; between two that can be reached the smaller PeerId dials.
     """
     if not other.addresses:
         return False

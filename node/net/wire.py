@@ -1,7 +1,7 @@
-"""What travels in a frame between two nodes: one byte of kind, then the bytes that belong to it.
+"""The wire format of frames between nodes: one byte of kind, then the payload.
 
-The kind says who reads the rest: the driver (consensus), the intake (transactions) or the sync. This file
-knows no socket and no meaning beyond that; bytes of peers leave it only as values or as `Rejected`.
+The kind says who reads the rest: the driver (consensus), the intake (transactions) or the sync. Decoding
+returns a value or raises `Rejected`.
 
 A proposal travels as an *outline*: whole but for its transactions, which are named by the digests under the
 `tx_root` of the header. Those digests cover the signatures, so a copy that is signed differently is another

@@ -1,1 +1,1 @@
-"""A co-op's own contracts on this machine: found and loaded (`loading.py`), read (`lint.py`), tried."""
+"""Loading and checking of plugins, a co-op's own contracts. Start at `loading.py`."""

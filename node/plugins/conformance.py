@@ -1,4 +1,4 @@
-"""Say whether a plugin keeps its promises: the rules for its source, and the same chain everywhere.
+"""The conformance check of a plugin: its source keeps the rules, and it runs deterministically.
 
 Each version runs the same random programs in processes of their own, under two hash seeds, plainly and with
 `-O`, on each interpreter that is named; every block must end with the same root. Nothing but a failed program
@@ -90,7 +90,7 @@ def _compare(
                     ratios.setdefault(method, []).extend([] if told["ratio"] is None else [told["ratio"]])
         lines.append(f"{python}: {len(first['roots'])} blocks, {len(SEEDS)} hash seeds, plain and -O")
     for name, told in first["methods"].items():
-        # What else the machine does makes one run of several dear, so it is their median that counts.
+        # What else the machine does makes one run of several slow, so it is their median that counts.
         ratio: float | None = statistics.median(ratios[name]) if ratios[name] else None
         failed = sum(told["codes"].values())
         gas = "no gas measured" if ratio is None else f"gas x {ratio:.2f} of a transfer"

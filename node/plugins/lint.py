@@ -1,8 +1,7 @@
-"""Read the source of a plugin and say what in it could be wrong on some machine, or without end.
+"""Static checks of a plugin's source for nondeterminism and unbounded work.
 
-It is a net for mistakes, not a wall against malice: what a plugin may use is a list, and what is not on it is
-refused, so the usual ways out are shut; but a node runs the plugins of its co-operative with its own rights,
-and a vote binds their very source. Nothing is imported or run here.
+It catches mistakes and is no sandbox: anything outside an allow-list is refused, but a node runs plugins with
+its own rights, and a vote binds their exact source. Nothing is imported or run here.
 
 *Source*: docs/internals/ledger.md#versions. Each rule stands with its cure in `CURES`.
 """

@@ -1,6 +1,6 @@
-"""Find the plugins that the settings name, read them, refuse what is wrong, load them; in this order.
+"""Find, check and load the plugins that the settings name, in this order.
 
-A distribution that is installed and not named is not looked at, so nobody becomes part of a node by being a
+A distribution that is installed and not named is not looked at, so no code becomes part of a node by being a
 dependency of something. What is loaded is bound to its source: the modules of the distribution that an entry
 point reaches by its imports, and no others, so that a later version beside it changes nothing. Whether a
 chain runs it is what the chain says (`protocol.contracts.registry`).

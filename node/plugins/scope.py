@@ -1,7 +1,4 @@
-"""What the names of a plugin's module mean: imports, functions, constants; and who calls whom.
-
-It reads only; `lint.py` says what is wrong with it.
-"""
+"""Name resolution and the call graph of a plugin's module, for `lint.py`."""
 
 import ast
 import inspect

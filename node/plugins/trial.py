@@ -1,4 +1,4 @@
-"""Try one version of a plugin on a chain in memory with random programs, the same for the same number.
+"""Run one version of a plugin on an in-memory chain with seeded random programs.
 
 A program of its own, so that interpreter and hash seed can differ between runs (`conformance.py` compares):
 
@@ -229,7 +229,7 @@ class Trial:
             0,
             ((), (call,)),
         )
-        # Nobody verifies here; the policies are checked.
+        # Signatures are not verified here; the policies are checked.
         blank = TxSignature(0, self.publics[who], SCHEME_ECDSA, Signature(bytes(64)))
         return assemble(tx, self.rules.genesis_hash, (blank,))
 

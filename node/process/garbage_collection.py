@@ -1,4 +1,4 @@
-"""Keeps the cycle collector off what holds no cycles: modules, transactions and records."""
+"""Tune the garbage collector to skip objects without cycles: modules, transactions and records."""
 
 import gc
 from typing import Final

@@ -1,4 +1,4 @@
-"""The settings in force in a running node, and what of them it takes when SIGHUP tells it to read them again.
+"""Reload the settings of a running node on SIGHUP.
 
 Peers and log are taken at once. The gateway is started anew when something that it reads has changed, its
 token and certificate too. All else waits for the next start of the node, and the log says so.

@@ -1,7 +1,6 @@
-"""What systemd, or another manager that speaks its protocol, is told of this process: started, alive, ending.
+"""Notifications to systemd or a compatible service manager: ready, watchdog, stopping.
 
-Without `NOTIFY_SOCKET` in the environment nobody wants to know, and nothing is sent. This file does not know
-what a node is. *Source*: sd_notify(3), sd_watchdog_enabled(3).
+Without `NOTIFY_SOCKET` in the environment nothing is sent. *Source*: sd_notify(3), sd_watchdog_enabled(3).
 """
 
 import os

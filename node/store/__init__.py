@@ -1,1 +1,1 @@
-"""The node's database: start reading at `store.py`. Empty of names on purpose."""
+"""The node's database. Start at `store.py`."""

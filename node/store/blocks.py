@@ -1,8 +1,8 @@
 """Rows of the chain itself: head, blocks, headers, certificates, epochs; all by height or number.
 
 It does not execute, and it believes what it is given: certificates were checked before they came here. What
-it checks is its own disk: LMDB notices no flipped bit, so a block is held against its hashes before a peer
-gets it (`load_served`).
+it checks is its own disk: LMDB notices no flipped bit, so a block is verified against its hashes before a
+peer gets it (`load_served`).
 """
 
 from bisect import bisect_right
@@ -217,7 +217,7 @@ def read_transactions(data: bytes) -> tuple[bytes, ...]:
 
 
 def load_served(txn: Txn, height: int) -> tuple[bytes, bytes] | None:
-    """Read a block and its certificate as they are stored, held against what a quorum signed.
+    """Read a block and its certificate as they are stored, verified against what a quorum signed.
 
     Raises:
         BlockDamaged: bytes changed on disk.

@@ -1,4 +1,4 @@
-"""Converts a database that an older version of this program wrote, before a node opens it.
+"""Migrate a database of an older schema version before the node opens it.
 
 A step leads from one version of the schema to the next. All steps run in a copy, which takes the place of the
 old database when it is whole: a stop at any moment leaves one that opens. The old one is kept until the node
@@ -30,7 +30,7 @@ class Step(NamedTuple):
     """Lead a database from the version before to the one of a schema.
 
     Args:
-        convert: changes the rows, in as many writes as it likes: nobody sees the database before it is whole.
+        convert: changes the rows, in as many writes as it likes: the database is not used before it is whole.
             Old and new tables are there; those that the schema has no more go afterwards.
     """
 
@@ -39,7 +39,7 @@ class Step(NamedTuple):
 
 
 STEPS: Final[tuple[Step, ...]] = ()
-"""From version 3, the first that was released, to `SCHEMA`: whoever raises its version adds the step here."""
+"""From version 3, the first that was released, to `SCHEMA`: a new version adds its step here."""
 
 
 def convert_store(
@@ -80,7 +80,7 @@ def _convert(path: Path, steps: Sequence[Step]) -> None:
 
 
 def _copy(source: Path, target: Path) -> None:
-    """Copy the file of a database that nobody writes to, and tell the log how far it is."""
+    """Copy the file of a database without a writer, and tell the log how far it is."""
     size, told = source.stat().st_size, time.monotonic()
     with source.open("rb") as old, target.open("wb") as new:
         while data := old.read(COPIED_BYTES):

@@ -1,10 +1,10 @@
-"""Find damage in what no header covers: indexes, journals, and what blocks replaced in the state.
+"""Find damage in data that no header covers: indexes, journals and undo records.
 
 All of it follows from the blocks, but only executing them again would tell everything. So runs and journal
 rows carry a digest of their own, which tells a flipped bit where it stands; undoing block after block must
 lead from the root of the head back to the roots of the headers below.
 
-It repairs nothing: who finds damage here takes the chain from peers again. Blocks, receipts and the state
+It repairs nothing: a node with such damage fetches the chain from peers again. Blocks, receipts and the state
 themselves are `integrity.py`; whether a journal rolls up to the hash that its account names is `journal.py`.
 """
 

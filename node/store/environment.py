@@ -1,10 +1,10 @@
-"""One LMDB environment, opened the only way that survives power cuts; the only file that knows lmdb.
+"""The LMDB environment, opened so that it survives power cuts; the only importer of lmdb.
 
-Every transaction is synchronous (data and meta page), never through a writable map: the measured table of
-there is no other mode (docs/internals/network-and-storage.md#storage). What lmdb may raise becomes one of two
-families: what an owner can cure while the node goes on reading (`OperationError`: disk low), and
-`StorageBroken`, after which the process must end, because an environment that met an I/O error can no longer
-be trusted; a restart opens it afresh.
+Every transaction is synchronous (data and meta page), never through a writable map: there is no other mode
+(docs/internals/network-and-storage.md#storage). What lmdb may raise becomes one of two families: what an
+owner can cure while the node goes on reading (`OperationError`: disk low), and `StorageBroken`, after which
+the process must end, because an environment that met an I/O error can no longer be trusted; a restart opens
+it afresh.
 
 Rules for threads:
     1. `write` may run in any thread; one runs at a time, a second waits. It takes milliseconds (fsync), so it
@@ -15,8 +15,6 @@ Rules for threads:
 
 LMDB may move its map only while no transaction of the process is active (lmdb.h, mdb_env_set_mapsize), in
 every process that has it open. So each process reserves `MAP_BYTES` from the start, and no map ever moves.
-
-It does not know what the tables hold: see `tables.py`.
 """
 
 import errno
@@ -297,7 +295,8 @@ class Environment:
 
     @classmethod
     def convert(cls, path: Path, schema: Schema, work: Callable[["Environment"], None]) -> None:
-        """Change a database that nobody else has open into one of another schema; half done it is of no use.
+        """Change a database that no other process has open into one of another schema; half done it is of no
+        use.
 
         Args:
             work: changes the rows; old and new tables are there.

@@ -1,4 +1,4 @@
-"""What became of transactions and jobs, and who took part: receipts, places, accounts' histories, journals.
+"""The history of transactions and jobs: receipts, positions in blocks, account histories, journals.
 
 Bodies are rows by height, written once in order; what finds them is sorted runs (`runs.py`). None of it is
 needed to go on with the chain: it can be made again by executing the blocks.

@@ -1,10 +1,9 @@
-"""Check a whole store against itself: what `coopd db check` runs, and what a scrubber can run by stretches.
+"""The integrity check of a store, used by `coopd db check` and, range by range, by the scrubber.
 
 It believes the genesis document and nothing else: hash links from it to the head, certificates under the
 epoch records that the seals name, bodies and receipts against their headers, and the state against the root
 of the head. Where the store began with a snapshot, the seals lead from genesis to it, and the walk begins
-there. It does not execute blocks, and it does not know what a state means: sums over it (no asset is ever
-made or lost) come in as a callback.
+there. It does not execute blocks. Sums over the state (no asset is ever made or lost) come in as a callback.
 """
 
 from collections.abc import Callable, Iterable
@@ -201,7 +200,7 @@ class _Walk:
         return self._view.count()
 
     def check_books(self, store: Store, *, is_whole: bool) -> None:
-        """Hold the journal of a moment against the state of the same moment."""
+        """Verify the journal of a moment against the state of the same moment."""
         with store.journal_walk() as (peek, view):
             for what in find_journal_faults(peek, view, is_whole=is_whole):
                 self._find(view.height, what)

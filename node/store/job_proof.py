@@ -1,9 +1,8 @@
-"""What proves the run of a job to one who trusts a header: a state proof of `sched.history`, and a list path.
+"""The proof of a job's run against a header: a state proof of `sched.history`, and a list path.
 
 Receipts of jobs are not under the receipts root (docs/internals/decisions.md#job-receipts): the state record
 `sched.history` holds the root of those of the newest block in which jobs ran, and a rolling hash over all of
-them. It does not know where runs are kept (`store/jobs.py`), nor whether a header is final
-(`protocol/light.py`).
+them.
 """
 
 from collections.abc import Sequence

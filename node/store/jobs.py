@@ -1,4 +1,4 @@
-"""Rows of the runs of jobs, block by block: their ids, what proves them, their receipts.
+"""Stored runs of jobs, block by block: ids, proofs and receipts.
 
 Only the present state can be proven, so the proof of the record that names the receipts is made with the
 block and kept beside them: a run can be proven for ever, by every node that has its block. What the proof
@@ -73,7 +73,7 @@ def _peek_row(peek: Peek, height: int) -> memoryview:
 
 
 def check_runs(txn: Txn, header: Header, before: JobHistory | None) -> JobHistory | None:
-    """Hold the runs of a block against its header and the runs before; returns what the next ones follow.
+    """Verify the runs of a block against its header and the runs before; returns what the next ones follow.
 
     Args:
         before: None when the runs before are not kept: then their own block alone speaks for them.

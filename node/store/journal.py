@@ -1,4 +1,4 @@
-"""Walk the whole journal of the books, account by account, and hold it against the state.
+"""Iterate over the whole journal, account by account, and verify it against the state.
 
 The index is merged as it is read, so nothing but the walk's place is in memory. It is for exports and the
 check of a store; statements of one account are `history.find_journal`.
@@ -92,7 +92,7 @@ def find_journal_faults(peek: Peek, state: StateReader, *, is_whole: bool) -> It
 
     Args:
         is_whole: the journal begins with the founding of the chain, and not above a snapshot; else the rows
-            are held against balances only.
+            are verified against balances only.
     """
     sums: dict[tuple[int, int], list[int]] = defaultdict(lambda: [0, 0])
     seen: set[bytes] = set()

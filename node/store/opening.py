@@ -1,4 +1,4 @@
-"""How a node comes by its store: opened, or founded from its genesis document the first time."""
+"""Open a node's store, or create it from the genesis document on the first start."""
 
 from pathlib import Path
 from typing import Final

@@ -1,6 +1,6 @@
-"""How many byte strings share one row: by position, with their ends in front.
+"""Pack several byte strings into one row, with a table of their end offsets in front.
 
-Our own files only, so nothing here is a canonical form; a torn row is a broken disk, not a peer's lie.
+For our own files only, so the form is not canonical, and a torn row means a broken disk.
 """
 
 from bisect import bisect_left

@@ -1,11 +1,11 @@
-"""The state after an earlier block: the present one under what later blocks replaced.
+"""The state at an earlier height: the present state, overlaid with the undo records of later blocks.
 
 Nothing is put together beforehand: a key is looked for in what each later block replaced, from the old block
 to the new, and what is found first is its value. So a view of a thousand heights costs its handful of keys
 and not the thousand blocks, however large those were.
 
-Cost: about 4 us a key and kept block in between, in memory nothing. It does not know who asks, and proves
-nothing: the state tree knows the head only.
+Cost: about 4 us a key and kept block in between, in memory nothing. There are no proofs: the state tree has
+the head only.
 """
 
 from bisect import bisect_left

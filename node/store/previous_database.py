@@ -1,12 +1,12 @@
-"""The database that a node had before: it lies beside the new one until that has gone further.
+"""Replace a database, and keep the previous one until the new one has passed its height.
 
     store           the one in use
     store.next      one that is whole and is about to take its place
     store.before    the one before, with `passed.json`: the height that the new one has to pass
 
-Whoever replaces a database does it here, and the running node removes the old one (`drop_passed`). One that
-lies there already has gone further than the one in use, so it stays. Whoever calls holds the lock of the
-database (`environment.locked`).
+Every replacement goes through here, and the running node removes the old one (`drop_passed`). One that lies
+there already has gone further than the one in use, so it stays. The caller holds the lock of the database
+(`environment.locked`).
 """
 
 import shutil

@@ -1,8 +1,4 @@
-"""Journals for questions to the contracts (`protocol.transition.answer_query`), present or past.
-
-States come from the store (`Store.view_at`). It does not know who asks (`rpc/`), and it proves nothing:
-proofs come from the state tree, which the daemon holds.
-"""
+"""Journal access for contract queries (`protocol.transition.answer_query`), at the head or in the past."""
 
 from node.store.store import Store
 from protocol.vm.view import JournalRow

@@ -1,4 +1,4 @@
-"""What goes into the store and comes out of it, as values: the head, a commit, an entry of history."""
+"""The value types of the store: the head, a commit, an entry of history."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

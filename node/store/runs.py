@@ -15,7 +15,7 @@ heights without overlap, so where entries ascend with time behind their prefix, 
 Cost: adding, about 0.6 us an entry, merges included; finding, about 5 us a run, and 10^7 transactions have
 some 500 runs of the widest index.
 
-It does not know what entries mean: see `history.py`.
+`history.py` defines the entries.
 """
 
 from bisect import bisect_left

@@ -1,4 +1,4 @@
-"""What a snapshot stands on, read out of the chain: the seals of all epochs before, and the certified header.
+"""Read the anchor of a snapshot from the chain: the seals of all earlier epochs, and the certified header.
 
 Written into a new store by `blocks.save_anchor`; checked by `protocol/sync/snapshot.py`, not here.
 """

@@ -1,7 +1,7 @@
-"""The state at the head as key and value, and what each of the last blocks replaced.
+"""The head state as keys and values, and the undo records of the last blocks.
 
 `StateView` is what the machine reads through (`protocol/vm/view.py`) and what the state tree is built from.
-It does not know the tree: its pages are derived and live in memory.
+The tree's pages are derived and live in memory.
 """
 
 from bisect import bisect_left

@@ -1,4 +1,4 @@
-"""The store of a node: one database, one write transaction a block, everything in it or nothing.
+"""The store of a node: one database, and one atomic write transaction for each block.
 
 A block commit holds block, certificate, receipts, state, journal, indexes, undo, head, and at a seal the next
 epoch record and the end of the old safety record: so crossing an epoch is atomic (M7), and no two parts ever
@@ -210,7 +210,8 @@ class Store:
     def served_block(self, height: int) -> tuple[bytes, bytes] | None:
         """Return a block and its certificate, both encoded, for a peer; None when they are not here.
 
-        They are held against what a quorum signed. What is damaged is not given out but noted in `damaged`.
+        They are verified against what a quorum signed. What is damaged is not given out but noted in
+        `damaged`.
         """
         try:
             with self._environment.read() as txn:
@@ -220,7 +221,7 @@ class Store:
             return None
 
     def check_block(self, height: Height) -> tuple[str, ...]:
-        """Hold a block against what a quorum signed, and what became of its programs against the block.
+        """Verify a block against what a quorum signed, and what became of its programs against the block.
 
         What a peer can send again is noted in `damaged`; the rest is returned: no peer has it to send.
 
@@ -283,7 +284,7 @@ class Store:
 
     @contextmanager
     def sound(self) -> Iterator[SoundReader]:
-        """Open the chain at one moment for reads that are held against hashes.
+        """Open the chain at one moment for reads that are verified against hashes.
 
         Raises:
             RowDamaged: bytes changed on disk; whatever it reads raises it, too.

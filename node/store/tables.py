@@ -1,7 +1,6 @@
-"""The tables of the database: their names, what a row is, and the version of all that.
+"""The tables of the database: names, row formats and schema version.
 
-A change of any row's form is a new `SCHEMA.version`, and a step that leads there (`conversion.py`). This file
-does not know lmdb (`environment.py`).
+A change of any row's form is a new `SCHEMA.version`, and a step that leads there (`conversion.py`).
 
 Numbers in keys are big-endian, so that order of bytes is order of numbers. Rows by height are only ever
 appended: they fill pages one after another, where a row by hash or address would dirty a page of its own for

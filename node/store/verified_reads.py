@@ -1,9 +1,9 @@
-"""Reads of the chain that are held against hashes: what a gateway may tell a member.
+"""Reads of the chain that are verified against its hashes, for the gateway.
 
 LMDB notices no flipped bit, so a row that still decodes proves nothing. Here a header must have the id by
-which the chain knows it, and what lies beside it the root that the header names; else `RowDamaged` says so,
-and nobody is told what is not true. That something is *not* there is held against the index as a whole, whose
-runs are looked at once each. One answer is taken as it is: that no block has an id; the scrubber checks that.
+which the chain knows it, and what lies beside it the root that the header names; else `RowDamaged` is raised.
+That something is *not* there is verified against the index as a whole, whose runs are looked at once each.
+One answer is taken as it is: that no block has an id; the scrubber checks that.
 
 Nothing is repaired: that is `block_sync.py` for blocks. What a whole store must hold is `integrity.py`.
 """
@@ -294,7 +294,7 @@ class SoundReader:
         self._known.runs = frozenset(keys)
 
     def _check_ids(self, height: int) -> None:
-        """Hold the ids of a block against it: one was expected there, and another one found."""
+        """Verify the ids of a block against it: one was expected there, and another one found."""
         header = self.header(height)
         if header is None:
             raise RowDamaged(height, "index of transactions: no such block")

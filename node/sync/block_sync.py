@@ -1,9 +1,8 @@
-"""Carries out the plan by which a node that lags fetches and commits blocks, and serves those who lag.
+"""Block sync: fetch and commit missing blocks, and serve blocks to peers that lag.
 
-What to ask of whom, and what to believe, is decided by `protocol/sync/planner.py`; this file moves its
-requests and answers over the bulk lane, notices what is not answered in time, leaves out for a while whom the
-plan dropped, and hands runs of checked blocks to the driver, the only one that commits. A node that syncs
-takes no part in consensus at heights it has not reached, by the rules of that machine.
+`protocol/sync/planner.py` decides what to request and what to accept. This file sends the requests over the
+bulk lane, notices timeouts, avoids dropped peers for a while, and hands runs of verified blocks to the
+driver, which alone commits. A node takes no part in consensus at heights that it has not reached.
 
 It also fetches again what was found damaged on this node's own disk (`Store.damaged`).
 """
@@ -208,7 +207,7 @@ class BlockSync:
         """Queue a request, or an answer.
 
         Raises:
-            Rejected: it does not decode, or nobody asked for so much; the peer is at fault.
+            Rejected: it does not decode, or is larger than requested; the peer is at fault.
         """
         if len(payload) > UNASKED_BYTES_MAX and not self._has_room(peer):
             # They may have been asked for on the link before this one.

@@ -1,6 +1,6 @@
-"""Asks all peers once how far their chain is, without taking part in it: before a node gives up its own.
+"""Ask all peers once for their height, before a node discards its own database.
 
-What a peer says is its word alone; blocks and snapshots are proved when they are fetched.
+The answers are unverified; blocks and snapshots are verified when they are fetched.
 """
 
 from typing import Final, NamedTuple

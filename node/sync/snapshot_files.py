@@ -1,4 +1,4 @@
-"""Where snapshots lie: one folder each, whole or not there, and a pool of chunks that are being fetched.
+"""Snapshots on disk: one folder each, written atomically, and a pool of chunks being fetched.
 
     snapshots/<height>/manifest, anchor, <digest>.chunk
     snapshots/incoming/<digest>.chunk
@@ -6,8 +6,8 @@
 Every file is written beside its place, synced and renamed. A chunk is named by its digest, so what was
 fetched for one snapshot serves for the next one too, and a stop at any moment loses at most one chunk.
 
-Nothing read here is believed; whoever reads checks it (`protocol/sync/snapshot.py`). No key, safety record or
-double-sign guard is ever written here.
+The caller verifies all that it reads here (`protocol/sync/snapshot.py`). No key, safety record or double-sign
+guard is ever written here.
 """
 
 import shutil

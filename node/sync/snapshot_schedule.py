@@ -1,4 +1,4 @@
-"""Makes a snapshot every so many blocks, in a process of its own.
+"""Make a snapshot at a fixed interval of blocks, in a separate process.
 
 Walking a large state takes seconds of computing: beside the daemon's loop it would cost votes their time, in
 a process of its own, which takes what time others leave, it costs one old reader of the database. A height

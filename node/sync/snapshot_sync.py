@@ -1,4 +1,4 @@
-"""How an empty node gets a snapshot from its peers, and how a node serves those that it has.
+"""Snapshot sync: an empty node fetches a snapshot from its peers, and any node serves its own.
 
 What to ask of whom, and what to believe, is decided by `protocol/sync/snapshot_planner.py`; this file moves
 its requests over the bulk lane, notices what is not answered, and writes checked chunks down. When all are
@@ -62,7 +62,7 @@ REQUEST_SECONDS_MAX: Final = 5.0
 """What has not come by then counts as refused."""
 
 ALONE_SECONDS_MAX: Final = 10.0
-"""How long a snapshot is waited for while nobody is there whom to ask; then blocks are fetched."""
+"""How long a snapshot is waited for while no peer is connected; then blocks are fetched."""
 
 TICK_SECONDS: Final = 0.5
 SERVED_BYTES_A_TICK_MAX: Final = 8 * 1024 * 1024
@@ -238,7 +238,7 @@ class SnapshotSync:
         """Serve a request, or take an answer.
 
         Raises:
-            Rejected: it does not decode, or nobody asked for so much; the peer is at fault.
+            Rejected: it does not decode, or is larger than requested; the peer is at fault.
         """
         if len(payload) > UNASKED_BYTES_MAX and not self._waiting.get(peer):
             # It may be late only, so it is no offence.
@@ -298,7 +298,7 @@ class SnapshotSync:
         self._is_over = True
 
     async def _watch(self) -> None:
-        """Notice what was not answered, and that nobody is there who could."""
+        """Notice what was not answered, and that no peer is left to ask."""
         accompanied_at = trio.current_time()
         while True:
             now = trio.current_time()

@@ -1,4 +1,4 @@
-"""Make a snapshot of a store, check one, and found a store on one.
+"""Make a snapshot of a store, verify one, and create a store from one.
 
 Making reads one moment of the database: the node goes on meanwhile, and the pages it replaces are kept alive
 until the walk ends (some seconds). The state of an earlier height is put together from what later blocks

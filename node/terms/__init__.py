@@ -1,4 +1,4 @@
-"""Products, types of votes and offices by name: tables of words become instructions of contracts, and back.
+"""Terms of products, votes and offices: TOML tables become contract calls, and back.
 
     coop = Coop("sacco", (Currency(1, "KES", 2),), share_price=500_00)
     file = read_toml_file(Path("founding.toml"))

@@ -1,4 +1,4 @@
-"""What the words of a table mean in one co-op: its currencies, the price of a share, its funds and people."""
+"""The context in which a table of terms is read: a co-op's currencies, share price, funds and people."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,4 +1,4 @@
-"""What a table decides: something new, or a change of what there is, and the values that differ."""
+"""Compare a table of terms with the chain: a new item or a change, and the values that differ."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

@@ -1,4 +1,4 @@
-"""The forms of what a co-op decides about itself: admission, offices, votes, money and its limits."""
+"""The forms of a co-op's own rules: admission, offices, votes, money and its limits."""
 
 from typing import Final
 

@@ -1,7 +1,6 @@
-"""How values are written in a table: amounts in a currency, rates with %, periods in words, choices by word.
+"""The notations of values in a table: amounts in a currency, rates with %, periods and choices in words.
 
-Each notation reads what stands for a key as the values of its fields of a contract, and writes them back. It
-knows no key and no contract.
+Each notation reads what stands for a key as the values of its fields of a contract, and writes them back.
 """
 
 import re

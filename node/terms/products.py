@@ -1,4 +1,4 @@
-"""The forms of what members hold, save in and borrow: shares, savings products, loan products."""
+"""The forms of shares, savings products and loan products."""
 
 from typing import Final
 

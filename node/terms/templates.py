@@ -1,4 +1,4 @@
-"""Templates: whole tables from which a table takes what it leaves out, by name or by the kind of co-op."""
+"""Templates: default values for tables of terms, by name or by the kind of co-op."""
 
 import tomllib
 from functools import cache

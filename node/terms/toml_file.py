@@ -1,7 +1,7 @@
-"""A TOML file as people save it, and the line on which each key stands.
+"""A tolerant reader of TOML files that also finds the line of each key.
 
 A byte-order mark, UTF-16, any line ends, full-width digits and curly quotation marks are read as they are
-meant. It knows no key.
+meant.
 """
 
 import re

@@ -1,4 +1,4 @@
-"""A whole table as the text of a TOML file, every value with its comment."""
+"""Write a table of terms as TOML, every value with its comment."""
 
 from collections.abc import Callable
 from typing import Any

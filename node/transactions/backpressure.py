@@ -1,4 +1,4 @@
-"""Slows senders down to the pace of blocks: while too much waits, the answer to a submission is held back.
+"""Backpressure: delay the answer to a submission while too many transactions wait.
 
 What was submitted is in the mempool by then, where it gets its fair turn. A refusal would cost the node a
 signature check for nothing, and bring the sender back at once.

@@ -1,8 +1,8 @@
-"""Execute block proposals on the head state, once, and keep what came out for the commit.
+"""Execute block proposals on the head state, once, and keep the result for the commit.
 
 A proposal is executed before it is voted on; the result (writes, receipts, the change of the state tree)
-waits here under the block's id until consensus commits that block or another one of the same height.
-Nothing of it is on disk before `write`. This file does not know who proposed, who votes, or when.
+waits here under the block's id until consensus commits that block or another one of the same height. Nothing
+of it is on disk before `write`.
 
 *Cost*: about 35 us a transfer, in the caller's thread; `write` waits for the disk and belongs in a worker.
 """

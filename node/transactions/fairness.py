@@ -1,7 +1,7 @@
-"""Watches for proposers who leave somebody out: attests, hears what others attest, judges blocks by it.
+"""Censorship resistance: attest starving transactions, collect attestations, and judge blocks by them.
 
-It joins the pure rule (`starvation.py`) with what the rule does not know: the mempool, the head state, keys
-and peers. It decides nothing by itself and stops nothing: an unwelcome block is still a valid one.
+It connects the pure rule (`starvation.py`) to the mempool, the head state, keys and peers. A block that it
+finds unwelcome is still valid.
 """
 
 from collections.abc import Callable, Sequence

@@ -1,11 +1,10 @@
-"""The way of a transaction into this node: decode, verify its signatures once, admit it, pass it on.
+"""Transaction intake: decode, verify the signatures once, admit to the mempool, forward to validators.
 
 Members' transactions come through the gateway, other nodes' in batches. Both take the same checks and end
 in the mempool. What a member gave to this node is sent to every validator in one hop and never relayed
 further; what is still waiting after a while is sent again, ever more rarely, so a cut link only delays it.
 
-This file does not know consensus. It reads the head state through `admit`, which the daemon binds to
-`transition.check_admissions`.
+It reads the head state through `admit`, which the daemon binds to `transition.check_admissions`.
 """
 
 from collections import OrderedDict
@@ -229,7 +228,7 @@ class Intake:
                 await trio.sleep(FLUSH_SECONDS)
 
     async def verify(self, transactions: Sequence[SignedTransaction]) -> list[bool]:
-        """Tell for each transaction whether all its signatures hold."""
+        """Return for each transaction whether all its signatures hold."""
         verdicts: list[bool] = []
         chunk: list[tuple[bytes, bytes, bytes]] = []
         owners: list[int] = []

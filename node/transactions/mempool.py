@@ -1,16 +1,16 @@
-"""The mempool: signed transactions that wait for a block, fair to those who pay for them.
+"""The mempool: signed transactions that wait for a block, served fairly between payers.
 
 Pure in-memory structure for the loop thread: no task, clock or disk. Signatures and admission are checked
-before `add` (`intake.py`); this file knows neither state nor peers.
+before `add` (`intake.py`).
 
 Rules:
     1. Fair: `take` serves, again and again, the payer who got least gas so far in this block; ties go to who
-       waits longest for a turn. So one payer fills a block only if nobody else has work.
+       waits longest for a turn. So one payer fills a block only if no other payer has work.
     2. In order: the transactions of a payer's ordered lane leave with ascending sequences, whatever order
        they came in; each place of the lane in the turn serves the lowest sequence that is left.
     3. Full: a newcomer may push out the newest transactions of the payer who holds most bytes, and only if
-       that payer then still holds at least as much as the newcomer's payer: nobody gains by sending more,
-       and nobody is pushed out by somebody heavier. Otherwise it is refused with `FULL`.
+       that payer then still holds at least as much as the newcomer's payer: sending more gains nothing, and a
+       heavier payer never evicts a lighter one. Otherwise it is refused with `FULL`.
     4. Known: an id that waits, was committed or was dropped is not taken again for a while, so a duplicate
        costs no signature check. Pushed-out ids are forgotten: they may come again. An id is independent of
        its signatures, so one whose signature did not hold must never be remembered.
@@ -192,7 +192,7 @@ class Mempool:
             pass
         elif len(self._entries) >= limits.txs or self._bytes + size > limits.size_bytes:
             self._make_room(queue, size)
-            # Whoever had to leave may have been of this lane or the last of this payer.
+            # The evicted one may have been of this lane or the last of this payer.
             queue, lane = self._queues.get(payer), self._lanes.get(key)
             at = 0 if lane is None else bisect_left(lane, sequence, key=_sequence_of)
         if queue is None:
@@ -209,7 +209,7 @@ class Mempool:
         queue.size_bytes += size
         self._bytes += size
         if len(self._heavy) > self._heavy_max():
-            self._heavy.clear()  # nobody has asked for long; it is made again from the queues
+            self._heavy.clear()  # unused for long; it is made again from the queues
         elif self._heavy:
             heappush(self._heavy, (-queue.size_bytes, payer))
 
@@ -228,7 +228,7 @@ class Mempool:
             gas_max -= favoured.gas
             next_of_lane[favoured.key] = 1
         first_ids = {signed.id for signed in taken}
-        # Who has had nothing yet comes before everybody who has had something.
+        # Payers not yet served come before all others.
         fresh = enumerate(self._queues.values())
         served: list[tuple[int, int, Iterator[_Entry]]] = []
         while len(taken) < txs_max:

@@ -1,13 +1,11 @@
-"""Transaction batches of other nodes that wait for their signatures to be checked, fair to who sent them.
+"""The queue of peers' transaction batches that await signature checks, served fairly between senders.
 
-Each sender has a share of its own and its turn; who sends more than is checked loses only what is too much,
-and what is lost is sent again by whoever a member gave it to. Work on what is refused counts against the
-sender's share of the time; what is admitted counts nothing.
+Each sender has a share of its own and its turn; a sender over its share loses only the excess, which the node
+of origin sends again. Work on what is refused counts against the sender's share of the time; what is admitted
+counts nothing.
 
 What waits can be found by its digest: a proposal may name it before its signatures are checked here. Digests
 are worked out when somebody asks, so a node that keeps up works out none.
-
-It holds bytes, checks nothing (`intake.py`), and does not know who is a validator.
 """
 
 from collections import Counter
@@ -67,14 +65,15 @@ class SignatureQueue:
         return self._by_leaf.get(leaf)
 
     def release(self, raws: Iterable[bytes]) -> None:
-        """Let go of what is checked or committed: where it still stands in a batch, nobody needs to look."""
+        """Let go of what is checked or committed: where it still stands in a batch, it is skipped."""
         for raw in raws:
             self._unnamed.pop(raw, None)
             if (leaf := self._leaves.pop(raw, None)) is not None:
                 del self._by_leaf[leaf]
 
     async def take(self) -> tuple[PeerId | None, tuple[bytes, ...]]:
-        """Wait for the next batch of whoever waits longest for a turn; to be released when it is checked."""
+        """Wait for the next batch of the sender that waits longest for a turn; to be released when it is
+        checked."""
         while (taken := self._turns.take(trio.current_time())) is None:
             self._arrived = trio.Event()
             with trio.move_on_at(self._turns.next_at):

@@ -1,9 +1,8 @@
-"""When a transaction starves, who has said so, and what a fresh block must hold therefore. Pure.
+"""The starvation rule: when a transaction has waited so long that a new block must include it. Pure.
 
-A proposer who leaves somebody out breaks no rule of the chain, so nobody can refuse its block as invalid. But
-validators see what waits. Each counts the blocks that passed over a transaction although they had room, and
-says so in public; when enough of them say it, at least one is honest, and a block that still leaves it out is
-unwelcome: nobody votes for it while it is fresh.
+A block that leaves a transaction out is still valid. But validators see what waits. Each counts the blocks
+that passed over a transaction although they had room, and says so in public; when enough of them say it, at
+least one is honest, and a block that still leaves it out is unwelcome: it gets no votes while it is fresh.
 
 Rules:
     1. A block passes over a transaction when it is not full and either is small, or serves some payer twice
@@ -11,13 +10,11 @@ Rules:
        slow its machine is does not matter.
     2. We attest what waited `STARVE_SECONDS`, was passed over by `STARVE_BLOCKS` blocks and could run now, at
        most `OPEN_MAX` at once, until it is gone. A validator's newest word replaces its older one.
-    3. Whoever proposes puts first what a blocking number of validators attest; `list_due` is what a block
-       must hold that is proposed `STARVE_HEIGHTS` heights after the last of them was heard here. The heights
-       are those of hearing: nobody can date his word back.
+    3. The proposer puts first what a blocking number of validators attest; `list_due` is what a block must
+       hold that is proposed `STARVE_HEIGHTS` heights after the last of them was heard here. The heights are
+       those of arrival, so an attestation cannot be backdated.
     4. So while it can run, a transaction waits at most `STARVE_SECONDS`, `STARVE_BLOCKS` and `STARVE_HEIGHTS`
        more blocks, and what a change of proposer takes.
-
-It does not know clocks, signatures, state or the wire: see `fairness.py`.
 
 Rule 1 defines "not full" so that a fair proposer on a slow machine is not accused.
 
@@ -44,10 +41,10 @@ SUSPECTS_MAX: Final = 256
 """Payers whose next transaction is watched: who is left out comes to the front, all others are served."""
 
 SMALL_BLOCK_TXS: Final = 50
-"""However slow its machine, a proposer can put so many into a block (`builder.TXS_MIN`)."""
+"""However slow its machine, a proposer can put so many into a block (`block_builder.TXS_MIN`)."""
 
 RAFT_ATTESTATIONS: Final = 2
-"""In Raft nobody lies, but one validator may have heard what the others have not."""
+"""Raft assumes no liars, but one validator may have heard what the others have not."""
 
 BODY_BYTES_MAX: Final = BLOCK_BYTES_MAX - 64 * 1024
 """What transactions may take of a block beside its header, evidence and certificate."""
@@ -147,7 +144,7 @@ def list_left_out(
 
     Args:
         could_run_after: whether a transaction is admissible on the state that the block leaves behind; so
-            what the block itself made impossible accuses nobody.
+            what the block itself made impossible does not count.
     """
     held = {signed.id for signed in block.transactions}
     room = Room(block)

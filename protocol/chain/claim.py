@@ -1,7 +1,6 @@
-"""What a candidate of a Raft election claims, and every voter signs with it.
+"""The claim of a candidate in a Raft election, which every voter signs.
 
-It stands here and not with consensus, because claims are part of what convicts (`conviction.py`). Who may
-claim or grant is `consensus/raft.py`.
+It is here and not in `consensus/` because evidence can contain claims (`conviction.py`).
 """
 
 from dataclasses import dataclass
@@ -20,7 +19,7 @@ class Claim:
         height: undecided height of the candidate.
         accepted_term: term in which it accepted a block at that height; 0 when it did not.
         accepted_id: that block; None when none.
-        is_pre: a question only: nobody's term changes and nothing is promised (PreVote).
+        is_pre: a question only: no term changes and nothing is promised (PreVote).
     """
 
     epoch: EpochNumber

@@ -1,8 +1,7 @@
-"""Which two signed statements of one validator must not both exist, and whether a piece of evidence holds.
+"""Verify evidence: the rules by which two signed statements of one validator conflict.
 
-A block carries evidence, so this stands with the chain's records: it reads what was signed out of its bytes
-and knows nothing of messages, of rounds or of who is right. Who notices is `consensus/equivocation.py`; what
-follows is the contract `registry`.
+Blocks carry evidence, so it is verified here, from the signed bytes alone. `consensus/equivocation.py`
+detects conflicts; the contract `registry` applies the consequences.
 
 Never accuse on statements of two different signers: two leaders of one term are no equivocation by either.
 
@@ -182,7 +181,7 @@ def _has_forgotten(precommit: Testimony, prevote: Testimony) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Conviction:
-    """Who did it, and in which term or round."""
+    """The culprit, and the term or round."""
 
     validator: Validator
     view: View
@@ -226,7 +225,7 @@ def check_evidence(
 def compare_certificates(first: Certificate, second: Certificate, record: EpochRecord) -> list[Evidence]:
     """Return the evidence that two certificates of one epoch hold against those who signed both.
 
-    Empty when they agree, or are of different places: then they prove a fork, but nobody's guilt.
+    Empty when they agree, or are of different places: then they prove a fork, but name no culprit.
 
     Args:
         record: of their epoch; the signatures are checked already.

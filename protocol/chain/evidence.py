@@ -1,8 +1,7 @@
 """Evidence: two signed statements of one validator that must not both exist.
 
-A statement is what a validator signed, kept as the bytes and the domain of its digest, so this file does not
-know what they say: `conviction.py` reads them and says which pairs convict, `consensus/messages.py` makes
-them.
+A statement is what a validator signed, kept as the bytes and the domain of its digest. `conviction.py` reads
+them and says which pairs convict, `consensus/messages.py` makes them.
 
 *Rule*: never accuse on statements of two different signers.
 

@@ -30,7 +30,7 @@ class Genesis:
         utc_offset_seconds: shifts the co-op's calendar day.
         is_dev: allows `dev_*` methods; never true for real money.
         programs: founding programs `[pins, calls]` or `[pins, calls, founders]`, run in order with authority
-            `system("gov")` and that of the founders: whoever accepts the document accepts what they do in it.
+            `system("gov")` and that of the founders: accepting the document accepts what they do in it.
             The pins of the first one name the versions of builtins with which the chain begins.
     """
 

@@ -1,8 +1,8 @@
-"""The order of transactions inside a block: not its proposer's choice.
+"""The order of transactions inside a block, which its proposer cannot choose.
 
 Senders stand in the order of hash(parent id, sender); inside a sender's group nonces ascend. The parent id is
-unknown when a transaction is signed, so no place can be bought, or ground cheaply. Who is in a block is the
-mempool's business, what a transaction does that of `transition.py`.
+unknown when a transaction is signed, so no place can be bought, or ground cheaply. The mempool chooses which
+transactions are included.
 
 The sender is the account whose nonce a transaction uses, and a nonce is (lane, sequence), so the order is
 strict and no two blocks differ by order alone.

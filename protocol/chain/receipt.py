@@ -1,7 +1,6 @@
-"""The receipt: what became of a transaction, the same bytes on every node, under the receipts root.
+"""The receipt: the outcome of a transaction, the same bytes on every node, under the receipts root.
 
-It does not know how the result came about (`vm/execute.py`). Results and events are canonical values whose
-meaning is in the schema of the contract that made them.
+Results and events are canonical values whose meaning is in the schema of the contract that made them.
 """
 
 from dataclasses import dataclass
@@ -35,7 +34,7 @@ Results: TypeAlias = tuple[Value, ...]
 
 @dataclass(slots=True, unsafe_hash=True)
 class Receipt:
-    """Tell what became of a transaction. Never changed.
+    """The outcome of a transaction. Never changed.
 
     Args:
         index: position in its block.

@@ -1,4 +1,4 @@
-"""The restart of a chain whose quorum is lost for good: the recovery of last resort, by people.
+"""The manual restart of a chain that has lost its quorum for good: the recovery of last resort.
 
 No certificate can end an epoch of which a quorum is gone. Its council ratifies a restart instead: from the
 newest certified block on, those validators that are left certify alone. The record of the new epoch says so

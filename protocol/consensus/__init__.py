@@ -1,1 +1,1 @@
-"""Agreement: how blocks become final. Start reading at `engine.py`."""
+"""Consensus: the Raft and BFT state machines that make blocks final. Start at `engine.py`."""

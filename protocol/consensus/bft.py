@@ -2,8 +2,8 @@
 
 The protocol of the paper, in the words of its lines: a height has rounds; a round has a proposer, who
 proposes a block; validators prevote it (22, 28) or nil; a quorum of prevotes, a polka, makes them lock and
-precommit it (36) or nil (44); a quorum of precommits decides it (49). Who is locked prevotes another block
-only if it comes with a polka that is not older than the lock.
+precommit it (36) or nil (44); a quorum of precommits decides it (49). A locked validator prevotes another
+block only if it comes with a polka that is not older than the lock.
 
 What is here beyond the paper, because the paper leaves it to a gossip that delivers everything:
     B1  A re-proposal carries its polka; without a valid one for exactly that block and view it is absent.
@@ -11,10 +11,10 @@ What is here beyond the paper, because the paper leaves it to a gossip that deli
     B3  Polkas and certificates are taken as a whole, whatever a signer said to us before (`bft_rounds.py`).
     B4  Of a round two blocks are kept: the first proposed and one that a polka or certificate stands behind.
     B5  Rounds near ours are kept, one vote of each validator, round and kind (`bft_rounds.py`).
-    B6  Who signed a proposal in a round never signs another there, also over a crash.
-    M3  Who proposes first at the height above does so early, on the block that it has just precommitted;
+    B6  The signer of a round's proposal never signs another there, also over a crash.
+    M3  The first proposer of the next height proposes early, on the block that it has just precommitted;
         votes are never early, and nothing is early across a seal. Others keep the proposal until they get
-        there. If its parent loses, the proposal is nobody's, and its author is silent in that round (B6).
+        there. If its parent loses, the proposal is void, and its author is silent in that round (B6).
     B7  A block that was built late is proposed even when we have prevoted nil: others may still wait for it.
     B8  When no block can get a polka any more, nil is precommitted at once. The wait for precommits is not
         shortened while a decision may be on its way.
@@ -25,7 +25,7 @@ What is here beyond the paper, because the paper leaves it to a gossip that deli
 Departures from the paper:
     - A prevote signs the view of the polka that its proposal stood on, and who is locked on a block prevotes
       even that block again only with a polka not older than the lock (28 without "or lockedValue = v"). So
-      two statements convict whoever forgets a lock, and nobody else (`equivocation.py`).
+      two statements convict exactly those that forget a lock (`equivocation.py`).
     - A block is executed before it is prevoted or precommitted; a proposal or polka waits for that.
     - On an idle chain the first round does not time out: the wait begins when something waits to be put into
       a block, when a proposal is there, or when f + 1 others vote.
@@ -34,7 +34,7 @@ Departures from the paper:
     - A proposal that came in time is not given up because we are slow to execute it.
     - Block time against the own clock (B10) is the business of those who execute.
 
-It does not know other epochs, buffers for later heights or block sync (`engine.py`), nor clocks and disks.
+`engine.py` handles other epochs, later heights and block sync.
 
 *Source*: docs/internals/consensus.md#bft, #durable-state, #timers; Buchman, Kwon, Milosevic, The latest
 gossip on BFT consensus, 2018.
@@ -377,7 +377,7 @@ class Bft:
     # --- what others say
 
     def _hear(self, message: Vote | Proposal) -> None:
-        """Take a vote or proposal from whoever handed it on."""
+        """Take a vote or proposal from any peer that relays it."""
         self._bear_witness(message)
         if message.height != self._height:
             return

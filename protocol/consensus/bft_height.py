@@ -1,8 +1,8 @@
-"""What a BFT validator has been told at one height: votes, proposals, blocks and the newest polka.
+"""The volatile state of a BFT validator at one height: votes, proposals, blocks and the newest polka.
 
 It judges what can be judged without a step of its own: whether a block follows ours, who may propose, whether
 a re-proposal stands on the polka it claims (B1). Of each round it keeps two blocks (B4), of rounds near ours
-only (B5), so its memory is bounded by rounds and not by what liars send. What to make of it all is `bft.py`.
+only (B5), so its memory is bounded by rounds and not by what liars send. `bft.py` acts on it.
 
 *Source*: docs/internals/consensus.md#bft.
 """

@@ -1,8 +1,8 @@
-"""Statuses in BFT: whom we ask for what is large, and whom we have given it since we last spoke.
+"""Status exchange in BFT: which peer to ask for proposals and blocks, and which peers were served.
 
-Everybody says regularly where it is and what it has; others send what it lacks. Votes go to whoever lacks
-them, proposals and blocks only to who asks us by name, once between two statuses of ours. What is lacking is
-told by `bft_height.py`.
+Each validator regularly sends its position and what it has; the others send what it lacks (`bft_height.py`).
+Votes go to any validator that lacks them, proposals and blocks only to one that asks us by name, once between
+two statuses of ours.
 
 *Source*: docs/internals/consensus.md#bft, #timers.
 """

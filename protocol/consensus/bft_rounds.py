@@ -1,8 +1,7 @@
-"""Counting in BFT: the votes of each round of one height, and what a quorum of them proves.
+"""Vote counting in BFT: the votes of each round of one height, and their quorums.
 
-Small algebra, no protocol: what a node may say when is `bft.py`. Of one validator, round and kind the first
-vote counts, so a liar is counted once; a polka that comes as a whole is taken as a whole (B3), because who
-signed it may have said something else to us before.
+Of one validator, round and kind the first vote counts, so a liar is counted once; a polka that comes as a
+whole is taken as a whole (B3), because who signed it may have said something else to us before.
 
 *Rules*: 1. only rounds near ours are kept (B5). 2. prevotes for one block that stood on different polkas do
 not add up. 3. f + 1 validators in later rounds show that a correct one is in the least of these or beyond.
@@ -71,7 +70,7 @@ class Round:
 
 
 NOTHING: Final = Round()
-"""Of a round that nobody voted in; never changed."""
+"""Of a round without votes; never changed."""
 
 
 class Rounds:

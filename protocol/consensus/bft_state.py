@@ -1,7 +1,7 @@
-"""What a BFT validator has said at one height, and what that forbids it to say next.
+"""The durable state of a BFT validator at one height: its own votes and its lock.
 
-The lock rule stands here, and what we say is made here together with the safety record that comes first, so
-nothing is signed that was not noted. When to say what is `bft.py`.
+The lock rule is here. Each message is made together with the safety record that precedes it, so nothing is
+signed that was not recorded. `bft.py` decides when to send what.
 
 *Source*: docs/internals/consensus.md#durable-state; The latest gossip on BFT consensus, lines 22, 28, 36 to
 43.

@@ -1,4 +1,4 @@
-"""What consensus asks for: the closed list of effects, and the contract with the driver that performs them.
+"""The effects of consensus, and the contract with the driver that performs them.
 
 Contract:
     1. Effects of one step are carried out in list order, and steps in their order.
@@ -10,7 +10,7 @@ Contract:
     4. A `SetTimer` replaces the timer of the same kind. (Replacing is only thrift: stale keys do nothing.)
     5. `BuildBlock` and `CheckBlock` are asynchronous and may never answer. The builder waits for
        transactions, the batch window or the heartbeat block: that is how there are no empty blocks. A newer
-       `BuildBlock` makes the older one void. Several blocks may be under check at once. Who builds nothing
+       `BuildBlock` makes the older one void. Several blocks may be under check at once. A non-builder
        hears by `WorkWaiting` that others should.
     6. `CommitBlock` may name a block that was never checked in this process (another node's decision, or
        after a restart): the driver executes it then. A certified block whose roots differ stops the node.

@@ -1,6 +1,6 @@
 """Elections in Raft: the grants that prove that a candidate leads.
 
-Values and their bytes only: who may campaign or grant is `raft.py`, the messages round them `messages.py`.
+Value types and their encoding; `raft.py` has the rules.
 """
 
 from dataclasses import dataclass

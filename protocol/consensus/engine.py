@@ -1,4 +1,4 @@
-"""Consensus: the one machine that the driver steps. It knows where the chain is; the engine, how to agree.
+"""The consensus machine that the driver steps: it tracks height and epoch, and runs the epoch's engine.
 
     step(input) -> [effect, ...]
 
@@ -150,7 +150,7 @@ class Consensus:
         """Return the profile of timers."""
         return self._timeouts
 
-    # --- the one door
+    # --- the entry point
 
     def step(self, event: Input) -> list[Effect]:
         """Take one input and return what is to be done, in order."""

@@ -1,6 +1,4 @@
-"""What is the same at all heights of an epoch: the chain, the record, and the order in which validators come.
-
-Both engines stand on it. It knows nothing of votes, and nothing that changes.
+"""The constants of an epoch for both engines: the chain, the epoch record, and the order of proposers.
 
 *Source*: docs/internals/consensus.md#bft.
 """

@@ -1,4 +1,4 @@
-"""The witness: remembers what validators signed, and notices what must not both exist.
+"""Detect equivocation: remember what validators signed, and report conflicting statements.
 
 Which pairs convict is `chain/conviction.py`, where every validator checks evidence again. Evidence that is
 found leaves as an effect; it gets into a block by the driver.
@@ -86,8 +86,8 @@ class Witness:
     def hear_certificate(self, certificate: Certificate | None) -> list[Evidence]:
         """Compare every vote in a certificate, which holds, with what its signer said before.
 
-        Who tells each half of its peers another thing is found out when a certificate of one half meets a
-        vote or a certificate of the other. Cost: some 10 us a vote.
+        A validator that sends each half of its peers another vote is found out when a certificate of one half
+        meets a vote or a certificate of the other. Cost: some 10 us a vote.
         """
         if certificate is None or certificate.epoch != self._record.number:
             return []

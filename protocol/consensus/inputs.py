@@ -1,4 +1,4 @@
-"""What happens to consensus: the closed list of inputs of `Consensus.step`.
+"""The inputs of `Consensus.step`.
 
 The driver makes them, one at a time, in the order in which things happened; the same inputs in the same order
 give the same effects. See `effects.py` for the other direction and for the contract between the two.
@@ -32,7 +32,7 @@ class Start:
 
 @dataclass(frozen=True, slots=True)
 class Released:
-    """The key may sign: take part, if we are a validator. Nothing happens when nobody was held."""
+    """The key may sign: take part, if we are a validator. Nothing happens if signing was not suspended."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class Received:
         sender: from the authenticated link, as index in an epoch record; our own for what we signed.
         message: if it is of that epoch, all of `messages.list_signature_checks` held under that record.
         epoch: number of that record. A message that waited over the end of its epoch means nothing any more:
-            its sender may have another index now, and nobody verified it under the new keys.
+            its sender may have another index now, and it was not verified under the new keys.
         waited_ms: of a proposal, how long ago the timer `PROPOSE` of its round was set; 0 when it was not.
     """
 
@@ -130,10 +130,11 @@ class HandOverAsked:
 class WorkWaiting:
     """Something waits to be put into a block, here and soon everywhere.
 
-    The wait for a proposal begins; on an idle chain nobody is late: rounds of BFT would pass for nothing, and
-    leaders of Raft lose their office. To be told once a height when something comes that could stand in the
-    next block, or is left over by the last one. Without it a proposer of BFT that is gone is noticed only
-    when even the heartbeat block is overdue, and a leader of Raft that beats but makes no blocks, not at all.
+    The wait for a proposal begins; on an idle chain no proposer is late: rounds of BFT would pass for
+    nothing, and leaders of Raft lose their office. To be told once a height when something comes that could
+    stand in the next block, or is left over by the last one. Without it a proposer of BFT that is gone is
+    noticed only when even the heartbeat block is overdue, and a leader of Raft that beats but makes no
+    blocks, not at all.
     """
 
 

@@ -1,7 +1,6 @@
-"""How long proposals took to come, and how long to wait for the next one because of it.
+"""The adaptive proposal timeout of BFT, from the observed delays of proposals.
 
-Who is slow today is not dead: the wait follows what was seen, and never falls below what the profile says.
-The times are measured outside and come as inputs; nothing here knows a clock.
+The wait never falls below that of the profile. The driver measures the delays and passes them as inputs.
 
 Each proposer's second slowest arrival counts, and the f largest of these are left out. With a percentile of
 all proposals, one faulty proposer could stretch every wait fourfold, again and again.

@@ -1,8 +1,8 @@
-"""What a Raft validator has promised in its epoch, and what that forbids it to say next.
+"""The durable state of a Raft validator: term, vote and accepted block.
 
 Term and vote hold for the whole epoch, the accepted block at its height only. Claims, acknowledgements and
-the safety record are made here, so nothing is signed that was not noted first. When to say what is `raft.py`;
-the order of disk and network is there too.
+the safety record are made here, so nothing is signed that was not noted first. `raft.py` decides when to
+persist and to send.
 
 *Source*: docs/internals/consensus.md#raft, #durable-state.
 """

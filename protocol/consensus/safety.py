@@ -1,10 +1,10 @@
-"""The safety record: all that a validator must remember over a crash so as not to break its word.
+"""The safety record: the state that a validator must keep over a crash so as not to contradict itself.
 
 One record, overwritten as a whole before any signature that relies on it leaves (W1, W2). Its form is the
 engine's. It carries the block that a promise is about, so the body is durable before the vote on it (W3), and
 its content is what was signed, so a crash between persisting and sending signs the same bytes again.
 
-It does not know where it is kept. *Source*: docs/internals/consensus.md#durable-state.
+*Source*: docs/internals/consensus.md#durable-state.
 """
 
 from collections.abc import Callable
@@ -38,7 +38,7 @@ class RaftSafety:
     Args:
         height: the undecided height that `accepted` is of.
         term: highest term in which this node granted, campaigned or acknowledged.
-        voted_for: who got our grant in `term`; None when nobody did.
+        voted_for: who got our grant in `term`; None when we gave none.
         accepted_term: term of our acknowledgement of `accepted`.
         accepted: block that we acknowledged at `height`; None when none.
     """

@@ -1,6 +1,6 @@
-"""The timers of an engine: which one of each kind is the newest. Older ones mean nothing; none is cancelled.
+"""The timers of an engine: only the newest of each kind counts, so none needs to be cancelled.
 
-Knows no clock: delays are carried out by the driver, and `timeouts.py` says how long they are.
+The driver runs them; `timeouts.py` has their lengths.
 """
 
 from protocol.consensus.effects import SetTimer

@@ -1,9 +1,7 @@
-"""Counting: acknowledgements of a height into a certificate, grants of a claim into an election.
+"""Vote counting in Raft: acknowledgements make a certificate, grants make an election.
 
 Votes count only together when they agree in epoch, height, view and block. To count them over terms forks the
 chain (Raft paper, figure 8), because a later leader need not have the block.
-
-Small algebra, no protocol: who may vote when is `raft.py`.
 """
 
 from typing import Final

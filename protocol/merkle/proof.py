@@ -11,8 +11,6 @@ bytes of RFC 6962. One kind can never be read as another, hence a verifier needs
 buckets nor the depth: the prover cannot choose them. The empty page is the digest of its domain alone.
 
 Consistency proofs of RFC 6962 are left out, because no list here ever grows after it has a root.
-
-This file does not know where pages are kept: see `tree.py`. It is what a light client needs.
 """
 
 from collections.abc import Sequence
@@ -212,7 +210,7 @@ def hash_leaf(item: bytes) -> Hash32:
 def list_root_of(digests: Sequence[bytes]) -> Hash32:
     """Compute the Merkle tree hash of a list whose items are known by `hash_leaf` only.
 
-    Whoever takes digests from outside must know how many items the list has: the digests of one level above
+    A caller with digests from outside must know how many items the list has: the digests of one level above
     have the same root.
     """
     if not digests:

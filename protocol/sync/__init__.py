@@ -1,1 +1,1 @@
-"""Block sync: how a node that lags gets final blocks. Start reading at `planner.py`."""
+"""The planners and messages of block sync and snapshot sync. Start at `planner.py`."""

@@ -1,8 +1,8 @@
 """The messages of block sync: what a peer has, and ranges of final blocks with their certificates.
 
 Wire: the canonical array `(version, kind, field, ...)`. Nothing is signed: every block comes with a
-certificate, and whoever lies about heights only wastes a request. Blocks travel as the bytes that are stored:
-who serves them decodes none, and who asked decodes them one by one, when it has time.
+certificate, and a peer that lies about heights only wastes a request. Blocks travel as the bytes that are
+stored: the server decodes none, and the requester decodes them one by one, when it has time.
 """
 
 from dataclasses import dataclass

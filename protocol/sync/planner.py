@@ -1,4 +1,4 @@
-"""Plan block sync: which range to ask of whom, what to make of the answer, and what may be applied next.
+"""The planner of block sync: requests ranges from peers, verifies the answers, and orders them to apply.
 
     step(input) -> [effect, ...]
 
@@ -7,10 +7,11 @@ height: the link to the block below and the whole certificate under the record o
 the checking until it is applied and the next record is known. What follows without a gap is applied in runs,
 so that one wait for the disk serves many blocks.
 
-A claim of heights is believed only as far as it is kept, and nobody is asked for what it does not claim:
-below the snapshot that it began with, a node has no blocks. Whoever sends what no correct peer sends, or does
-not bring what it claims to have, is dropped with all its claims; for how long, the shell decides. So is, and
-without blame, who shows an epoch that no seal named: a restart, which only the operator can accept.
+A claim of heights is believed only as far as it is kept, and no peer is asked for what it does not claim:
+below the snapshot that it began with, a node has no blocks. A peer that sends what no correct peer sends, or
+does not bring what it claims to have, is dropped with all its claims; for how long, the shell decides. So is,
+and without blame, a peer that shows an epoch that no seal named: a restart, which only the operator can
+accept.
 
 It has no clock (the shell says when a request is slow or failed), executes nothing (the shell does, and stops
 the node when a certified block gives other roots) and does not vote: consensus joins in at the tip by itself.
@@ -386,7 +387,7 @@ class SyncPlanner:
         check_certificate(certificate, self._record, self._genesis_hash, self._verify)
 
     def _ask(self) -> None:
-        """Open requests for the lowest heights that nobody was asked for."""
+        """Open requests for the lowest heights not yet requested."""
         height = self._checked + 1
         ahead = BLOCKS_AHEAD_MAX if self._held_bytes <= HELD_BYTES_MAX else 1
         limit = min(self.target, max(self._applied, self._checked if ahead == 1 else 0) + ahead)
@@ -443,7 +444,7 @@ class SyncPlanner:
         return request
 
     def _note_broken(self, name: PublicKey) -> None:
-        """Count a claim that was not kept; drop whoever breaks too many."""
+        """Count a claim that was not kept; drop a peer that breaks too many."""
         peer = self._peers[name]
         peer.failures += 1
         if peer.failures >= FAILURES_MAX:

@@ -1,10 +1,10 @@
 """A snapshot: the state after one block, cut into chunks that each prove themselves.
 
 A chunk is one whole subtree of the state tree: all rows whose key hash begins with a path of nibbles. Its
-digest is the digest of that node, so the digests of all chunks fold up to the state root: whoever has the
+digest is the digest of that node, so the digests of all chunks fold up to the state root: a node with the
 certified header knows of a manifest that it is right before a single chunk is fetched, and of each chunk the
-moment it comes, whoever sent it. Chunks are known by their digest, so those that two snapshots share need
-not be fetched twice.
+moment it comes, from any sender. Chunks are known by their digest, so those that two snapshots share need not
+be fetched twice.
 
 The cut is a function of the rows alone: a subtree of at most `CHUNK_WEIGHT_MAX` is a chunk, a heavier one is
 cut into its 16 children. So all nodes cut alike, and only the depth of each chunk need be said: in order,
@@ -13,7 +13,7 @@ depths determine the paths.
 What a snapshot stands on is its *anchor*: the seals of all epochs before, and the certified header. It holds
 no block, no history, no key and no promise of a validator.
 
-It knows no disk and no network. See `snapshot_planner.py` for how chunks are fetched.
+See `snapshot_planner.py` for how chunks are fetched.
 
 A chunk holds one or many buckets, so a small state takes one request and a large one comes in even pieces.
 
@@ -203,7 +203,7 @@ def _digest_of(rows: Iterable[Row], depth: int, levels: int) -> Hash32:
 
 
 def decode_manifest(data: bytes) -> Manifest:
-    """Decode a manifest; `check_manifest` tells whether it is right.
+    """Decode a manifest; `check_manifest` returns whether it is right.
 
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
@@ -240,7 +240,7 @@ def read_seal(value: Value) -> Seal:
 
 
 def decode_anchor(data: bytes) -> Anchor:
-    """Decode an anchor; `check_anchor` tells whether it holds.
+    """Decode an anchor; `check_anchor` returns whether it holds.
 
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.

@@ -1,4 +1,4 @@
-"""The messages by which a node that begins fetches a snapshot: offers, the chain of epochs, chunks.
+"""The messages of snapshot sync: offers, the chain of epochs, chunks.
 
 Wire: the canonical array `(version, kind, field, ...)`. Nothing is signed: what is offered stands on
 certificates, and a chunk on the state root. An answer repeats what it answers, as any may be lost.

@@ -1,12 +1,12 @@
-"""Plan the fetching of a snapshot: whom to ask for what, what to believe, and when all of it is there.
+"""The planner of snapshot sync: chooses an offer, requests its chunks from peers, and verifies them.
 
     step(input) -> [effect, ...]
 
 Every peer is asked for an offer. An offer counts once the chain of epochs leads from genesis to its certified
 header and its chunks make up the state root of that; of those that count, the one that most peers have is
 fetched, the highest of equals. Chunks are asked of all peers that have it, several at a time, and checked as
-they come: whoever sends a false one is asked nothing more, and another peer is asked for that chunk. Chunks
-that were fetched before, for this snapshot or for another, are not asked for again.
+they come: a peer that sends a false one is asked nothing more, and another peer is asked for that chunk.
+Chunks that were fetched before, for this snapshot or for another, are not asked for again.
 
 It has no clock (the shell says when a request failed) and no disk (`KeepChunk` asks the shell to write).
 
@@ -207,7 +207,7 @@ class SnapshotPlanner:
 
     @property
     def is_alone(self) -> bool:
-        """Return whether there is nobody to ask."""
+        """Return whether there is no peer to ask."""
         return not self._peers
 
     def step(self, event: SnapshotInput) -> list[SnapshotEffect]:
@@ -295,7 +295,7 @@ class SnapshotPlanner:
             self._out.append(NothingOffered())
 
     def _judge_offer(self, name: PublicKey) -> None:
-        """Count an offer when the epochs lead to it; ask for them, or leave out whoever made it up."""
+        """Count an offer when the epochs lead to it; ask for them, or drop the peer that forged it."""
         peer = self._peers[name]
         offer = peer.offer
         if offer is None or peer.has is not None or peer.open_requests or not peer.is_usable:

@@ -1,4 +1,4 @@
-"""Take the leader or proposer away again and again, and measure how long nothing is committed.
+"""Measure failover: remove the leader or proposer repeatedly, and time the gap in commits.
 
 A steady trickle of transfers goes to the gateways that stay. Under Raft, the time from the fault to the first
 block that a client of a surviving node sees is what a member would have waited. Under BFT everybody proposes

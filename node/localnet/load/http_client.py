@@ -1,4 +1,4 @@
-"""One HTTP connection to a gateway, as cheap as can be, opened again when the other end closed it."""
+"""A minimal HTTP client for the load generator: one connection, reopened when the gateway closes it."""
 
 import asyncio
 from typing import Final

@@ -13,8 +13,9 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Final
 
+from node.messages.message import Bilingual
+from node.messages.translation import as_message, is_english
 from node.messages.vocabulary import reword
-from node.messages.zh_shell import is_english, say_in_chinese
 from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.errors import USER_ASSERT_BASE, Code
 from protocol.vm.errors import ContractError, Retry
@@ -76,17 +77,16 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
     text, values = entry.en, _Filling(params)
     if language == "zh":
         text = entry.zh
-        # A detail was written in English where it was refused.
-        values = _Filling({k: _say_detail(str(v)) if k == "detail" else v for k, v in params.items()})
+        values = _Filling({k: _say_detail(as_message(v)) if k == "detail" else v for k, v in params.items()})
     why = text.why
     if params.get("limit") in _NONE:
         why = (_ONLY_RULE if params.get("actual") in _NONE else _ONLY_ACTUAL).get(why, why)
     return Text(*(reword(line).format_map(values) for line in (text.what, why, text.fix)))
 
 
-def _say_detail(english: str) -> str:
+def _say_detail(english: Bilingual) -> str:
     """Return a detail in Chinese; what a decoder says to programmers is quoted whole."""
-    chinese = say_in_chinese(english)
+    chinese = english.zh
     return f"技术说明的原文是“{english}”" if is_english(chinese) else chinese
 
 
@@ -455,8 +455,7 @@ OPERATION_NUMBERS: Final = {
     "found.disk": 240, "terms.file": 241, "terms.toml": 242,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
-"""Numbers of what our own machine can fail with; the lines stand where they are raised, their Chinese is
-`zh_shell.py`."""
+"""Numbers of what our own machine can fail with; their texts stand where they are raised."""
 # fmt: on
 
 _SLUG_OF_CODE: Final[dict[int, str]] = {

@@ -15,6 +15,9 @@ from types import MappingProxyType
 from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
+from node.messages.common import A_TEXT, ABOUT, CORRECT_THE_LINE, SENTENCE
+from node.messages.message import Bilingual, join_messages
+from node.messages.translation import as_message
 from node.messages.vocabulary import LICENSED, VOCABULARIES
 from node.typed_input import BadInput, read_text_file
 from protocol.crypto import is_public_key
@@ -281,7 +284,10 @@ def _read_file(path: Path) -> dict[str, Any]:
         raise bad.under("config.unreadable") from bad
     except (ValueError, RecursionError) as failure:
         raise OperationError(
-            "config.unreadable", f"{path} is not TOML.", f"{failure}.", "correct that line"
+            "config.unreadable",
+            Bilingual("{path} is not TOML.", "{path} 不是 TOML。", path=path),
+            SENTENCE(text=as_message(failure)),
+            CORRECT_THE_LINE,
         ) from failure
 
 
@@ -312,9 +318,15 @@ def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
             close = [key for key in known if key[:4] == name[:4]]
             raise OperationError(
                 "config.unknown_key",
-                f"The setting {name!r} is not known.",
-                f"{origin} has it.",
-                f"did you mean {' or '.join(close)}?" if close else "remove it, or see: coopd config default",
+                Bilingual("The setting {name!r} is not known.", "未知的设置 {name!r}。", name=name),
+                Bilingual("{origin} has it.", "出现在 {origin}。", origin=origin),
+                Bilingual(
+                    "did you mean {names}?", "您是指 {names} 吗？", names=join_messages(close, " or ", " 或 ")
+                )
+                if close
+                else Bilingual(
+                    "remove it, or see: coopd config default", "请删除，或查看：coopd config default"
+                ),
             )
         changes[name] = (
             _check_peers(value, origin)
@@ -327,20 +339,44 @@ def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
 def _check(default: Any, name: str, value: Any, origin: str) -> Any:
     if isinstance(default, tuple):
         if not isinstance(value, list | tuple) or not all(isinstance(item, str) for item in value):
-            _refuse(name, value, origin, "a list of texts")
+            _refuse(name, value, origin, Bilingual("a list of texts", "文字的列表"))
         if name == "accepted_restarts" and not all(_RESTART_HASH.fullmatch(item) for item in value):
-            _refuse(name, value, origin, "a list of hashes, each of 64 hexadecimal digits")
+            _refuse(
+                name,
+                value,
+                origin,
+                Bilingual(
+                    "a list of hashes, each of 64 hexadecimal digits", "校验码的列表，每个 64 位十六进制"
+                ),
+            )
         return tuple(value)
     if type(value) is not type(default):
         _refuse(
-            name, value, origin, {str: "a text", int: "a whole number", bool: "true or false"}[type(default)]
+            name,
+            value,
+            origin,
+            {
+                str: A_TEXT,
+                int: Bilingual("a whole number", "一个整数"),
+                bool: Bilingual("true or false", "true 或 false"),
+            }[type(default)],
         )
     if name.endswith("_port") and value != default and not 1 <= value <= 65_535:
-        _refuse(name, value, origin, "a port, 1 to 65535")
+        _refuse(name, value, origin, Bilingual("a port, 1 to 65535", "a port, 1 至 65535"))
     if name in _BOUNDS and not _BOUNDS[name][0] <= value <= _BOUNDS[name][1]:
-        _refuse(name, value, origin, f"a number of {_BOUNDS[name][0]} to {_BOUNDS[name][1]}")
+        _refuse(
+            name,
+            value,
+            origin,
+            Bilingual(
+                "a number of {bounds} to {name}",
+                "{bounds} 至 {name} 的数",
+                bounds=_BOUNDS[name][0],
+                name=_BOUNDS[name][1],
+            ),
+        )
     if name in _CHOICES and value not in _CHOICES[name]:
-        _refuse(name, value, origin, " or ".join(_CHOICES[name]))
+        _refuse(name, value, origin, join_messages(_CHOICES[name], " or ", " 或 "))
     return value
 
 
@@ -363,7 +399,14 @@ _BOUNDS: Final = {
 
 def _check_peers(value: Any, origin: str) -> tuple[Peer, ...]:
     if not isinstance(value, list) or len(value) > PEERS_MAX:
-        _refuse("peers", type(value).__name__, origin, f"at most {PEERS_MAX} blocks [[peers]]")
+        _refuse(
+            "peers",
+            type(value).__name__,
+            origin,
+            Bilingual(
+                "at most {peers_max} blocks [[peers]]", "最多 {peers_max} 个 [[peers]]", peers_max=PEERS_MAX
+            ),
+        )
     return tuple(
         _check_peer(entry, f"peers, block {number}", origin) for number, entry in enumerate(value, 1)
     )
@@ -372,24 +415,52 @@ def _check_peers(value: Any, origin: str) -> tuple[Peer, ...]:
 def _check_peer(entry: Any, name: str, origin: str) -> Peer:
     wanted = {"operator": str, "node_key": str, "host": str, "port": int}
     if not isinstance(entry, dict) or set(entry) != set(wanted):
-        _refuse(name, "its keys", origin, "a block with operator, node_key, host and port")
+        _refuse(
+            name,
+            Bilingual("its keys", "其中的项目"),
+            origin,
+            Bilingual(
+                "a block with operator, node_key, host and port", "含 operator、node_key、host 和 port 的一段"
+            ),
+        )
     for key, kind in wanted.items():
         if type(entry[key]) is not kind:
-            _refuse(f"{name}: {key}", entry[key], origin, "a whole number" if kind is int else "a text")
+            _refuse(
+                ABOUT(subject=name, text=key),
+                entry[key],
+                origin,
+                Bilingual("a whole number", "一个整数") if kind is int else A_TEXT,
+            )
     text = entry["node_key"]
     if not re.fullmatch(r"[0-9a-f]{66}", text) or not is_public_key(bytes.fromhex(text)):
-        _refuse(f"{name}: node_key", text, origin, "a compressed public key, 66 hexadecimal digits")
+        _refuse(
+            Bilingual("{name}: node_key", "{name}：node_key", name=name),
+            text,
+            origin,
+            Bilingual("a compressed public key, 66 hexadecimal digits", "压缩公钥，66 位十六进制"),
+        )
     if not 1 <= entry["port"] <= 65_535:
-        _refuse(f"{name}: port", entry["port"], origin, "a port, 1 to 65535")
+        _refuse(
+            Bilingual("{name}: port", "{name}：port", name=name),
+            entry["port"],
+            origin,
+            Bilingual("a port, 1 to 65535", "a port, 1 至 65535"),
+        )
     return Peer(entry["operator"], PublicKey(bytes.fromhex(text)), entry["host"], entry["port"])
 
 
 def _refuse(name: str, value: Any, origin: str, wanted: str) -> NoReturn:
     raise OperationError(
         "config.bad_value",
-        f"The setting {name} is not accepted.",
-        f"{origin} says {str(value)[:80]!r}; it must be {wanted}.",
-        "correct it, or remove it to take the default",
+        Bilingual("The setting {name} is not accepted.", "设置 {name} 不被接受。", name=name),
+        Bilingual(
+            "{origin} says {value!r}; it must be {wanted}.",
+            "{origin} 写的是 {value!r}；应为 {wanted}。",
+            origin=origin,
+            value=str(value)[:80],
+            wanted=wanted,
+        ),
+        Bilingual("correct it, or remove it to take the default", "请更正，或删除以用默认值"),
     )
 
 

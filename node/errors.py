@@ -1,12 +1,16 @@
 """Operational errors of this machine: disk, network, configuration, keys.
 
 The fourth family of errors (the other three are in `protocol/errors.py`). The three lines that a person
-reads are part of the error; numbers and translations are `catalog.py`.
+reads are part of the error; their numbers are in `catalog.py`.
 """
 
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TypeVar
+
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 
 E = TypeVar("E", bound=BaseException)
 
@@ -21,7 +25,7 @@ class OperationError(Exception):
         do: a command or a step that helps.
     """
 
-    def __init__(self, slug: str, what: str, why: str, do: str) -> None:
+    def __init__(self, slug: str, what: Bilingual, why: Bilingual, do: Bilingual) -> None:
         super().__init__(f"{what} Why: {why} Do: {do}")
         self.slug = slug
         self.what = what
@@ -30,7 +34,7 @@ class OperationError(Exception):
 
 
 @contextmanager
-def disk_errors(slug: str, action: str) -> Iterator[None]:
+def disk_errors(slug: str, action: Bilingual) -> Iterator[None]:
     """Turn what a disk refuses into `OperationError`.
 
     Args:
@@ -41,9 +45,12 @@ def disk_errors(slug: str, action: str) -> Iterator[None]:
     except OSError as failure:
         raise OperationError(
             slug,
-            f"Could not {action}.",
-            f"{failure.filename or 'the disk'}: {failure.strerror or type(failure).__name__}.",
-            "check the path, its owner and the space left",
+            Bilingual("Could not {action}.", "无法 {action}。", action=action),
+            SENTENCE_ABOUT(
+                subject=failure.filename or Bilingual("the disk", "磁盘"),
+                text=as_message(failure.strerror or type(failure).__name__),
+            ),
+            Bilingual("check the path, its owner and the space left", "请检查路径、所有者和剩余空间"),
         ) from failure
 
 

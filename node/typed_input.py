@@ -16,6 +16,9 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from node.errors import OperationError
+from node.messages.common import CHECK_THE_FILE, CORRECT_THE_LINE, SENTENCE, UNREADABLE_FILE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from protocol.params import AMOUNT_MAX
 
 T = TypeVar("T")
@@ -36,7 +39,7 @@ class BadInput(OperationError, ValueError):
     """What was typed or saved cannot be read. A command ends with exit code 2; `str` gives the cause."""
 
     def __str__(self) -> str:
-        return self.why.removesuffix(".")
+        return self.why.without_stop()
 
     def under(self, slug: str) -> OperationError:
         """Return the same three lines under the name that a kind of file has always had for them."""
@@ -93,20 +96,46 @@ def read_date(text: str, today: datetime.date | None = None) -> datetime.date:
     found = next(filter(None, (re.fullmatch(form, plain) for form in _DATES)), None)
     if found is None:
         if re.fullmatch(r"([0-9]{1,2}[-/.年月]){1,2}[0-9]{1,2}[日号.]?", plain):
-            raise _bad_date(f"{_quote(text)} lacks a year of four digits.")
-        raise _bad_date(f"{_quote(text)} is not a date.")
+            raise _bad_date(
+                Bilingual(
+                    "{text} lacks a year of four digits.", "{text} 缺少四位数的年份。", text=_quote(text)
+                )
+            )
+        raise _bad_date(Bilingual("{text} is not a date.", "{text} 不是日期。", text=_quote(text)))
     year, month, day = int(found["year"]), _number_of_month(found["month"]), int(found["day"])
     if "either" in found.groupdict() and 0 < day <= len(_MONTHS) and month not in (0, day):
         if month <= len(_MONTHS):
             one, other = f"{year}-{month:02d}-{day:02d}", f"{year}-{day:02d}-{month:02d}"
-            raise _bad_date(f"{_quote(text)} can mean {one} or {other}.")
+            raise _bad_date(
+                Bilingual(
+                    "{text} can mean {one} or {other}.",
+                    "{text} 可能指 {one}，也可能指 {other}。",
+                    text=_quote(text),
+                    one=one,
+                    other=other,
+                )
+            )
         month, day = day, month
     if not 0 < month <= len(_MONTHS):
-        raise _bad_date(f"{_quote(text)}: a year has no month {found['month']}.")
+        raise _bad_date(
+            Bilingual(
+                "{text}: a year has no month {month}.",
+                "{text}：没有 {month} 这个月份。",
+                text=_quote(text),
+                month=found["month"],
+            )
+        )
     try:
         return datetime.date(year, month, day)
     except ValueError:
-        raise _bad_date(f"{_quote(text)}: that month has no day {day}.") from None
+        raise _bad_date(
+            Bilingual(
+                "{text}: that month has no day {day}.",
+                "{text}：那个月没有 {day} 日。",
+                text=_quote(text),
+                day=day,
+            )
+        ) from None
 
 
 def read_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> int:
@@ -131,7 +160,13 @@ def read_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> i
     try:
         time = datetime.time.fromisoformat(clock)
     except ValueError:
-        raise _bad_date(f"{_quote(clock)} is not a time between 00:00 and 23:59.") from None
+        raise _bad_date(
+            Bilingual(
+                "{clock} is not a time between 00:00 and 23:59.",
+                "{clock} 不是 00:00 到 23:59 之间的时间。",
+                clock=_quote(clock),
+            )
+        ) from None
     return int(datetime.datetime.combine(day, time, time.tzinfo or zone).timestamp())
 
 
@@ -141,9 +176,12 @@ def _number_of_month(text: str) -> int:
     return next((number for number, name in enumerate(_MONTHS, 1) if name.startswith(text)), 0)
 
 
-def _bad_date(why: str) -> BadInput:
+def _bad_date(why: Bilingual) -> BadInput:
     return BadInput(
-        "cli.bad_date", "The date cannot be read.", why, "type year, month and day, as in 2040-04-01"
+        "cli.bad_date",
+        Bilingual("The date cannot be read.", "无法识别这个日期。"),
+        why,
+        Bilingual("type year, month and day, as in 2040-04-01", "请按年月日输入，例如：2040-04-01"),
     )
 
 
@@ -174,20 +212,54 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
     number = found and re.fullmatch(rf"(?P<whole>{_WHOLE})(?:\.(?P<part>[0-9]+))?", found["number"])
     if not found or not number:
         if meant := respell_amount(text):
-            raise _bad_amount(f"{_quote(text)} can be read in two ways; is {_quote(meant)} meant?")
-        raise _bad_amount(f"{_quote(text)} is not an amount such as 25 or 25.50.")
+            raise _bad_amount(
+                Bilingual(
+                    "{text} can be read in two ways; is {meant} meant?",
+                    "{text} 有两种读法，您是指 {meant} 吗？",
+                    text=_quote(text),
+                    meant=_quote(meant),
+                )
+            )
+        raise _bad_amount(
+            Bilingual(
+                "{text} is not an amount such as 25 or 25.50.",
+                "{text} 不是 25 或 25.50 这样的金额。",
+                text=_quote(text),
+            )
+        )
     if not fits_currency(text, currency):
-        raise _bad_amount(f"{_quote(text)} names another currency than {currency or '-'}.")
+        raise _bad_amount(
+            Bilingual(
+                "{text} names another currency than {currency}.",
+                "{text} 的币种不是 {currency}。",
+                text=_quote(text),
+                currency=currency or "-",
+            )
+        )
     part = number["part"] or ""
     if may_be_zero and not re.search("[1-9]", found["number"]):
         return 0
     if len(part) > decimals:
-        raise _bad_amount(f"{_quote(text)} has {len(part)} decimals, the currency has {decimals}.")
+        raise _bad_amount(
+            Bilingual(
+                "{text} has {count} decimals, the currency has {decimals}.",
+                "{text} 有 {count} 位小数，这个币种只有 {decimals} 位。",
+                text=_quote(text),
+                count=len(part),
+                decimals=decimals,
+            )
+        )
     minor = _bounded(number["whole"] + part.ljust(decimals, "0"), AMOUNT_MAX)
     if minor is None:
-        raise _bad_amount(f"{_quote(text)} is not an amount: it is more than the books can hold.")
+        raise _bad_amount(
+            Bilingual(
+                "{text} is not an amount: it is more than the books can hold.",
+                "{text} 超出了账本能记的最大金额。",
+                text=_quote(text),
+            )
+        )
     if not minor:
-        raise _bad_amount("an amount must be above zero.")
+        raise _bad_amount(Bilingual("an amount must be above zero.", "金额须大于零。"))
     return minor
 
 
@@ -230,9 +302,15 @@ def read_number(text: str | int, least: int = 0, most: int = 2**64 - 1, name: st
         typed = f"{name} {_quote(str(text))}".lstrip()
         raise BadInput(
             "cli.bad_number",
-            "The number cannot be used.",
-            f"{typed} is not a whole number from {least:,} to {most:,}.",
-            "type a number in that range",
+            Bilingual("The number cannot be used.", "这个数字不能用。"),
+            Bilingual(
+                "{typed} is not a whole number from {least:,} to {most:,}.",
+                "{typed} 不是 {least:,} 到 {most:,} 之间的整数。",
+                typed=typed,
+                least=least,
+                most=most,
+            ),
+            Bilingual("type a number in that range", "请输入这个范围内的数字"),
         )
     return number
 
@@ -243,8 +321,13 @@ def _bounded(grouped: str, most: int) -> int | None:
     return int(digits) if len(digits) <= len(str(most)) and int(digits) <= most else None
 
 
-def _bad_amount(why: str) -> BadInput:
-    return BadInput("cli.bad_amount", "The amount cannot be read.", why, "type it as in 25 or 25.50 or 25CNY")
+def _bad_amount(why: Bilingual) -> BadInput:
+    return BadInput(
+        "cli.bad_amount",
+        Bilingual("The amount cannot be read.", "无法识别金额。"),
+        why,
+        Bilingual("type it as in 25 or 25.50 or 25CNY", "请写成 25、25.50 或 25CNY"),
+    )
 
 
 # --- names
@@ -258,9 +341,13 @@ def read_name(text: str) -> str:
     """
     name = " ".join(unicodedata.normalize("NFC", text.translate(_UNSEEN)).split())
     if not name:
-        raise _bad_name("a name cannot be empty.")
+        raise _bad_name(Bilingual("a name cannot be empty.", "名字不能为空。"))
     if any(unicodedata.category(sign) in ("Cc", "Cs") for sign in name):
-        raise _bad_name(f"{_quote(text)} has a sign that cannot be shown.")
+        raise _bad_name(
+            Bilingual(
+                "{text} has a sign that cannot be shown.", "{text} 含有无法显示的字符。", text=_quote(text)
+            )
+        )
     return name
 
 
@@ -280,12 +367,25 @@ def find_name(text: str, names: Iterable[str]) -> str | None:
     if text in fitting:
         return text
     if len(fitting) > 1:
-        raise _bad_name(f"{_quote(text)} can mean {fitting[0]!r} or {fitting[1]!r}.")
+        raise _bad_name(
+            Bilingual(
+                "{text} can mean {fitting!r} or {other!r}.",
+                "{text} 可能指 {fitting!r}，也可能指 {other!r}。",
+                text=_quote(text),
+                fitting=fitting[0],
+                other=fitting[1],
+            )
+        )
     return fitting[0] if fitting else None
 
 
-def _bad_name(why: str) -> BadInput:
-    return BadInput("cli.bad_name", "The name cannot be used.", why, "check the name and type it again")
+def _bad_name(why: Bilingual) -> BadInput:
+    return BadInput(
+        "cli.bad_name",
+        Bilingual("The name cannot be used.", "这个名字不能用。"),
+        why,
+        Bilingual("check the name and type it again", "请核对名字后重新输入"),
+    )
 
 
 # --- files
@@ -313,7 +413,11 @@ def decode_text(data: bytes, name: str) -> str:
     except UnicodeDecodeError as failure:
         line = data[: failure.start].decode(encoding).count("\n") + 1
         raise _bad_file(
-            name, f"line {line} has a sign that is not UTF-8.", "save it again as UTF-8"
+            name,
+            Bilingual(
+                "line {line} has a sign that is not UTF-8.", "第 {line} 行有不是 UTF-8 的字符。", line=line
+            ),
+            Bilingual("save it again as UTF-8", "请另存为 UTF-8 编码"),
         ) from None
 
 
@@ -327,9 +431,15 @@ def read_file(path: Path, bytes_max: int = FILE_BYTES_MAX) -> bytes:
         with path.open("rb") as file:
             data = file.read(bytes_max + 1)
     except OSError as failure:
-        raise _bad_file(path, f"{failure.strerror}.", "check the name of the file and its owner") from failure
+        raise _bad_file(path, SENTENCE(text=as_message(failure.strerror)), CHECK_THE_FILE) from failure
     if len(data) > bytes_max:
-        raise _bad_file(path, f"it has more than {bytes_max:,} bytes.", "check that it is the right file")
+        raise _bad_file(
+            path,
+            Bilingual(
+                "it has more than {bytes_max:,} bytes.", "文件超过 {bytes_max:,} 字节。", bytes_max=bytes_max
+            ),
+            Bilingual("check that it is the right file", "请确认是正确的文件"),
+        )
     return data
 
 
@@ -343,7 +453,7 @@ def digest_file(path: Path, salt: bytes = b"") -> bytes:
         with path.open("rb") as file:
             return hashlib.file_digest(file, lambda: hashlib.sha256(salt)).digest()
     except OSError as failure:
-        raise _bad_file(path, f"{failure.strerror}.", "check the name of the file and its owner") from failure
+        raise _bad_file(path, SENTENCE(text=as_message(failure.strerror)), CHECK_THE_FILE) from failure
 
 
 def read_text_file(path: Path, bytes_max: int = FILE_BYTES_MAX) -> str:
@@ -384,7 +494,11 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
         seen: set[str] = set()
         for key, _ in pairs:
             if key in seen:
-                raise _bad_file(name, f"{_quote(key)} stands in it twice.", "keep one of the two")
+                raise _bad_file(
+                    name,
+                    Bilingual("{key} stands in it twice.", "{key} 出现了两次。", key=_quote(key)),
+                    Bilingual("keep one of the two", "请只保留一个"),
+                )
             seen.add(key)
 
     try:
@@ -394,15 +508,32 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
         before, rest = text[: failure.pos].rstrip(), text[failure.pos :]
         if re.match(r",\s*[]}]", before[-1:] + rest) or re.match(r",\s*[]}]", rest):
             line = before.count("\n") + 1
-            raise _bad_file(name, f"line {line} has a comma too many.", "correct that line") from None
+            raise _bad_file(
+                name,
+                Bilingual("line {line} has a comma too many.", "第 {line} 行多了一个逗号。", line=line),
+                CORRECT_THE_LINE,
+            ) from None
         raise _bad_file(
-            name, f"it is not JSON at line {failure.lineno}, column {failure.colno}.", "correct that line"
+            name,
+            Bilingual(
+                "it is not JSON at line {lineno}, column {colno}.",
+                "第 {lineno} 行第 {colno} 列不符合 JSON 格式。",
+                lineno=failure.lineno,
+                colno=failure.colno,
+            ),
+            CORRECT_THE_LINE,
         ) from None
     except (msgspec.DecodeError, RecursionError, UnicodeError) as failure:
         raise _bad_file(
-            name, f"it holds something else ({failure}).", "check that it is the right file"
+            name,
+            Bilingual(
+                "it holds something else ({failure}).",
+                "文件的内容不对（{failure}）。",
+                failure=as_message(failure),
+            ),
+            Bilingual("check that it is the right file", "请确认是正确的文件"),
         ) from None
 
 
-def _bad_file(name: Path | str, why: str, do: str) -> BadInput:
-    return BadInput("cli.bad_file", f"{name} cannot be read.", why, do)
+def _bad_file(name: Path | str, why: Bilingual, do: Bilingual) -> BadInput:
+    return BadInput("cli.bad_file", UNREADABLE_FILE(path=name), why, do)

@@ -10,6 +10,8 @@ from typing import Final, NamedTuple
 from node.backup.folder import GENESIS, BackupFolder, StoredBlock, Stretch
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
 from node.store.store import Store
 from node.sync.snapshots import create_snapshot
 from protocol import codec
@@ -68,13 +70,13 @@ def find_gaps(stretches: Sequence[Stretch], first: int, last: int) -> list[Stret
 def _write_founding(store: Store, folder: BackupFolder) -> None:
     """Write the founding document, or check that it is the one that is there."""
     founding, path = store.genesis().encode(), folder.path / GENESIS
-    with disk_errors("backup.disk", "write the backup"):
+    with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
         folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not path.exists():
             write_whole(path, founding)
         is_same = path.read_bytes() == founding
     if not is_same:
-        raise _other(folder, "its founding document is another one")
+        raise _other(folder, Bilingual("its founding document is another one", "创立文件不同"))
 
 
 def _find_first(store: Store, folder: BackupFolder) -> int:
@@ -82,7 +84,7 @@ def _find_first(store: Store, folder: BackupFolder) -> int:
     snapshots = folder.snapshots
     if not (snapshots.heights() or folder.stretches() or not store.base()):
         height = min(store.head().height, store.oldest_state() + PRUNED_MEANWHILE)
-        with disk_errors("backup.disk", "write the backup"):
+        with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
             create_snapshot(store, snapshots, height)
     return max(snapshots.heights(), default=0) + 1
 
@@ -94,7 +96,9 @@ def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
         return
     *_, newest = folder.read(last)
     if newest.block != store.block_bytes(last.last):
-        raise _other(folder, f"its block {last.last:,} is another one")
+        raise _other(
+            folder, Bilingual("its block {last:,} is another one", "区块 {last:,} 不同", last=last.last)
+        )
 
 
 def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterator[StoredBlock]:
@@ -103,9 +107,19 @@ def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterato
         if found is None:
             raise OperationError(
                 "backup.unsound",
-                "The backup was not finished: a block is damaged on the disk of this node.",
-                f"block {height:,} is not the one that was committed.",
-                "let the node run: it fetches the block again from its peers; then run this again",
+                Bilingual(
+                    "The backup was not finished: a block is damaged on the disk of this node.",
+                    "备份没有完成：本节点磁盘上有一个区块已损坏。",
+                ),
+                Bilingual(
+                    "block {height:,} is not the one that was committed.",
+                    "区块 {height:,} 与已提交的不符。",
+                    height=height,
+                ),
+                Bilingual(
+                    "let the node run: it fetches the block again from its peers; then run this again",
+                    "请让节点运行，它会从其他节点重新取得该区块；然后再运行一次",
+                ),
             )
         record = store.epoch_at(height)
         begins = record.number > 0 and record.first_height == height
@@ -113,19 +127,33 @@ def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterato
         on_height(height)
 
 
-def _other(folder: BackupFolder, why: str) -> OperationError:
+def _other(folder: BackupFolder, why: Bilingual) -> OperationError:
     return OperationError(
         "backup.other",
-        "Nothing was written: the folder has the backup of another chain.",
-        f"{folder.path}: {why}.",
-        "name another folder",
+        Bilingual(
+            "Nothing was written: the folder has the backup of another chain.",
+            "没有写入：该文件夹中是另一本账的备份。",
+        ),
+        SENTENCE_ABOUT(subject=folder.path, text=why),
+        Bilingual("name another folder", "请指定另一个文件夹"),
     )
 
 
 def _gap(height: int, base: int) -> OperationError:
     return OperationError(
         "backup.gap",
-        "Nothing was written: this node does not have the blocks that the backup lacks.",
-        f"the backup lacks block {height:,}, and this node has those above {base:,} only.",
-        "run it on a node that has them, or begin a backup in a new folder",
+        Bilingual(
+            "Nothing was written: this node does not have the blocks that the backup lacks.",
+            "没有写入：备份缺少的区块，本节点也没有。",
+        ),
+        Bilingual(
+            "the backup lacks block {height:,}, and this node has those above {base:,} only.",
+            "备份缺少区块 {height:,}，本节点只有 {base:,} 以上的区块。",
+            height=height,
+            base=base,
+        ),
+        Bilingual(
+            "run it on a node that has them, or begin a backup in a new folder",
+            "请在有这些区块的节点上运行，或在新文件夹中另做备份",
+        ),
     )

@@ -24,6 +24,9 @@ from typing import Final, NamedTuple
 
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
+from node.messages.common import ABOUT, SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.sync.snapshot_files import SnapshotFolder
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX
 from protocol.chain.validators import EPOCH_BYTES_MAX
@@ -108,10 +111,10 @@ class BackupFolder:
                 if file.read(1):
                     raise ValueError("it has more blocks than its name says")
         except (OSError, EOFError, ValueError, zlib.error) as failure:
-            raise damaged(f"{path.name}: {failure}") from failure
+            raise damaged(ABOUT(subject=path.name, text=as_message(failure))) from failure
 
     def _write(self, stretch: Stretch, parts: list[bytes]) -> None:
-        with disk_errors("backup.disk", "write the backup"):
+        with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
             write_whole(self.path / _name(stretch), gzip.compress(b"".join(parts), mtime=0))
 
 
@@ -119,19 +122,25 @@ def missing(folder: BackupFolder) -> OperationError:
     """Return the error of a folder that has no backup."""
     return OperationError(
         "backup.missing",
-        "There is no backup here.",
-        f"{folder.path} has no blocks.",
-        "name the folder of a backup, or make one: coopd backup run FOLDER",
+        Bilingual("There is no backup here.", "这里没有备份。"),
+        Bilingual("{path} has no blocks.", "{path} 中没有区块。", path=folder.path),
+        Bilingual(
+            "name the folder of a backup, or make one: coopd backup run FOLDER",
+            "请指定备份所在的文件夹，或新做一份：coopd backup run FOLDER",
+        ),
     )
 
 
-def damaged(why: str) -> OperationError:
+def damaged(why: Bilingual) -> OperationError:
     """Return the error of a backup that is not what was committed."""
     return OperationError(
         "backup.damaged",
-        "The backup is not whole.",
-        f"{why}.",
-        "remove that file and run: coopd backup run, which writes what is missing; or take another copy",
+        Bilingual("The backup is not whole.", "备份不完整。"),
+        SENTENCE(text=why),
+        Bilingual(
+            "remove that file and run: coopd backup run, which writes what is missing; or take another copy",
+            "请删除该文件，再运行 coopd backup run 补写缺少的部分；或另取一份备份",
+        ),
     )
 
 

@@ -13,6 +13,7 @@ from node.backup.folder import KEYS, BackupFolder
 from node.config import CONSENSUS_KEY, NODE_KEY, Config
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
+from node.messages.message import Bilingual
 from node.typed_input import BadInput, read_passphrase_text
 from node.wallet.keyring import Keyring
 
@@ -37,7 +38,7 @@ def save_keys(folder: BackupFolder, config: Config, opened_by: str | None, passp
         for name in NAMES
         if name in ring.names()
     }
-    with disk_errors("backup.disk", "write the keys into the backup"):
+    with disk_errors("backup.disk", Bilingual("write the keys into the backup", "把密钥写入备份")):
         write_whole(folder.path / KEYS, msgspec.json.encode(sealed))
 
 
@@ -57,9 +58,15 @@ def restore_keys(folder: BackupFolder, config: Config, passphrase: str, sealed_b
     except (OSError, msgspec.MsgspecError, UnicodeDecodeError) as failure:
         raise OperationError(
             "backup.keys",
-            "Nothing was restored: the backup has no keys that can be read.",
-            f"{folder.path / KEYS} is missing or damaged.",
-            "put the copies of the node's keys into its folder `keys`, and leave the option out",
+            Bilingual(
+                "Nothing was restored: the backup has no keys that can be read.",
+                "没有恢复：备份中没有可读的密钥。",
+            ),
+            Bilingual("{path} is missing or damaged.", "{path} 不存在或已损坏。", path=folder.path / KEYS),
+            Bilingual(
+                "put the copies of the node's keys into its folder `keys`, and leave the option out",
+                "请把节点密钥的副本放入其文件夹 `keys`，并去掉该选项",
+            ),
         ) from failure
     ring = Keyring(config.keys_path)
     for name in NAMES:
@@ -80,8 +87,12 @@ def read_passphrase_file(path: Path) -> str:
     if not text:
         raise OperationError(
             "backup.keys",
-            "The passphrase for the keys in the backup cannot be read.",
-            f"{path} is missing, empty or not UTF-8.",
-            "write it into that file, in one line",
+            Bilingual(
+                "The passphrase for the keys in the backup cannot be read.", "无法读取备份中密钥的口令。"
+            ),
+            Bilingual(
+                "{path} is missing, empty or not UTF-8.", "{path} 不存在、为空或不是 UTF-8 编码。", path=path
+            ),
+            Bilingual("write it into that file, in one line", "请把口令写入该文件，只写一行"),
         )
     return text

@@ -15,6 +15,9 @@ from node.backup.create import OnHeight
 from node.backup.folder import BackupFolder, StoredBlock, damaged, missing
 from node.consensus.chain_restart import begin_epoch
 from node.errors import OperationError
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.store.opening import found_store
 from node.store.store import Store
 from node.sync.snapshots import check_rows, open_snapshot, restore_store
@@ -100,10 +103,21 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
                 certificate = decode_certificate(stored.certificate)
                 parent = start.trust.genesis_hash if header is None else header.compute_id()
                 if (block.height, block.header.parent_id) != (height + 1, parent):
-                    raise damaged(f"block {at:,} does not follow the one before")
+                    raise damaged(
+                        Bilingual(
+                            "block {at:,} does not follow the one before", "区块 {at:,} 接不上前一个", at=at
+                        )
+                    )
                 verify_header(trust, block.header, certificate)
             except Rejected as refusal:
-                raise damaged(f"block {at:,}: {refusal}") from refusal
+                raise damaged(
+                    Bilingual(
+                        "block {at:,}: {refusal}",
+                        "区块 {at:,}：{refusal}",
+                        at=at,
+                        refusal=as_message(refusal),
+                    )
+                ) from refusal
             header, height = block.header, block.height
             if height > above:
                 yield ProvedBlock(block, certificate, restart)
@@ -173,9 +187,16 @@ def execute(store: Store, blocks: Iterable[ProvedBlock], on_height: OnHeight) ->
         except Rejected as refusal:
             raise OperationError(
                 "backup.rules",
-                f"Block {block.height:,} was not executed as the operators did.",
-                f"{refusal}.",
-                "use the version of this program that the other operators run, with the same plugins",
+                Bilingual(
+                    "Block {height:,} was not executed as the operators did.",
+                    "区块 {height:,} 的执行结果与各运营方签名的不同。",
+                    height=block.height,
+                ),
+                SENTENCE(text=as_message(refusal)),
+                Bilingual(
+                    "use the version of this program that the other operators run, with the same plugins",
+                    "请使用与其他运营方相同的程序版本和插件",
+                ),
             ) from refusal
         if block.header.is_seal or len(ahead.blocks) == BLOCKS_A_WRITE_MAX:
             write()

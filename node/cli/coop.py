@@ -18,9 +18,12 @@ from node.cli.chinese.help_page import ChineseHelp
 from node.cli.member.epoch_chain import Fork
 from node.cli.member.language import recall_vocabulary
 from node.cli.member.member_home import REMINDERS, MemberHome
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session
 from node.cli.terminal import QUIET, Exit, Failure, Terminal, default_language, run_command
 from node.config import VERSION
+from node.messages.common import CHECK_THE_FILE, SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 
 PLUGINS = "COOP_PLUGINS"
 """In the environment: distributions of the co-op's own contracts, NAME==VERSION, separated by commas."""
@@ -43,7 +46,7 @@ COMMANDS = {
     "escrow": "cash:escrow_app",
     "explain": "explain:explain_transaction",
     "export": "statements:export_statement",
-    "found": "found:found_app",
+    "found": "found_cards:found_app",
     "join": "membership:join_co_op",
     "key": "names:key_app",
     "loan": "loan:loan_app",
@@ -127,9 +130,9 @@ def launch(
         if error.filename is None:
             raise
         raise Failure(
-            say("{file} cannot be used.", "无法使用 {file}。", file=str(error.filename)[-200:]),
-            f"{error.strerror}.",
-            "check the name of the file and its owner",
+            Bilingual("{file} cannot be used.", "无法使用 {file}。", file=str(error.filename)[-200:]),
+            SENTENCE(text=as_message(error.strerror)),
+            CHECK_THE_FILE,
             "cli.bad_file",
             Exit.UNKNOWN if session.has_sent else Exit.USAGE,
             is_applied_unknown=session.has_sent,
@@ -198,6 +201,8 @@ def _compute_digest(tokens: tuple[str, ...]) -> str:
     try:
         return hashlib.sha256("\0".join(tokens).encode()).hexdigest()
     except UnicodeEncodeError:
-        why = say("it has bytes that are not UTF-8.", "其中有不是 UTF-8 的字符。")
-        do = say("set your terminal to UTF-8", "请把终端的编码设为 UTF-8")
-        raise Failure("The command cannot be read.", why, do, "cli.usage", Exit.USAGE) from None
+        why = Bilingual("it has bytes that are not UTF-8.", "其中有不是 UTF-8 的字符。")
+        do = Bilingual("set your terminal to UTF-8", "请把终端的编码设为 UTF-8")
+        raise Failure(
+            Bilingual("The command cannot be read.", "无法识别这个命令。"), why, do, "cli.usage", Exit.USAGE
+        ) from None

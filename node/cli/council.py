@@ -12,11 +12,11 @@ from typing import Any, Final, NoReturn
 
 import msgspec
 
-from node.catalog import fill
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
+from node.cli.terminal import Exit, Failure, failure_of_entry
+from node.messages.message import Bilingual
 from node.rpc.failure import failure_of_receipt
 from node.typed_input import read_json_file
 from node.wallet.keyring import Keyring
@@ -82,9 +82,19 @@ def load_council(home: Path) -> Council:
     council = read_council(home)
     if not council.names:
         raise Failure(
-            "Nothing was signed: no key of the council is here.",
-            f"rule: {council.threshold} of {council.size} keys decide; none of them is in {home / 'keys'}.",
-            "bring a key there, or decide where one is",
+            Bilingual(
+                "Nothing was signed: no key of the council is here.", "没有签名：这里没有理事会的密钥。"
+            ),
+            Bilingual(
+                "rule: {threshold} of {size} keys decide; none of them is in {path}.",
+                "{size} 个密钥中须 规则：{threshold} 个；{path} 中一个也没有。",
+                threshold=council.threshold,
+                size=council.size,
+                path=home / "keys",
+            ),
+            Bilingual(
+                "bring a key there, or decide where one is", "请把一个密钥放到那里，或到有密钥的地方作决定"
+            ),
             "E1112 tx.needs_signatures",
             Exit.MORE_SIGNATURES,
         )
@@ -105,9 +115,14 @@ def read_council(home: Path) -> Council:
         keys = tuple(bytes.fromhex(key) for key in account.keys)
     except ValueError:
         raise Failure(
-            "Nothing was signed: the keys of the council are not here.",
-            f"{path} is missing or cannot be read.",
-            "name the folder of the council's keys: --board DIR",
+            Bilingual(
+                "Nothing was signed: the keys of the council are not here.",
+                "没有签名：理事会的密钥不在这里。",
+            ),
+            Bilingual("{path} is missing or cannot be read.", "{path} 不存在或无法读取。", path=path),
+            Bilingual(
+                "name the folder of the council's keys: --board DIR", "请指定理事会密钥的文件夹：--board DIR"
+            ),
             "council.missing",
             Exit.USAGE,
         ) from None
@@ -183,10 +198,19 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: Council) -> str
         if _ask_account(client, genesis, address_of_key(council.ring.entry(name).public_key)) is not None:
             return name
     raise Failure(
-        "Nothing was signed: more keys are needed.",
-        f"rule: {council.threshold} of {council.size} keys decide; none of the {len(council.names)} that are "
-        "here has an account to propose it from.",
-        "let the registrar open that account, or bring the other keys here",
+        Bilingual("Nothing was signed: more keys are needed.", "没有签名：还需要更多密钥。"),
+        Bilingual(
+            "rule: {threshold} of {size} keys decide; none of the {count} that are here has an account to "
+            "propose it from.",
+            "{size} 个密钥中须 规则：{threshold} 个；这里有 {count} 个，但都没有可用来提议的账户。",
+            threshold=council.threshold,
+            size=council.size,
+            count=len(council.names),
+        ),
+        Bilingual(
+            "let the registrar open that account, or bring the other keys here",
+            "请让登记员开户，或把其他密钥带来",
+        ),
         "E1112 tx.needs_signatures",
         Exit.MORE_SIGNATURES,
     )
@@ -199,7 +223,13 @@ def _ask_account(client: RpcClient, genesis: Genesis, address: Address) -> Any:
 
 def _open_key(council: Council, name: str) -> SecretKey:
     sealed = council.ring.entry(name).encrypted
-    passphrase = session.terminal.secret(f"passphrase of {name}: ") if sealed else None
+    passphrase = (
+        session.terminal.secret(
+            Bilingual("passphrase of {name}", "请输入密钥 {name} 的密码（不显示）", name=name)
+        )
+        if sealed
+        else None
+    )
     return council.ring.load(name, passphrase)
 
 
@@ -231,6 +261,5 @@ def check_receipt(receipt: dict[str, Any]) -> dict[str, Any]:
     """
     if not receipt["ok"]:
         failure = failure_of_receipt(decode_receipt(bytes.fromhex(str(receipt["raw"])[2:])), REGISTRY)
-        text = fill(failure.entry, session.terminal.language, failure.params)
-        raise Failure(text.what, text.why, text.fix, f"E{failure.entry.number} {failure.entry.slug}")
+        raise failure_of_entry(failure.entry, session.terminal.language, failure.params)
     return receipt

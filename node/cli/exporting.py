@@ -6,6 +6,7 @@ from pathlib import Path
 
 from node.errors import disk_errors
 from node.exports.model import Days
+from node.messages.message import Bilingual
 from node.typed_input import BadInput, fold_name, read_date
 
 
@@ -19,9 +20,9 @@ def read_form(text: str, forms: Collection[str]) -> str:
     if form not in forms:
         raise BadInput(
             "cli.usage",
-            "Nothing was exported.",
-            f"there is no form {text[:20]!r}.",
-            f"use {', '.join(forms)}",
+            Bilingual("Nothing was exported.", "没有导出。"),
+            Bilingual("there is no form {text!r}.", "没有 {text!r} 这种格式。", text=text[:20]),
+            Bilingual("use {names}", "请用 {names}", names=", ".join(forms)),
         )
     return form
 
@@ -38,9 +39,14 @@ def read_days(from_day: str, to_day: str, today: str) -> Days:
     if first and last and first > last:
         raise BadInput(
             "cli.bad_date",
-            "The period has no days.",
-            f"it begins on {first}, after its end on {last}.",
-            "exchange --from-day and --to-day",
+            Bilingual("The period has no days.", "起止日期颠倒了。"),
+            Bilingual(
+                "it begins on {first}, after its end on {last}.",
+                "开始日期 {first} 晚于结束日期 {last}。",
+                first=first,
+                last=last,
+            ),
+            Bilingual("exchange --from-day and --to-day", "请对调 --from-day 和 --to-day"),
         )
     return Days.between(first, last)
 
@@ -51,5 +57,5 @@ def save_export(path: Path, text: str) -> None:
     Raises:
         OperationError: export.disk.
     """
-    with disk_errors("export.disk", "write the export"):
+    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
         path.write_bytes(text.encode())

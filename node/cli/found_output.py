@@ -10,7 +10,8 @@ from node.catalog import label_of
 from node.cli.prompts import Unclear, ask
 from node.cli.terminal import Failure, Terminal
 from node.founding.problems import FoundingRefused
-from node.messages.zh_shell import say_in_chinese
+from node.messages.common import ABOUT
+from node.messages.message import Bilingual, join_messages
 
 if TYPE_CHECKING:
     from node.founding.ceremony import Checked
@@ -33,7 +34,7 @@ def check(terminal: Terminal, folder: Path, own_keys: "Mapping[str, PublicKey]")
     try:
         return check_folder(folder, own_keys, time.time_ns() // 1_000_000)
     except FoundingRefused as refused:
-        raise failure_of_founding(refused, terminal.language) from None
+        raise failure_of_founding(refused) from None
 
 
 def show_checked(terminal: Terminal, folder: Path, checked: "Checked") -> None:
@@ -62,7 +63,7 @@ def accept(
 
     def read(text: str) -> str:
         if not text:
-            raise Unclear("a number of 40 digits")
+            raise Unclear(Bilingual("a number of 40 digits", "40 位数字"))
         return text
 
     typed = ask(terminal, "--number", say(terminal.language, "ask_number"), read, number)
@@ -70,7 +71,7 @@ def accept(
         secret = load(checked.own[0].key)
         return accept_number(folder, checked, typed, secret, datetime.now(UTC).date().isoformat())
     except FoundingRefused as refused:
-        raise failure_of_founding(refused, terminal.language) from None
+        raise failure_of_founding(refused) from None
 
 
 def show_founding(
@@ -92,17 +93,25 @@ def show_founding(
     terminal.show(value, "\n".join(["\n  ".join(lines), "", number, *following]))
 
 
-def failure_of_founding(refused: FoundingRefused, language: str) -> Failure:
+def failure_of_founding(refused: FoundingRefused) -> Failure:
     """Return the three lines for all faults of a founding, each on a line of its own."""
-    lines = []
-    for fault in refused.faults:
-        parts = [fault.place, fault.why] if fault.place else [fault.why]
-        lines.append("：".join(map(say_in_chinese, parts)) if language == "zh" else ": ".join(parts))
-    what = "This founding cannot be used: one thing must be corrected."
+    lines = [ABOUT(subject=one.place, text=one.why) if one.place else one.why for one in refused.faults]
+    what = Bilingual(
+        "This founding cannot be used: one thing must be corrected.", "这份创立文件不能用：有一处需要更正。"
+    )
     if len(lines) > 1:
-        what = f"This founding cannot be used: {len(lines)} things must be corrected."
+        what = Bilingual(
+            "This founding cannot be used: {count} things must be corrected.",
+            "这份创立文件不能用：有 {count} 处需要更正。",
+            count=len(lines),
+        )
     slug = refused.faults[0].slug
-    do = "correct it, then type the same again"
+    do = Bilingual("correct it, then type the same again", "请更正后再运行一次")
     if slug in NOT_TO_START:
-        what, do = "Do not start: this is not what the others have.", "call them, and compare the folders"
-    return Failure(what, "\n".join(lines), do, label_of(slug))
+        what, do = (
+            Bilingual(
+                "Do not start: this is not what the others have.", "请不要启动：这与别人手里的不一致。"
+            ),
+            Bilingual("call them, and compare the folders", "请打电话与其他人核对文件夹"),
+        )
+    return Failure(what, join_messages(lines, "\n", "\n"), do, label_of(slug))

@@ -32,6 +32,7 @@ from node.cli.operator.validator import validator_app
 from node.cli.session import session
 from node.cli.terminal import QUIET, Exit, Terminal, default_language, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render
+from node.messages.message import Bilingual
 from node.messages.vocabulary import choose_vocabulary
 
 app = App(name="coopd", help="A node of a financial co-operative's ledger.", version=VERSION)
@@ -155,7 +156,12 @@ def keys_adopt(*, after: int) -> None:
     from node.wallet.keyring import Keyring
 
     config = load(session.home)
-    session.terminal.confirm("Does no other copy of this key run anywhere?")
+    session.terminal.confirm(
+        Bilingual(
+            "Does no other copy of this key run anywhere?",
+            "请确认：这把密钥没有在别的机器上使用。确认并继续吗？",
+        )
+    )
     Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key, after)
     session.terminal.show({"after": after}, f"This node signs above height {after:,} only")
 

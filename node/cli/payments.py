@@ -11,6 +11,8 @@ from typing import Any, Final
 
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.messages.common import NONE
+from node.messages.message import Bilingual
 from node.typed_input import fits_currency, read_amount, straighten
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (
@@ -53,11 +55,13 @@ def find_asset(client: RpcClient, symbol: str | None, amount: str = "") -> Asset
     for item in sorted(found, key=lambda item: not fits_currency(amount, item["symbol"])):
         if not symbol or item["symbol"] == straighten(symbol).upper():
             return Asset(int(item["asset"]), str(item["symbol"]), int(item["decimals"]))
-    names = ", ".join(str(item["symbol"]) for item in found) or "none"
+    names = ", ".join(str(item["symbol"]) for item in found) or NONE
     raise Failure(
-        f"There is no currency {symbol or ''} here.".replace("  ", " "),
-        f"this chain has: {names}.",
-        "use one of them",
+        Bilingual(
+            "There is no currency{named} here.", "这里没有币种{named}。", named=f" {symbol}" if symbol else ""
+        ),
+        Bilingual("this chain has: {names}.", "这本账有：{names}。", names=names),
+        Bilingual("use one of them", "请用其中之一"),
         "E1233 ledger.asset",
     )
 

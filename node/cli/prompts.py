@@ -5,7 +5,8 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from node.cli.terminal import Exit, Failure, Terminal
-from node.messages.zh_shell import say_in_chinese
+from node.messages.message import Bilingual
+from node.messages.translation import as_message, translate
 
 T = TypeVar("T")
 
@@ -37,13 +38,33 @@ def ask(
         try:
             return read(usual if given is None else given)
         except Unclear as wanted:
-            why = f"{option} is {given!r}; right is {wanted}."
-            raise Failure("The answer cannot be read.", why, "correct it", "cli.usage", Exit.USAGE) from None
+            why = Bilingual(
+                "{option} is {given!r}; right is {wanted}.",
+                "{option} 写的是 {given!r}；应为 {wanted}。",
+                option=option,
+                given=given,
+                wanted=as_message(wanted),
+            )
+            raise Failure(
+                Bilingual("The answer cannot be read.", "无法识别这项回答。"),
+                why,
+                Bilingual("correct it", "请更正"),
+                "cli.usage",
+                Exit.USAGE,
+            ) from None
     if is_silent:
         raise Failure(
-            "An answer is missing.",
-            f"nobody is there to ask, and {option} says nothing.",
-            f"add {option}, or type the command at a terminal",
+            Bilingual("An answer is missing.", "还缺一项回答。"),
+            Bilingual(
+                "nobody is there to ask, and {option} says nothing.",
+                "无人可以询问，也没有给出 {option}。",
+                option=option,
+            ),
+            Bilingual(
+                "add {option}, or type the command at a terminal",
+                "请加上 {option}，或在终端中输入命令",
+                option=option,
+            ),
             "cli.usage",
             Exit.USAGE,
         )
@@ -56,5 +77,5 @@ def ask(
         try:
             return read(line.strip() or usual)
         except Unclear as wanted:
-            said = str(wanted)
-            sys.stderr.write(f"  {say_in_chinese(said) if terminal.language == 'zh' else said}\n")
+            said = as_message(wanted)
+            sys.stderr.write(f"  {translate(said, terminal.language)}\n")

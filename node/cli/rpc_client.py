@@ -15,6 +15,8 @@ from urllib.parse import urlsplit
 import msgspec
 
 from node.cli.terminal import Exit, Failure, failure_of_rpc, slug_of
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
 
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
 NOT_YOURS: Final = "rpc.not_yours"
@@ -126,7 +128,7 @@ class RpcClient:
         if isinstance(answer, dict) and isinstance(answer.get("error"), dict):
             raise failure_of_rpc(answer["error"], self._language)
         if not isinstance(answer, dict) or "result" not in answer:
-            raise self._unusable("its answer is not JSON-RPC", sends)
+            raise self._unusable(Bilingual("its answer is not JSON-RPC", "应答不是 JSON-RPC"), sends)
         return answer["result"]
 
     def get(self, path: str) -> bytes:
@@ -160,16 +162,26 @@ class RpcClient:
             self._connection.close()
             refused = isinstance(failure, ConnectionRefusedError | socket.gaierror)
             raise Failure(
-                "The node does not answer.",
-                f"{self.url}: {str(failure) or type(failure).__name__}.",
-                "check that it runs (coopd status), or connect to another one: coop connect URL",
+                Bilingual("The node does not answer.", "节点没有应答。"),
+                SENTENCE_ABOUT(subject=self.url, text=str(failure) or type(failure).__name__),
+                Bilingual(
+                    "check that it runs (coopd status), or connect to another one: coop connect URL",
+                    "请确认它在运行（coopd status），或连接另一个：coop connect URL",
+                ),
                 "rpc.unreachable",
                 Exit.UNKNOWN if sends and not refused else Exit.UNREACHABLE,
                 is_applied_unknown=sends and not refused,
             ) from None
         if len(data) > ANSWER_BYTES_MAX:
             self._connection.close()  # what is left of the answer would stand before the next one
-            raise self._unusable(f"its answer has more than {ANSWER_BYTES_MAX:,} bytes, the limit", sends)
+            raise self._unusable(
+                Bilingual(
+                    "its answer has more than {most:,} bytes, the limit",
+                    "应答超过上限 {most:,} 字节",
+                    most=ANSWER_BYTES_MAX,
+                ),
+                sends,
+            )
         return response.status, data
 
     def _post(self, body: bytes, *, sends: bool) -> Any:
@@ -177,14 +189,16 @@ class RpcClient:
         try:
             return msgspec.json.decode(data)
         except (msgspec.DecodeError, UnicodeDecodeError):
-            raise self._unusable(f"HTTP {status}, and no JSON", sends) from None
+            raise self._unusable(
+                Bilingual("HTTP {status}, and no JSON", "HTTP {status}，且不是 JSON", status=status), sends
+            ) from None
 
-    def _unusable(self, why: str, sends: bool) -> Failure:
+    def _unusable(self, why: Bilingual, sends: bool) -> Failure:
         """A proxy that answers with a page of its own may have passed the transaction on."""
         return Failure(
-            "The node's answer cannot be used.",
-            f"{self.url}: {why}.",
-            "check the address: is a coopd gateway there?",
+            Bilingual("The node's answer cannot be used.", "节点的应答不可用。"),
+            SENTENCE_ABOUT(subject=self.url, text=why),
+            Bilingual("check the address: is a coopd gateway there?", "请核对地址：那里是 coopd 网关吗？"),
             "rpc.unusable",
             Exit.UNKNOWN if sends else Exit.UNREACHABLE,
             is_applied_unknown=sends,
@@ -221,9 +235,11 @@ def _read_address(url: str) -> _Address:
     except ValueError:
         pass  # a port or a name that cannot be
     raise Failure(
-        "The address of the node is not usable.",
-        f"{url[:80]!r} is not http://host:port.",
-        "give it as in: coop connect http://127.0.0.1:9500",
+        Bilingual("The address of the node is not usable.", "节点地址不可用。"),
+        Bilingual("{url!r} is not http://host:port.", "{url!r} 不是 http://主机:端口。", url=url[:80]),
+        Bilingual(
+            "give it as in: coop connect http://127.0.0.1:9500", "请写成：coop connect http://127.0.0.1:9500"
+        ),
         "cli.bad_url",
         Exit.USAGE,
     )

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 import msgspec
 
-from node.catalog import Outcome, by_code, by_slug, fill, label_of
+from node.catalog import Entry, Outcome, by_code, by_slug, fill, label_of
 from node.errors import OperationError
-from node.messages.vocabulary import reword
-from node.messages.zh_shell import say_in_chinese
-from node.messages.zh_terms import TERMS_WORDS
+from node.messages.common import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE_ABOUT
+from node.messages.message import Bilingual, verbatim
+from node.messages.translation import as_message, translate
 from node.typed_input import BadInput, straighten
 from protocol.errors import Rejected
 
@@ -57,9 +57,9 @@ class Failure(Exception):
 
     def __init__(
         self,
-        what: str,
-        why: str,
-        do: str,
+        what: Bilingual,
+        why: Bilingual,
+        do: Bilingual,
         label: str,
         code: Exit = Exit.REFUSED,
         *,
@@ -93,7 +93,7 @@ class Terminal:
     def show(self, value: Any, text: str | Callable[[], str]) -> None:
         """Print a result: the value as one line of JSON, or the text for people."""
         if self.json:
-            sys.stdout.write(msgspec.json.encode(value).decode() + "\n")
+            sys.stdout.write(msgspec.json.encode(value, enc_hook=_encode_message).decode() + "\n")
         else:
             sys.stdout.write((text if isinstance(text, str) else text()).rstrip("\n") + "\n")
         sys.stdout.flush()
@@ -108,15 +108,11 @@ class Terminal:
         sys.stderr.write(text + "\n")
         sys.stderr.flush()
 
-    def say(self, text: str, *values: str) -> str:
-        """Return words of tables of products, votes and offices in the language of the terminal."""
-        return (reword(TERMS_WORDS.get(text, text)) if self.language == "zh" else text).format(*values)
-
     def translate(self, text: str) -> str:
-        """Return an English sentence in the language of the terminal."""
-        return say_in_chinese(text) if self.language == "zh" else text
+        """Return a message in the language of the terminal."""
+        return translate(text, self.language)
 
-    def confirm(self, question: str) -> None:
+    def confirm(self, question: Bilingual) -> None:
         """Ask before something is signed.
 
         Raises:
@@ -126,9 +122,12 @@ class Terminal:
             return
         if not sys.stdin.isatty():
             raise Failure(
-                "Nothing was signed.",
-                "nobody is there to answer: standard input is not a terminal.",
-                "add --yes when a script may sign",
+                NOTHING_SIGNED,
+                Bilingual(
+                    "nobody is there to answer: standard input is not a terminal.",
+                    "无人可以确认：标准输入不是终端。",
+                ),
+                Bilingual("add --yes when a script may sign", "若允许脚本签名，请加 --yes"),
                 "cli.not_confirmed",
             )
         how = "输入“是”确认，直接回车取消：" if self.language == "zh" else " [y/N] "
@@ -136,7 +135,10 @@ class Terminal:
         sys.stderr.flush()
         if straighten(sys.stdin.readline()).lower().rstrip(".") not in ("y", "yes", "是", "是的", "确认"):
             raise Failure(
-                "Nothing was signed.", "you answered no.", "run it again to sign", "cli.not_confirmed"
+                NOTHING_SIGNED,
+                Bilingual("you answered no.", "您没有确认，所以没有签名。"),
+                Bilingual("run it again to sign", "如要签名请再运行一次"),
+                "cli.not_confirmed",
             )
 
     def secret(self, prompt: str) -> str:
@@ -145,12 +147,16 @@ class Terminal:
 
         colon = "：" if self.language == "zh" else ": "
         try:
-            return getpass.getpass(self.translate(prompt.rstrip(":： ")) + colon)
+            return getpass.getpass(self.translate(prompt).rstrip(":： ") + colon)
         except EOFError:
             raise Failure(
-                "Nothing was done: a secret is missing.",
-                f"{prompt.strip().removesuffix(':')}: nobody is there to type it.",
-                "run the command on a terminal",
+                Bilingual("Nothing was done: a secret is missing.", "没有执行：缺少要输入的内容。"),
+                Bilingual(
+                    "{prompt}: nobody is there to type it.",
+                    "{prompt}：没有人可以输入。",
+                    prompt=self.translate(prompt).rstrip(":： "),
+                ),
+                Bilingual("run the command on a terminal", "请在终端上运行这条命令"),
                 "cli.no_secret",
                 Exit.USAGE,
             ) from None
@@ -161,9 +167,14 @@ class Terminal:
         Raises:
             Failure: the two differ, or nobody is there to type it.
         """
-        first = self.secret("new passphrase: ")
-        if self.secret("again: ") != first:
-            raise Failure("No key was saved.", "the two passphrases differ.", "try again", "key.passphrase")
+        first = self.secret(Bilingual("new passphrase", "新口令"))
+        if self.secret(Bilingual("again", "再次输入")) != first:
+            raise Failure(
+                NO_KEY_SAVED,
+                Bilingual("the two passphrases differ.", "两次口令不同。"),
+                Bilingual("try again", "请重试"),
+                "key.passphrase",
+            )
         return first
 
     def fail(self, failure: Failure) -> int:
@@ -179,7 +190,7 @@ class Terminal:
                     "outcome": "unknown" if failure.is_applied_unknown else "not_applied",
                 }
             }
-            sys.stdout.write(msgspec.json.encode(value).decode() + "\n")
+            sys.stdout.write(msgspec.json.encode(value, enc_hook=_encode_message).decode() + "\n")
             sys.stdout.flush()
         else:
             sys.stderr.write(render_failure(failure, self.language, is_coloured=_is_coloured(sys.stderr)))
@@ -189,11 +200,11 @@ class Terminal:
 
 def in_language(failure: Failure, language: str) -> tuple[str, str, str]:
     """Return the three lines in a language, `zh` or any other for English."""
-    lines = failure.what, failure.why, failure.do
-    if language != "zh":
-        return lines
-    what, why, do = ["\n".join(map(say_in_chinese, line.split("\n"))) for line in lines]
-    return what, why, do
+    return (
+        translate(failure.what, language),
+        translate(failure.why, language),
+        translate(failure.do, language),
+    )
 
 
 def render_failure(failure: Failure, language: str, *, is_coloured: bool = False) -> str:
@@ -222,9 +233,15 @@ def failure_of_error(error: OperationError) -> Failure:
 
 def failure_of_rejection(rejected: Rejected, language: str) -> Failure:
     """Return the failure for data that was refused on this side."""
-    entry = by_code(rejected.code)
-    text = fill(entry, language, {"detail": rejected.detail})
-    return Failure(text.what, text.why, text.fix, f"E{entry.number} {entry.slug}")
+    return failure_of_entry(by_code(rejected.code), language, {"detail": rejected.detail})
+
+
+def failure_of_entry(entry: Entry, language: str, params: dict[str, object]) -> Failure:
+    """Return the failure for an entry of the catalogue."""
+    text = fill(entry, language, params)
+    return Failure(
+        verbatim(text.what), verbatim(text.why), verbatim(text.fix), f"E{entry.number} {entry.slug}"
+    )
 
 
 def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
@@ -242,9 +259,9 @@ def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
     entry = by_slug(slug)
     text = fill(entry, language, dict(data.get("params") or {}))
     return Failure(
-        str(error.get("message") or text.what),
-        str(data.get("why") or text.why),
-        str(data.get("fix") or text.fix),
+        as_message(error.get("message") or text.what),
+        as_message(data.get("why") or text.why),
+        as_message(data.get("fix") or text.fix),
         f"E{error.get('code', entry.number)} {slug}",
         code,
         is_applied_unknown=is_unknown,
@@ -284,15 +301,23 @@ def _failure_of_typing(error: "CycloptsError") -> Failure:
     error.verbose = False  # Else it names functions of ours.
     words = (Path(sys.argv[0]).name, *(error.command_chain or ()))
     return Failure(
-        "The command cannot be read.", str(error), f"see: {' '.join(words)} --help", "cli.usage", Exit.USAGE
+        Bilingual("The command cannot be read.", "无法识别这个命令。"),
+        as_message(error),
+        Bilingual("see: {names} --help", "请看：{names} --help", names=" ".join(words)),
+        "cli.usage",
+        Exit.USAGE,
     )
 
 
 def _failure_of_bug(bug: Exception) -> Failure:
     return Failure(
-        "The program met a fault of its own.",
-        f"{type(bug).__name__}: {str(bug)[:300]}.",
-        f"run the same again with {DEBUG}=1 in the environment and report what it prints",
+        Bilingual("The program met a fault of its own.", "程序自身出错。"),
+        SENTENCE_ABOUT(subject=type(bug).__name__, text=str(bug)[:300]),
+        Bilingual(
+            "run the same again with {debug}=1 in the environment and report what it prints",
+            "请设环境变量 {debug}=1 再运行一次，并报告其输出",
+            debug=DEBUG,
+        ),
         "cli.bug",
         is_applied_unknown=True,
     )
@@ -305,6 +330,11 @@ def default_language() -> str:
         if value:
             return "zh" if value.lower().startswith("zh") else "en"
     return "en"
+
+
+def _encode_message(value: object) -> str:
+    assert isinstance(value, Bilingual), f"{type(value).__name__} has no JSON"
+    return str(value)
 
 
 def _is_coloured(stream: Any) -> bool:

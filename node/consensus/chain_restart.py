@@ -13,6 +13,7 @@ from collections.abc import Callable
 from typing import Final
 
 from node.log import get_logger
+from node.messages.daemon_texts import RESTART_UNKNOWN
 from node.net.transport import Channel, PeerId, Transport
 from node.net.wire import FrameKind, frame
 from node.store.store import Store
@@ -67,10 +68,7 @@ class ChainRestart:
         found = [one.hex() for one, first in self._claims.items() if first == height + 1]
         if not found:
             return ""
-        return (
-            f"peers say that people restarted the chain above block {height:,}; "
-            f"not accepted here: 0x{found[0]}"
-        )
+        return RESTART_UNKNOWN(height=height, found=found[0])
 
     def note(self, peer: PeerId, height: Height, epoch_hash: Hash32) -> None:
         """Take note that a peer's block at a height is of another epoch, though no seal named one."""

@@ -24,6 +24,9 @@ from node.config import CONSENSUS_KEY, Config
 from node.consensus.signer import Signer, has_signed, remove_record
 from node.errors import OperationError
 from node.log import get_logger
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.typed_input import BadInput, read_passphrase_text
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EpochRecord
@@ -232,7 +235,12 @@ def read_passphrase_file(path: Path) -> str:
     except BadInput as failure:
         raise OperationError(
             "key.passphrase",
-            "The passphrase of the keys of this node cannot be read.",
-            f"{path}: {failure}.",
-            "write it into that file, in one line, or name another file: passphrase_file in coopd.toml",
+            Bilingual(
+                "The passphrase of the keys of this node cannot be read.", "无法读取本节点的密钥口令。"
+            ),
+            SENTENCE_ABOUT(subject=path, text=as_message(failure)),
+            Bilingual(
+                "write it into that file, in one line, or name another file: passphrase_file in coopd.toml",
+                "请把口令写进这个文件（一行），或在 coopd.toml 的 passphrase_file 中指定另一个文件",
+            ),
         ) from failure

@@ -31,6 +31,9 @@ import trio
 
 from node.errors import OperationError
 from node.files import write_new
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from protocol import crypto
 from protocol.chain.certificate import Vote, VoteKind
 from protocol.consensus.messages import Grant, Message, Proposal, VoteRequest
@@ -165,9 +168,14 @@ class Signer:
         except FileExistsError:
             raise OperationError(
                 "sign_state.exists",
-                f"There is a signing record in {path} already.",
-                "beginning a new one would forget what this key has signed.",
-                "use the one that is there.",
+                Bilingual(
+                    "There is a signing record in {path} already.", "{path} 中已有签名记录。", path=path
+                ),
+                Bilingual(
+                    "beginning a new one would forget what this key has signed.",
+                    "新建会忘记这把密钥签过什么。",
+                ),
+                Bilingual("use the one that is there.", "请使用现有的。"),
             ) from None
         if not after_height:
             _write_lease(path)
@@ -185,10 +193,20 @@ class Signer:
         except FileNotFoundError:
             raise OperationError(
                 "sign_state.missing",
-                f"This key has no signing record in {path.parent}.",
-                "starting without it could sign two different blocks at one height.",
-                "if no other copy of the key runs anywhere: coopd keys adopt --after HEIGHT,"
-                " with the last height of the network.",
+                Bilingual(
+                    "This key has no signing record in {parent}.",
+                    "这把密钥在 {parent} 中没有签名记录。",
+                    parent=path.parent,
+                ),
+                Bilingual(
+                    "starting without it could sign two different blocks at one height.",
+                    "没有记录就启动，可能在同一高度签署两个区块。",
+                ),
+                Bilingual(
+                    "if no other copy of the key runs anywhere: coopd keys adopt --after HEIGHT, with the "
+                    "last height of the network.",
+                    "若确无这把密钥的其他副本在运行：coopd keys adopt --after HEIGHT，其中填网络的最后高度。",
+                ),
             ) from None
         try:
             _lock(file, path)
@@ -196,9 +214,15 @@ class Signer:
             if state.public_key != crypto.public_key_of(secret):
                 raise OperationError(
                     "sign_state.other_key",
-                    f"The signing record in {path} is of another key.",
-                    "each key has a record of its own.",
-                    "name the key that belongs to this data folder.",
+                    Bilingual(
+                        "The signing record in {path} is of another key.",
+                        "{path} 中的签名记录属于另一密钥。",
+                        path=path,
+                    ),
+                    Bilingual("each key has a record of its own.", "每个密钥有自己的记录。"),
+                    Bilingual(
+                        "name the key that belongs to this data folder.", "请指定属于这个数据文件夹的密钥。"
+                    ),
                 )
         except BaseException:
             os.close(file)
@@ -289,15 +313,34 @@ class Signer:
     def _check(self, place: Place, digest: Hash32) -> None:
         state, last = self._state, self._state.lasts[place.slot]
         if self._is_broken or self._file < 0:
-            raise _unwritable(self._path, "an earlier write failed, or the record is closed")
+            raise _unwritable(
+                self._path,
+                Bilingual("an earlier write failed, or the record is closed", "先前写入失败，或记录已关闭"),
+            )
         if place.height <= state.after_height:
-            raise _double_sign(place, f"this key may sign above height {state.after_height} only")
+            raise _double_sign(
+                place,
+                Bilingual(
+                    "this key may sign above height {after_height} only",
+                    "这把密钥只可在高度 {after_height} 以上签名",
+                    after_height=state.after_height,
+                ),
+            )
         if last is None or place.order() > last.place.order():
             return
         if place.order() < last.place.order():
-            raise _double_sign(place, f"it has signed {_name(last.place)}, which is later")
+            raise _double_sign(
+                place,
+                Bilingual(
+                    "it has signed {place}, which is later",
+                    "它已签署 {place}，更靠后",
+                    place=_name(last.place),
+                ),
+            )
         if digest != last.digest:
-            raise _double_sign(place, "it has signed something else there")
+            raise _double_sign(
+                place, Bilingual("it has signed something else there", "它在那里已签署别的内容")
+            )
 
     def _save(self, place: Place, digest: Hash32) -> None:
         old = self._state
@@ -312,7 +355,7 @@ class Signer:
         except OSError as failure:
             # What is on disk now is unknown, and a second sync would not tell.
             self._is_broken = True
-            raise _unwritable(self._path, str(failure)) from failure
+            raise _unwritable(self._path, as_message(failure)) from failure
         self._state = state
 
 
@@ -343,9 +386,9 @@ def load_newest_height(path: Path, *kinds: SignKind) -> tuple[EpochNumber, Heigh
     except OSError as failure:
         raise OperationError(
             "sign_state.missing",
-            f"The signing record {path} cannot be read.",
-            f"{failure.strerror}.",
-            "look for it",
+            Bilingual("The signing record {path} cannot be read.", "无法读取签名记录 {path}。", path=path),
+            SENTENCE(text=as_message(failure.strerror)),
+            Bilingual("look for it", "请查找"),
         ) from failure
     try:
         return _newest_height(_load(file, path), kinds)
@@ -372,9 +415,15 @@ def _lock(file: int, path: Path) -> None:
     except OSError:
         raise OperationError(
             "sign_state.locked",
-            f"Another process signs with the record in {path}.",
-            "two signers of one key would contradict each other.",
-            "stop the other node.",
+            Bilingual(
+                "Another process signs with the record in {path}.",
+                "另一进程正用 {path} 中的记录签名。",
+                path=path,
+            ),
+            Bilingual(
+                "two signers of one key would contradict each other.", "同一密钥的两个签名者会互相矛盾。"
+            ),
+            Bilingual("stop the other node.", "请停止另一节点。"),
         ) from None
 
 
@@ -387,16 +436,31 @@ def _load(file: int, path: Path) -> _State:
     if not states and len(names) == 1 and _MAGIC not in names and names.pop().startswith(_MAGIC_STEM):
         raise OperationError(
             "sign_state.other_version",
-            f"The signing record in {path} was written by another version of this program.",
-            "its form is not the one that this program reads.",
-            "run the version that wrote it, or give the validator a new key.",
+            Bilingual(
+                "The signing record in {path} was written by another version of this program.",
+                "{path} 中的签名记录由另一版本写成。",
+                path=path,
+            ),
+            Bilingual("its form is not the one that this program reads.", "其格式不是本程序所读的。"),
+            Bilingual(
+                "run the version that wrote it, or give the validator a new key.",
+                "请运行写它的版本，或为验证者换新密钥。",
+            ),
         )
     if not states:
         raise OperationError(
             "sign_state.damaged",
-            f"The signing record in {path} cannot be read.",
-            "neither of its two copies has a correct checksum: it is unknown what this key has signed.",
-            "check the disk; then give the validator a new key, or adopt this one above the last height.",
+            Bilingual(
+                "The signing record in {path} cannot be read.", "无法读取 {path} 中的签名记录。", path=path
+            ),
+            Bilingual(
+                "neither of its two copies has a correct checksum: it is unknown what this key has signed.",
+                "两份副本的校验和都不对：不知这把密钥签过什么。",
+            ),
+            Bilingual(
+                "check the disk; then give the validator a new key, or adopt this one above the last height.",
+                "请检查磁盘；然后换新密钥，或在最后高度之上启用这把密钥。",
+            ),
         )
     return max(states, key=lambda state: state.counter)
 
@@ -420,13 +484,20 @@ def _name(place: Place) -> str:
     return f"{place.kind.name.lower()} at epoch {place.epoch}, height {place.height}, view {place.view}"
 
 
-def _double_sign(place: Place, why: str) -> OperationError:
+def _double_sign(place: Place, why: Bilingual) -> OperationError:
     return OperationError(
         "sign_state.double_sign",
-        f"The signer refused to sign a {_name(place)}.",
-        f"{why}: signing could prove that this operator cheats.",
-        "let the node run without voting, and find out whether its database was set back or its key is in use"
-        " elsewhere.",
+        Bilingual("The signer refused to sign a {place}.", "签名器没有签署 {place}。", place=_name(place)),
+        Bilingual(
+            "{why}: signing could prove that this operator cheats.",
+            "{why}：签名会证明这家运营方作弊。",
+            why=why,
+        ),
+        Bilingual(
+            "let the node run without voting, and find out whether its database was set back or its key is "
+            "in use elsewhere.",
+            "请让节点不投票运行，并查明数据库是否被回退、密钥是否在别处使用。",
+        ),
     )
 
 
@@ -447,17 +518,22 @@ def _write_lease(path: Path) -> None:
 def _silent(why: str) -> OperationError:
     return OperationError(
         "sign_state.elsewhere",
-        "The signer is silent.",
-        f"{why}.",
-        "find the other machine that has this key and stop it; then start this node again, or give the"
-        " validator a new key.",
+        Bilingual("The signer is silent.", "签名器保持沉默。"),
+        SENTENCE(text=why),
+        Bilingual(
+            "find the other machine that has this key and stop it; then start this node again, or give the "
+            "validator a new key.",
+            "请找到持有这把密钥的另一台机器并停止；再启动本节点，或换新密钥。",
+        ),
     )
 
 
-def _unwritable(path: Path, why: str) -> OperationError:
+def _unwritable(path: Path, why: Bilingual) -> OperationError:
     return OperationError(
         "sign_state.unwritable",
-        f"The signing record in {path} cannot be written.",
-        f"{why}.",
-        "check the disk, then start the node again.",
+        Bilingual(
+            "The signing record in {path} cannot be written.", "无法写入 {path} 中的签名记录。", path=path
+        ),
+        SENTENCE(text=why),
+        Bilingual("check the disk, then start the node again.", "请检查磁盘，再启动节点。"),
     )

@@ -27,6 +27,7 @@ import trio
 
 from node.consensus.signer import Signer, SignKind
 from node.log import get_logger
+from node.messages.daemon_texts import KEY_ELSEWHERE, LISTENING_FOR_KEY, NO_SIGNING_RECORD, VOTE_RECORD_LOST
 from node.store.store import Store
 from protocol.chain.block import Header
 from protocol.chain.certificate import Certificate
@@ -76,19 +77,13 @@ class SigningPermission:
     def why(self) -> str:
         """Say why this validator does not sign; empty when it may."""
         if self._signer.is_mute:
-            return (
-                "this key has no signing record, so the node follows and does not sign: give the validator a "
-                "new key (coopd validator rotate); or, if no other copy of the key runs "
-                "anywhere: coopd keys adopt --after HEIGHT"
-            )
+            return NO_SIGNING_RECORD()
         if self._heard:
             return self._heard
         if self._height < self._sign_from:
-            return (
-                f"it voted at height {self._sign_from:,} and lost the record of it: it signs above that only"
-            )
+            return VOTE_RECORD_LOST(sign_from=self._sign_from)
         if not self._has_listened:
-            return "it listens whether its key is in use elsewhere"
+            return LISTENING_FOR_KEY()
         return ""
 
     @property
@@ -138,10 +133,7 @@ class SigningPermission:
         is_vote_known = signer.newest_height(*_VOTES)[1] >= height
         is_proposal_known = signer.newest_height(SignKind.PROPOSAL)[1] >= height
         if (has_voted and not is_vote_known) or (has_proposed and not is_proposal_known):
-            self._heard = (
-                f"block {height:,} has a signature of this key that this node did not make: the key is in "
-                "use elsewhere, or its signing record was set back"
-            )
+            self._heard = KEY_ELSEWHERE(height=height)
             signer.silence(self._heard)
             self._log.critical("key.elsewhere", height=height, why=self._heard)
 

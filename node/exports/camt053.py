@@ -17,6 +17,7 @@ from node.exports.bank_xml import ISO_DECIMALS, add, clean_text, compute_identit
 from node.exports.model import AccountExport, Asset, Place, show_ref, write_amount
 from node.exports.postings import Posting, asset_of, owner_of
 from node.exports.wording import describe, name_party, tell_purpose
+from node.messages.message import Bilingual
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.errors import Code, Rejected
 
@@ -35,7 +36,14 @@ def write_account(export: AccountExport, place: Place) -> str:
     asset = place.asset(asset_of(export.account))
     if asset.decimals > DECIMALS_MAX:
         raise Rejected(
-            Code.LIMIT, f"camt.053 holds {DECIMALS_MAX} decimals, {asset.symbol} has {asset.decimals}"
+            Code.LIMIT,
+            Bilingual(
+                "camt.053 holds {decimals_max} decimals, {symbol} has {decimals}",
+                "camt.053 最多 {decimals_max} 位小数，{symbol} 有 {decimals} 位",
+                decimals_max=DECIMALS_MAX,
+                symbol=asset.symbol,
+                decimals=asset.decimals,
+            ),
         )
     begin, end = place.find_period(export.days, export.postings)
     mark = compute_identity(
@@ -103,6 +111,15 @@ def _add_amount(parent: ET.Element, minor: int, asset: Asset) -> None:
     units, rest = divmod(abs(minor), 10 ** (asset.decimals - decimals))
     if rest or units >= 10**DIGITS_MAX:
         shown = f"{write_amount(abs(minor), asset.decimals)} {asset.symbol}"
-        raise Rejected(Code.LIMIT, f"camt.053 holds {DIGITS_MAX} digits and {decimals} decimals, not {shown}")
+        raise Rejected(
+            Code.LIMIT,
+            Bilingual(
+                "camt.053 holds {digits_max} digits and {decimals} decimals, not {shown}",
+                "camt.053 最多 {digits_max} 位数字、{decimals} 位小数，写不下 {shown}",
+                digits_max=DIGITS_MAX,
+                decimals=decimals,
+                shown=shown,
+            ),
+        )
     add(parent, "Amt", write_amount(units, decimals)).set("Ccy", name_currency(asset))
     add(parent, "CdtDbtInd", "CRDT" if minor >= 0 else "DBIT")

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from node.founding.problems import Fault, FoundingRefused
+from node.messages.message import Bilingual
 from node.terms.toml_file import TomlFile
 from protocol import codec, crypto
 from protocol.chain.validators import OPERATOR_BYTES_MAX
@@ -118,7 +119,11 @@ def read_card(file: TomlFile) -> Card:
         crypto.verify(key, card.compute_digest(), signature)
         for key, signature in zip(card.keys, signatures, strict=False)
     ):
-        why = f"changed after it was signed; ask {card.name} for a new one"
+        why = Bilingual(
+            "changed after it was signed; ask {name} for a new one",
+            "签名后被改动过；请 {name} 重新提供",
+            name=card.name,
+        )
         raise FoundingRefused([Fault("found.card_signature", file.name, why)])
     return card
 
@@ -130,7 +135,14 @@ class _Fields:
         self._file = file
         self._left: dict[str, Any] = dict(file.table)
         if self._left.pop("form", None) != FORM:
-            raise self._refuse("form", f"its form is not {FORM}; ask for a card of this version")
+            raise self._refuse(
+                "form",
+                Bilingual(
+                    "its form is not {form}; ask for a card of this version",
+                    "格式不是第 {form} 版；请对方用同一版本重新制作",
+                    form=FORM,
+                ),
+            )
 
     def text(self, name: str, allowed: re.Pattern[str] | tuple[str, ...]) -> str:
         found = self._left.pop(name, None)
@@ -161,10 +173,16 @@ class _Fields:
 
     def end(self) -> None:
         for name in self._left:
-            raise self._refuse(name, f"a card has no field {name[:40]}")
+            raise self._refuse(
+                name, Bilingual("a card has no field {name}", "卡片中不应有 {name} 这一项", name=name[:40])
+            )
 
-    def _refuse(self, name: str, why: str = "") -> FoundingRefused:
-        why = why or f"{name} is missing or cannot be read; ask for the card again"
+    def _refuse(self, name: str, why: Bilingual | None = None) -> FoundingRefused:
+        why = why or Bilingual(
+            "{name} is missing or cannot be read; ask for the card again",
+            "缺少 {name} 或无法识别；请对方重新提供",
+            name=name,
+        )
         return FoundingRefused([Fault("found.card", self._file.locate(name), why)])
 
 

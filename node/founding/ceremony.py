@@ -15,6 +15,7 @@ from node.founding.cards import FORM, OPERATOR, Card
 from node.founding.genesis import GENESIS_FILE, Founding, make_founding
 from node.founding.number import is_same_number
 from node.founding.problems import Fault, FoundingRefused
+from node.messages.message import Bilingual
 from protocol import codec, crypto
 from protocol.crypto import Domain, SecretKey
 from protocol.types import PublicKey
@@ -44,11 +45,16 @@ def check_folder(folder: Path, own_keys: Mapping[str, PublicKey], now_ms: int) -
         FoundingRefused: found.other_bytes, found.not_yours, and all that `make_founding` finds.
     """
     founding = make_founding(folder, now_ms)
-    with disk_errors("found.disk", f"read {GENESIS_FILE}"):
+    with disk_errors(
+        "found.disk", Bilingual("read {genesis_file}", "读取 {genesis_file}", genesis_file=GENESIS_FILE)
+    ):
         path = folder / GENESIS_FILE
         found = path.read_bytes() if path.exists() else b""
     if found != founding.genesis.encode():
-        why = "it is not what founding.toml and the cards give: one of them was changed after it was made"
+        why = Bilingual(
+            "it is not what founding.toml and the cards give: one of them was changed after it was made",
+            "与 founding.toml 和卡片算出的结果不一致：生成后有文件被改动过",
+        )
         raise FoundingRefused([Fault("found.other_bytes", GENESIS_FILE, why)])
     named = _list_named(founding)
     own = tuple([card for card in named if set(card.keys) <= set(own_keys.values())])
@@ -65,7 +71,10 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
     """
     number, card = checked.founding.number, checked.own[0]
     if not is_same_number(typed, number):
-        why = "the number typed is not that of this folder: do not start, call the others"
+        why = Bilingual(
+            "the number typed is not that of this folder: do not start, call the others",
+            "输入的创立号与这个文件夹不符：请不要启动，先打电话给其他人",
+        )
         raise FoundingRefused([Fault("found.number", "", why)])
     genesis_hash = checked.founding.genesis.compute_hash()
     content = (FORM, card.name, card.purpose, genesis_hash, made)
@@ -81,7 +90,7 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
         f'signature = "{signature.hex()}"',
     ]
     path = folder / f"{card.name}.accepted.toml"
-    with disk_errors("found.disk", f"write {path.name}"):
+    with disk_errors("found.disk", Bilingual("write {name}", "写入 {name}", name=path.name)):
         write_whole(path, ("\n".join(lines) + "\n").encode())
     return path
 
@@ -95,10 +104,15 @@ def _list_named(founding: Founding) -> list[Card]:
     return named + [card for card in officers if card is not None and card not in named]
 
 
-def _describe_stranger(named: list[Card], own_keys: Mapping[str, PublicKey]) -> str:
+def _describe_stranger(named: list[Card], own_keys: Mapping[str, PublicKey]) -> Bilingual:
     for card in named:
         if card.name in own_keys or set(card.keys) & set(own_keys.values()):
-            return (
-                f"{card.name} is in it with another key than yours: the card was exchanged; call the others"
+            return Bilingual(
+                "{name} is in it with another key than yours: the card was exchanged; call the others",
+                "里面 {name} 的密钥不是您的：卡片被换过，请打电话给其他人",
+                name=card.name,
             )
-    return "none of your keys is in it; is your card in the folder cards?"
+    return Bilingual(
+        "none of your keys is in it; is your card in the folder cards?",
+        "里面没有您的密钥；您的卡片在 cards 文件夹中吗？",
+    )

@@ -19,6 +19,8 @@ from node.founding.plan import Plan, read_plan
 from node.founding.problems import Fault, FoundingRefused
 from node.founding.programs import People, Program, make_programs
 from node.founding.sections import ENGINES, OFFICES, VERSIONS
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.terms.form import Terms
 from node.terms.toml_file import read_toml_file
 from protocol.chain.genesis import Genesis, pin_versions
@@ -80,7 +82,11 @@ def make_document(
     _find_missing(plan, people, faults)
     begins: datetime | None = plan.begins  # None where a fault was found.
     if begins is not None and begins.timestamp() * 1_000 > now_ms:
-        why = f"{begins.isoformat()} lies ahead; the first block would bear that time"
+        why = Bilingual(
+            "{isoformat} lies ahead; the first block would bear that time",
+            "{isoformat} 还没有到；第一个区块会记成那个时间",
+            isoformat=begins.isoformat(),
+        )
         faults.append(Fault("found.begins", plan.file.locate("begins"), why))
     if faults:
         raise FoundingRefused(faults)
@@ -127,11 +133,24 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
             found = _PROGRAM.fullmatch(rejected.detail)
             if found is None:
                 faults.append(
-                    Fault("found.program", FOUNDING_FILE, f"the chain refuses it: {rejected.detail}")
+                    Fault(
+                        "found.program",
+                        FOUNDING_FILE,
+                        Bilingual(
+                            "the chain refuses it: {detail}",
+                            "不符合账本规定：{detail}",
+                            detail=as_message(rejected.detail),
+                        ),
+                    )
                 )
                 return faults
             program = left.pop(int(found[1]))
-            why = f"{program.name}: the contract refuses it: {_describe_reason(found[2])}"
+            why = Bilingual(
+                "{name}: the contract refuses it: {found}",
+                "{name}：不符合合约规定：{found}",
+                name=program.name,
+                found=_describe_reason(found[2]),
+            )
             faults.append(Fault("found.program", program.place, why))
             if program.terms is None:
                 return faults
@@ -141,12 +160,22 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
 
 def _describe_reason(text: str) -> str:
     found = _REASON.fullmatch(text)
-    return text if found is None else f"{found[1]}, limit {found[2]}, here {found[3]}"
+    return (
+        text
+        if found is None
+        else Bilingual(
+            "{found}, limit {other}, here {third}",
+            "{found}，规定为 {other}，这里是 {third}",
+            found=found[1],
+            other=found[2],
+            third=found[3],
+        )
+    )
 
 
 def _read_cards(folder: Path, faults: list[Fault]) -> list[tuple[str, Card]]:
     """Read all cards, in order of their file names."""
-    with disk_errors("found.disk", "read the cards"):
+    with disk_errors("found.disk", Bilingual("read the cards", "读取卡片")):
         paths = sorted((folder / CARDS_FOLDER).glob("*.toml"))
     cards = []
     for path in paths:
@@ -155,7 +184,7 @@ def _read_cards(folder: Path, faults: list[Fault]) -> list[tuple[str, Card]]:
         except FoundingRefused as refused:
             faults += [replace(fault, place=f"{CARDS_FOLDER}/{fault.place}") for fault in refused.faults]
         except OperationError as unreadable:
-            faults.append(Fault("found.card", f"{CARDS_FOLDER}/{path.name}", unreadable.why.rstrip(".")))
+            faults.append(Fault("found.card", f"{CARDS_FOLDER}/{path.name}", unreadable.why.without_stop()))
     return cards
 
 
@@ -166,14 +195,32 @@ def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> di
     for place, card in cards:
         if (card.purpose, card.name) in found:
             faults.append(
-                Fault("found.card_twice", place, f"there is another {card.purpose} card of {card.name}")
+                Fault(
+                    "found.card_twice",
+                    place,
+                    Bilingual(
+                        "there is another {purpose} card of {name}",
+                        "{name} 已另有一张 {purpose} 卡片",
+                        purpose=card.purpose,
+                        name=card.name,
+                    ),
+                )
             )
         found.setdefault((card.purpose, card.name), card)
         for key in card.keys:
             other = owners.setdefault(key, card)
             if other is not card and other.name != card.name:
                 faults.append(
-                    Fault("found.card_twice", place, f"{other.name} and {card.name} have the same key")
+                    Fault(
+                        "found.card_twice",
+                        place,
+                        Bilingual(
+                            "{name} and {card} have the same key",
+                            "{name} 和 {card} 的密钥相同",
+                            name=other.name,
+                            card=card.name,
+                        ),
+                    )
                 )
     return found
 
@@ -182,16 +229,32 @@ def _find_missing(plan: Plan, people: People, faults: list[Fault]) -> None:
     """Find who is named in the plan and has brought no card."""
     for name in plan.operators.validators or ():
         if (OPERATOR, name) not in people.cards:
-            why = f"operator {name}: cards/ has no {name}.{OPERATOR}.toml"
+            why = Bilingual(
+                "operator {name}: cards/ has no {name}.{operator}.toml",
+                "运营方 {name}：cards/ 中没有 {name}.{operator}.toml",
+                name=name,
+                operator=OPERATOR,
+            )
             faults.append(Fault("found.missing_card", plan.file.locate("operators", "validators"), why))
     for name in plan.board.members or ():
         if (BOARD, name) not in people.cards:
-            why = f"board member {name}: cards/ has no {name}.{BOARD}.toml"
+            why = Bilingual(
+                "board member {name}: cards/ has no {name}.{board}.toml",
+                "理事 {name}：cards/ 中没有 {name}.{board}.toml",
+                name=name,
+                board=BOARD,
+            )
             faults.append(Fault("found.missing_card", plan.file.locate("board", "members"), why))
     for office, names in plan.offices.items():
         for name in names or ():
             if people.find_officer(name) is None:
-                why = f"{office} {name}: cards/ has no {name}.{OFFICER}.toml"
+                why = Bilingual(
+                    "{office} {name}: cards/ has no {name}.{officer}.toml",
+                    "{office} {name}：cards/ 中没有 {name}.{officer}.toml",
+                    office=office,
+                    name=name,
+                    officer=OFFICER,
+                )
                 faults.append(Fault("found.missing_card", plan.file.locate(OFFICES, office), why))
 
 
@@ -200,8 +263,11 @@ def _read_bylaws(folder: Path, plan: Plan, faults: list[Fault]) -> Hash32 | None
         return None
     path = folder / plan.bylaws
     if Path(plan.bylaws).name != plan.bylaws or not path.is_file():
-        why = f"this folder has no file {plan.bylaws}"
+        why = Bilingual("this folder has no file {bylaws}", "文件夹中没有 {bylaws}", bylaws=plan.bylaws)
         faults.append(Fault("found.bylaws", plan.file.locate("bylaws"), why))
         return None
-    with disk_errors("found.disk", f"read {plan.bylaws}"), path.open("rb") as file:
+    with (
+        disk_errors("found.disk", Bilingual("read {bylaws}", "读取 {bylaws}", bylaws=plan.bylaws)),
+        path.open("rb") as file,
+    ):
         return Hash32(hashlib.file_digest(file, "sha256").digest())

@@ -11,6 +11,7 @@ from typing import Any, Final
 from node.founding import sections
 from node.founding.problems import Fault
 from node.founding.value_formats import Names, read_keys
+from node.messages.message import Bilingual
 from node.terms.context import KINDS, Coop, Currency
 from node.terms.form import Form, Key
 from node.terms.notation import Money, Unreadable
@@ -122,7 +123,13 @@ def find_table(file: TomlFile, faults: list[Fault], name: str) -> dict[str, Any]
     found = file.table.get(name)
     if isinstance(found, dict):
         return found
-    faults.append(Fault("found.key", file.locate(name), f"[{name}] is missing, or is no table"))
+    faults.append(
+        Fault(
+            "found.key",
+            file.locate(name),
+            Bilingual("[{name}] is missing, or is no table", "缺少 [{name}] 一节，或写法不对", name=name),
+        )
+    )
     return {}
 
 
@@ -142,17 +149,32 @@ def _make_coop(file: TomlFile, faults: list[Fault], kind: str | None, money: dic
 def _check_people(plan: Plan, faults: list[Fault]) -> None:
     """Find numbers of people with which nothing can be decided."""
 
-    def refuse(slug: str, section: str, key: str, why: str) -> None:
+    def refuse(slug: str, section: str, key: str, why: Bilingual) -> None:
         faults.append(Fault(slug, plan.file.locate(section, key), why))
 
     board, operators = plan.board, plan.operators
     members, count = len(board.members or ()), len(operators.validators or ())
     if members < (board.threshold or 1):
-        why = f"{board.threshold or 1} of {members} can never be reached"
+        why = Bilingual(
+            "{threshold} of {members} can never be reached",
+            "总共 {members} 人，永远凑不齐 {threshold} 人",
+            threshold=board.threshold or 1,
+            members=members,
+        )
         refuse("found.threshold", "board", "threshold", why)
     if not 1 <= count <= VALIDATORS_MAX:
-        why = f"a chain has 1 to {VALIDATORS_MAX} operators, here are {count}"
+        why = Bilingual(
+            "a chain has 1 to {most} operators, here are {count}",
+            "运营方须有 1 至 {most} 家，这里有 {count} 家",
+            most=VALIDATORS_MAX,
+            count=count,
+        )
         refuse("found.engine", "operators", "validators", why)
     elif operators.engine == "bft" and count < BFT_VALIDATORS_MIN:
-        why = f"bft needs {BFT_VALIDATORS_MIN} operators, here are {count}"
+        why = Bilingual(
+            "bft needs {least} operators, here are {count}",
+            "bft 至少需要 {least} 家运营方，这里有 {count} 家",
+            least=BFT_VALIDATORS_MIN,
+            count=count,
+        )
         refuse("found.engine", "operators", "engine", why)

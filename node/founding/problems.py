@@ -3,6 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from node.messages.message import Bilingual
+
 
 @dataclass(frozen=True, slots=True)
 class Fault:
@@ -16,7 +18,7 @@ class Fault:
 
     slug: str
     place: str
-    why: str
+    why: Bilingual
 
 
 class FoundingRefused(Exception):

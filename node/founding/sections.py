@@ -7,6 +7,7 @@ only a founding has are declared here.
 from typing import Final
 
 from node.founding.value_formats import Days, Moment, Names, Number, OneOf, Shaped
+from node.messages.message import Bilingual
 from node.terms.context import KINDS
 from node.terms.form import Form, Key
 from node.terms.governance import ADMISSION, CASHIER, FUND, SECURITY, TIERS
@@ -44,10 +45,21 @@ TOP: Final = _section(
     "",
     ("form", Number(FORM, FORM), "version of this file"),
     ("kind", OneOf(KINDS), ", ".join(KINDS)),
-    ("name", Shaped(r"[^\x00-\x1f]{1,64}", "a name of 1 to 64 characters"), "of the co-operative"),
+    (
+        "name",
+        Shaped(r"[^\x00-\x1f]{1,64}", Bilingual("a name of 1 to 64 characters", "1 至 64 个字符的名称")),
+        "of the co-operative",
+    ),
     (
         "chain",
-        Shaped(_CHAIN, f"3 to {CHAIN_NAME_BYTES_MAX} of a-z, 0-9 and -"),
+        Shaped(
+            _CHAIN,
+            Bilingual(
+                "3 to {most} of a-z, 0-9 and -",
+                "3 至 {most} 个字符，只用 a-z、0-9 和 -",
+                most=CHAIN_NAME_BYTES_MAX,
+            ),
+        ),
         "short name; wallets show it",
     ),
     ("begins", Moment(), "its offset is that of the calendar for ever"),
@@ -59,7 +71,11 @@ TOP: Final = _section(
 )
 CURRENCY: Final = _section(
     "currency",
-    ("symbol", Shaped(rf"[A-Z0-9]{{1,{SYMBOL_CHARS_MAX}}}", "a code such as KES"), "code"),
+    (
+        "symbol",
+        Shaped(rf"[A-Z0-9]{{1,{SYMBOL_CHARS_MAX}}}", Bilingual("a code such as KES", "一个代码，例如 CNY")),
+        "code",
+    ),
     ("decimals", Number(0, ASSET_DECIMALS_MAX), "digits after the point"),
     ("bank", Words(), "what lies there; the rest is cash"),
 )

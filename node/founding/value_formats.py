@@ -8,6 +8,9 @@ from datetime import date, datetime
 from typing import Any, Final
 
 from node.founding.problems import Fault
+from node.messages.common import ONE_OF
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.terms.context import Coop
 from node.terms.form import Key
 from node.terms.notation import Count, Money, Unreadable, Values, Words
@@ -26,7 +29,14 @@ class Number:
     def read(self, written: Any, coop: Coop) -> Values:
         (found,) = Count().read(written, coop)
         if not isinstance(found, int) or not self.least <= found <= self.most:
-            raise Unreadable(f"a whole number from {self.least:,} to {self.most:,}")
+            raise Unreadable(
+                Bilingual(
+                    "a whole number from {least:,} to {most:,}",
+                    "{least:,} 至 {most:,} 的整数",
+                    least=self.least,
+                    most=self.most,
+                )
+            )
         return (found,)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -63,7 +73,7 @@ class OneOf:
     def read(self, written: Any, coop: Coop) -> Values:
         word = unicodedata.normalize("NFKC", str(written)).strip().lower()
         if word not in self.words:
-            raise Unreadable(f"one of: {', '.join(self.words)}")
+            raise Unreadable(ONE_OF(names=", ".join(self.words)))
         return (word,)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -82,12 +92,22 @@ class Names:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, list) or not all(isinstance(item, str) for item in written):
-            raise Unreadable('a list of names, such as ["wema", "omari"]')
+            raise Unreadable(
+                Bilingual('a list of names, such as ["wema", "omari"]', '名字的列表，例如 ["wema", "omari"]')
+            )
         for at, name in enumerate(written):
             if name in written[:at]:
-                raise Unreadable(f"each name once: {name[:40]} stands there twice")
+                raise Unreadable(
+                    Bilingual(
+                        "each name once: {name} stands there twice",
+                        "每个名字只写一次：{name} 出现了两次",
+                        name=name[:40],
+                    )
+                )
             if self.allowed and name not in self.allowed:
-                raise Unreadable(f"names of: {', '.join(self.allowed)}")
+                raise Unreadable(
+                    Bilingual("names of: {names}", "这些名称：{names}", names=", ".join(self.allowed))
+                )
         return (tuple(sorted(written)),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -100,7 +120,9 @@ class Days:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, list) or not all(type(item) is date for item in written):
-            raise Unreadable("a list of dates, such as [2026-12-25]")
+            raise Unreadable(
+                Bilingual("a list of dates, such as [2026-12-25]", "日期的列表，例如 [2026-12-25]")
+            )
         return (tuple(sorted({(item - EPOCH_DAY).days for item in written})),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -112,7 +134,12 @@ class Moment:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, datetime) or written.tzinfo is None:
-            raise Unreadable("a time with its offset, such as 2026-12-01T06:00:00+03:00")
+            raise Unreadable(
+                Bilingual(
+                    "a time with its offset, such as 2026-12-01T06:00:00+03:00",
+                    "带时差的时间，例如 2026-12-01T06:00:00+03:00",
+                )
+            )
         return (written,)  # type: ignore[return-value]
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -134,16 +161,34 @@ def read_keys(
     for name, notation in known.items():
         title = ".".join([*path, name])
         if name not in table:
-            faults.append(Fault("found.key", file.locate(*path), f"{title} is missing"))
+            faults.append(
+                Fault(
+                    "found.key",
+                    file.locate(*path),
+                    Bilingual("{title} is missing", "{title} 不存在", title=title),
+                )
+            )
             continue
         try:
             read[name] = notation.read(table[name], coop)[0]
         except Unreadable as wanted:
             slug = "found.amount" if isinstance(notation, Money) else "found.value"
-            why = f"{title} is {str(table[name])[:60]!r}; right is {wanted}"
+            why = Bilingual(
+                "{title} is {table!r}; right is {wanted}",
+                "{title} 写的是 {table!r}；应为 {wanted}",
+                title=title,
+                table=str(table[name])[:60],
+                wanted=as_message(wanted),
+            )
             faults.append(Fault(slug, file.locate(*path, name), why))
     for name in table:
         if name not in known:
             title = ".".join([*path, name])[:60]
-            faults.append(Fault("found.key", file.locate(*path, name), f"{title} is not known here"))
+            faults.append(
+                Fault(
+                    "found.key",
+                    file.locate(*path, name),
+                    Bilingual("{title} is not known here", "这里没有 {title} 这一项", title=title),
+                )
+            )
     return read

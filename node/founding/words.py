@@ -29,7 +29,6 @@ WORDS: Final[dict[str, tuple[str, str]]] = {
         "抄好后请按回车，然后会问其中两个词：",
     ),
     "ask_word": ("Word {0} of them", "第 {0} 个词"),
-    "found_it": ("Found it like this?", "就这样创立吗？"),
     "phrase": (
         "Write these words down and keep them where nobody else looks. They are your key and the board's:\n"
         "whoever has them can do all that you can, and without them a lost computer is a lost key.",

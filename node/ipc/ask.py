@@ -6,6 +6,9 @@ from pathlib import Path
 from node.errors import OperationError
 from node.ipc.framing import FrameReader
 from node.ipc.messages import Answer, Committed, Refused, Request, decode_message, encode_message
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from protocol.errors import Rejected
 
 _READ_BYTES = 64 * 1024
@@ -37,7 +40,10 @@ def ask(path: Path, request: Request, timeout_seconds: float = 5) -> Answer:
     except OSError as failure:
         raise OperationError(
             "ipc.unreachable",
-            "The node does not answer.",
-            f"{path}: {failure}.",
-            "start it with: coopd run, or name its data folder with --home",
+            Bilingual("The node does not answer.", "节点没有应答。"),
+            SENTENCE_ABOUT(subject=path, text=as_message(failure)),
+            Bilingual(
+                "start it with: coopd run, or name its data folder with --home",
+                "请启动：coopd run，或用 --home 指定数据文件夹",
+            ),
         ) from failure

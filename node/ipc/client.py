@@ -24,6 +24,7 @@ from node.ipc.messages import (
     decode_message,
     encode_message,
 )
+from node.messages.message import Bilingual
 from protocol.errors import Rejected
 from protocol.types import Height
 
@@ -92,7 +93,7 @@ class DaemonClient:
         try:
             async with asyncio.timeout(ANSWER_TIMEOUT_SECONDS), place:
                 if self._writer is None:
-                    raise DaemonUnreachable("no connection", sent=False)
+                    raise DaemonUnreachable(Bilingual("no connection", "没有连接"), sent=False)
                 waiting = self._waiting[request_id] = asyncio.get_running_loop().create_future()
                 self._writer.write(encode_message(request_id, request))
                 await self._writer.drain()

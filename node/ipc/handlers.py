@@ -113,7 +113,7 @@ class NodeHandlers:
             parts.intake.oldest_ms(),
             parts.driver.last_commit_ms,
             is_ready(warnings),
-            tuple(warning.text for warning in warnings),
+            tuple(str(warning.text) for warning in warnings),
             take_samples(parts, warnings),
             record.number,
             record.engine.name.lower(),

@@ -38,6 +38,9 @@ from node.ipc.messages import (
     decode_request,
     encode_message,
 )
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from protocol.errors import Code, Rejected
 from protocol.types import Height
 
@@ -116,9 +119,12 @@ class IpcServer:
             sock.close()
             raise OperationError(
                 "ipc.socket",
-                f"The socket {self._path} could not be made.",
-                f"{failure.strerror or failure}.",
-                "check that the data folder is writable and its path shorter than 100 characters",
+                Bilingual("The socket {path} could not be made.", "无法建立套接字 {path}。", path=self._path),
+                SENTENCE(text=as_message(failure.strerror or failure)),
+                Bilingual(
+                    "check that the data folder is writable and its path shorter than 100 characters",
+                    "请确认数据文件夹可写，且路径短于 100 个字符",
+                ),
             ) from failure
         return sock
 

@@ -26,6 +26,8 @@ from node.ipc.messages import AskStatus, Status
 from node.localnet.demo_genesis import LOAD_MEMBERS_MAX, Operator, demo_phrase
 from node.localnet.processes import Started, fork_into, is_alive, reap, spawn, stop_all
 from node.localnet.scenarios import PLAIN, SCENARIOS, Scenario
+from node.messages.common import NAME_ONE, NO_CLUSTER_MADE, SEE_LOCALNET_STATUS
+from node.messages.message import Bilingual
 from node.process.garbage_collection import calm_collector
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_TEST, format_address
@@ -123,24 +125,40 @@ class LocalNet:
         if (home / STATE_FILE).exists():
             raise OperationError(
                 "localnet.exists",
-                "There is a local cluster already.",
-                f"{home / STATE_FILE} exists.",
-                "go on with it: coopd localnet up, or forget it: coopd localnet clean",
+                Bilingual("There is a local cluster already.", "已有本地集群。"),
+                Bilingual("{path} exists.", "{path} 已存在。", path=home / STATE_FILE),
+                Bilingual(
+                    "go on with it: coopd localnet up, or forget it: coopd localnet clean",
+                    "继续使用：coopd localnet up，或清除：coopd localnet clean",
+                ),
             )
         low = BFT_VALIDATORS_MIN if engine is EngineKind.BFT else 1
         if not (low <= nodes and spare >= 0 and nodes + spare <= NODES_MAX):
             raise OperationError(
                 "localnet.nodes",
-                "No cluster was made.",
-                f"{nodes} nodes and {spare} spare; {engine.name} has {low} to {NODES_MAX} in all.",
-                "choose another number",
+                NO_CLUSTER_MADE,
+                Bilingual(
+                    "{nodes} nodes and {spare} spare; {name} has {low} to {nodes_max} in all.",
+                    "{nodes} 个节点加 {spare} 个备用；{name} 共可有 {low} 到 {nodes_max} 个。",
+                    nodes=nodes,
+                    spare=spare,
+                    name=engine.name,
+                    low=low,
+                    nodes_max=NODES_MAX,
+                ),
+                Bilingual("choose another number", "请换一个数"),
             )
         if not 0 <= load_members <= LOAD_MEMBERS_MAX:
             raise OperationError(
                 "localnet.load_members",
-                "No cluster was made.",
-                f"{load_members:,} members for load tests; there can be 0 to {LOAD_MEMBERS_MAX:,}.",
-                "choose another number",
+                NO_CLUSTER_MADE,
+                Bilingual(
+                    "{load_members:,} members for load tests; there can be 0 to {most:,}.",
+                    "供压测的社员为 {load_members:,} 位；可有 0 到 {most:,} 位。",
+                    load_members=load_members,
+                    most=LOAD_MEMBERS_MAX,
+                ),
+                Bilingual("choose another number", "请换一个数"),
             )
         base = find_ports(base_port, nodes + spare)
         home.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -173,9 +191,12 @@ class LocalNet:
         except (FileNotFoundError, msgspec.MsgspecError, UnicodeDecodeError):
             raise OperationError(
                 "localnet.missing",
-                "There is no local cluster here.",
-                f"{home} holds none.",
-                "make one: coopd localnet up, or name its folder with --home",
+                Bilingual("There is no local cluster here.", "这里没有本地集群。"),
+                Bilingual("{home} holds none.", "{home} 中没有。", home=home),
+                Bilingual(
+                    "make one: coopd localnet up, or name its folder with --home",
+                    "请新建：coopd localnet up，或用 --home 指定文件夹",
+                ),
             ) from None
         return cls(home, state)
 
@@ -211,9 +232,13 @@ class LocalNet:
                 return node
         raise OperationError(
             "localnet.no_node",
-            f"There is no node {name}.",
-            f"the nodes are: {', '.join(node.name for node in self.state.nodes)}.",
-            "name one of them",
+            Bilingual("There is no node {name}.", "没有节点 {name}。", name=name),
+            Bilingual(
+                "the nodes are: {names}.",
+                "节点有：{names}。",
+                names=", ".join(node.name for node in self.state.nodes),
+            ),
+            NAME_ONE,
         )
 
     def save(self) -> None:
@@ -267,9 +292,13 @@ class LocalNet:
         if not self.wait(lambda all_: all(s is not None and s.height >= height for s in all_), seconds):
             raise OperationError(
                 "localnet.stuck",
-                f"Not every node has height {height:,}.",
-                f"waited {seconds:.0f} s.",
-                "see: coopd localnet status",
+                Bilingual(
+                    "Not every node has height {height:,}.",
+                    "并非每个节点都到高度 {height:,}。",
+                    height=height,
+                ),
+                Bilingual("waited {seconds:.0f} s.", "已等待 {seconds:.0f} 秒。", seconds=seconds),
+                SEE_LOCALNET_STATUS,
             )
         return min(status.height for node in self.state.nodes if (status := node.status()) is not None)
 
@@ -294,9 +323,16 @@ def find_ports(base_port: int, nodes: int) -> int:
     if not 1 <= base_port <= PORT_MAX - PORT_STEP:
         raise OperationError(
             "localnet.ports",
-            "No cluster was made.",
-            f"ports cannot begin at {base_port}; they can at 1 to {PORT_MAX - PORT_STEP}.",
-            "choose others: coopd localnet up --port 20000",
+            NO_CLUSTER_MADE,
+            Bilingual(
+                "ports cannot begin at {base_port}; they can at 1 to {port_max}.",
+                "端口不能从 {base_port} 开始；可从 1 到 {port_max} 开始。",
+                base_port=base_port,
+                port_max=PORT_MAX - PORT_STEP,
+            ),
+            Bilingual(
+                "choose others: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"
+            ),
         )
     for block in range(PORT_BLOCKS_TRIED):
         base = base_port + block * PORT_STEP
@@ -307,9 +343,14 @@ def find_ports(base_port: int, nodes: int) -> int:
             return base
     raise OperationError(
         "localnet.ports",
-        "No cluster was made: there are no free ports.",
-        f"{PORT_BLOCKS_TRIED} blocks of ports from {base_port} on have busy ones.",
-        "choose others: coopd localnet up --port 20000",
+        Bilingual("No cluster was made: there are no free ports.", "没有建立集群：没有空闲端口。"),
+        Bilingual(
+            "{tried} blocks of ports from {base_port} on have busy ones.",
+            "自 {base_port} 起的 {tried} 组端口均被占用。",
+            tried=PORT_BLOCKS_TRIED,
+            base_port=base_port,
+        ),
+        Bilingual("choose others: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"),
     )
 
 

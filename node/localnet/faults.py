@@ -12,6 +12,7 @@ from node.ipc.ask import ask
 from node.ipc.messages import Admin
 from node.localnet.cluster import LocalNet, LocalNode
 from node.localnet.processes import Started, send_signal, wait_gone
+from node.messages.message import Bilingual
 
 
 def kill(node: LocalNode) -> None:
@@ -59,9 +60,13 @@ def _running(node: LocalNode) -> Started:
     if node.daemon is None:
         raise OperationError(
             "localnet.not_running",
-            f"{node.name} does not run.",
-            "it was not started, or was ended before.",
-            f"start it: coopd localnet restart {node.name}",
+            Bilingual("{name} does not run.", "{name} 没有运行。", name=node.name),
+            Bilingual("it was not started, or was ended before.", "它没有启动，或已结束。"),
+            Bilingual(
+                "start it: coopd localnet restart {name}",
+                "请启动：coopd localnet restart {name}",
+                name=node.name,
+            ),
         )
     return node.daemon
 

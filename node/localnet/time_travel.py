@@ -20,6 +20,8 @@ from node.ipc.ask import ask
 from node.ipc.messages import Admin
 from node.localnet.cluster import READY_SECONDS, LocalNet, LocalNode
 from node.localnet.processes import is_alive, is_paused
+from node.messages.common import SEE_LOCALNET_STATUS
+from node.messages.message import Bilingual
 
 STEPS_MAX: Final = 400
 FOLLOWS_MS: Final = 1_000
@@ -48,9 +50,15 @@ def advance(net: LocalNet, target_ms: int, find_due: Callable[[], int | None], s
         if is_alive(node.daemon) and is_paused(node.daemon):
             raise OperationError(
                 "localnet.not_running",
-                "The clocks were not moved.",
-                f"{node.name} is paused and would not notice.",
-                f"let it go on: coopd localnet resume {node.name}",
+                Bilingual("The clocks were not moved.", "时钟没有移动。"),
+                Bilingual(
+                    "{name} is paused and would not notice.", "{name} 已暂停，不会察觉。", name=node.name
+                ),
+                Bilingual(
+                    "let it go on: coopd localnet resume {name}",
+                    "请让它继续：coopd localnet resume {name}",
+                    name=node.name,
+                ),
             )
     shortest_ms = -(-(target_ms - began_ms) // (steps if 0 < steps < STEPS_MAX else STEPS_MAX))
     taken, now_ms = 0, began_ms
@@ -84,7 +92,9 @@ def _move(net: LocalNet, to_ms: int) -> None:
     deadline = time.monotonic() + READY_SECONDS
     while not all((found := node.status()) is not None and found.time_ms >= to_ms for node in alive):
         if time.monotonic() > deadline:
-            raise _stuck("not every node has a block of that time")
+            raise _stuck(
+                Bilingual("not every node has a block of that time", "并非每个节点都有这个时间的区块")
+            )
         time.sleep(0.01)
 
 
@@ -93,14 +103,19 @@ def _await_jobs(to_ms: int, find_due: Callable[[], int | None]) -> None:
     deadline = time.monotonic() + READY_SECONDS
     while (due := find_due()) is not None and due * 1_000 <= to_ms:
         if time.monotonic() > deadline:
-            raise _stuck("jobs are still waiting")
+            raise _stuck(Bilingual("jobs are still waiting", "仍有任务在等待"))
         time.sleep(0.01)
 
 
-def _stuck(why: str) -> OperationError:
+def _stuck(why: Bilingual) -> OperationError:
     return OperationError(
         "localnet.stuck",
-        "Time passes, but the chain does not follow.",
-        f"{why}; waited {READY_SECONDS:.0f} s.",
-        "see: coopd localnet status",
+        Bilingual("Time passes, but the chain does not follow.", "时间在走，但账本没有跟上。"),
+        Bilingual(
+            "{why}; waited {seconds:.0f} s.",
+            "{why}；已等待 {seconds:.0f} 秒。",
+            why=why,
+            seconds=READY_SECONDS,
+        ),
+        SEE_LOCALNET_STATUS,
     )

@@ -7,6 +7,26 @@ from typing import Final, NamedTuple
 
 from node.backup.last_backup import load_last_backup
 from node.clock import SystemClock
+from node.messages.daemon_texts import (
+    BACKUP_OLD,
+    BLOCKS_DAMAGED,
+    CATCHING_UP,
+    CLOCK_MOVED,
+    DISK_FILLING,
+    DISK_FULL,
+    FETCHING_SNAPSHOT,
+    HEIGHT_UNKNOWN,
+    HISTORY_DAMAGED,
+    KEY_ABSENT,
+    NO_BACKUP,
+    NO_LEADER,
+    NO_LINK,
+    NO_PEER,
+    NO_QUORUM,
+    NOT_SIGNING,
+    STRANDED,
+    VALIDATOR_UNSEEN,
+)
 from node.monitoring.parts import Parts
 from node.net.transport import PeerId
 from node.store.environment import DISK_FREE_BYTES_MIN, DISK_FREE_BYTES_WARNED, free_disk_bytes
@@ -48,15 +68,13 @@ def find_warnings(parts: Parts) -> list[Warned]:
     found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
     found += [Warned("jobs_late", text) for text in parts.backlog.warnings]
     if damaged := len(parts.store.damaged):
-        found.append(
-            Warned("data_damaged", f"{damaged} stored blocks are damaged and fetched again: check the disk")
-        )
+        found.append(Warned("data_damaged", BLOCKS_DAMAGED(damaged=damaged)))
     if faults := len(parts.scrubber.history_faults):
-        text = f"{faults} rows of stored history are damaged: check the disk, then run `coopd rejoin`"
+        text = HISTORY_DAMAGED(faults=faults)
         found.append(Warned("data_damaged", text))
     found += [Warned("backup_old", text) for text in _find_backup(parts)]
     if isinstance(parts.clock, SystemClock) and parts.clock.offset_ms:
-        text = f"the clock was moved: {parts.clock.offset_ms // 1_000:,} s ahead"
+        text = CLOCK_MOVED(offset_ms=parts.clock.offset_ms // 1000)
         found.append(Warned("clock_moved", text))
     return found
 
@@ -101,12 +119,11 @@ def _find_quorum(parts: Parts) -> list[Warned]:
     machine = parts.driver.machine
     if not is_named_validator(parts) or has_quorum(parts):
         return []
-    waits = [Warned("no_quorum", f"waits for {name} (not seen yet)") for name in _list_unseen(parts)]
+    waits = [Warned("no_quorum", VALIDATOR_UNSEEN(name=name)) for name in _list_unseen(parts)]
     if machine.is_validating and machine.leader is None:
-        return [Warned("no_quorum", "no leader is known: the chain cannot go on"), *waits]
-    text = (
-        f"{count_validators_up(parts)} of {len(machine.record.validators)} validators are there, "
-        f"{machine.record.quorum} are needed: the chain cannot go on"
+        return [Warned("no_quorum", NO_LEADER()), *waits]
+    text = NO_QUORUM(
+        parts=count_validators_up(parts), count=len(machine.record.validators), quorum=machine.record.quorum
     )
     return [Warned("no_quorum", text), *waits]
 
@@ -123,27 +140,25 @@ def _find_silence(parts: Parts) -> list[Warned]:
     """Look why a node that the epoch names as a validator does not sign."""
     if not is_named_validator(parts):
         return []
-    if parts.driver.machine.own_index is None:
-        why = "its consensus key is not on this machine"
-    else:
-        why = parts.permission.why
+    why = KEY_ABSENT() if parts.driver.machine.own_index is None else parts.permission.why
     kind = "below_signing_record" if parts.permission.is_below_record else "not_signing"
-    return [Warned(kind, f"this validator does not sign: {why}")] if why else []
+    return [Warned(kind, NOT_SIGNING(why=why))] if why else []
 
 
 def _find_lag(parts: Parts) -> list[Warned]:
     sync, height = parts.sync, parts.executor.head.height
     found = []
     if not parts.driver.machine.is_validating and sync.is_unaware:
-        unknown = "no peer has said yet how far the chain is"
-        alone = "no peer is connected: the others need this node's key (coopd keys show) in their [[peers]]"
+        unknown = HEIGHT_UNKNOWN()
+        alone = NO_PEER()
         found.append(unknown if parts.network.peers() else alone)
     if parts.snapshots.is_fetching:
-        found.append("fetching a snapshot: {:,} of {:,} chunks".format(*parts.snapshots.progress))
+        done, total = parts.snapshots.progress
+        found.append(FETCHING_SNAPSHOT(done=done, total=total))
     if sync.is_stranded:
-        found.append(f"no peer has block {height + 1:,}, which is next here: run `coopd rejoin`")
+        found.append(STRANDED(height=height + 1))
     if sync.is_behind:
-        found.append(f"catching up: {height} of {sync.target}")
+        found.append(CATCHING_UP(height=height, target=sync.target))
     return [Warned("behind", text) for text in found]
 
 
@@ -151,7 +166,9 @@ def _find_incompatible(parts: Parts) -> list[str]:
     """Name the nodes whose program speaks no version of the messages that this one speaks."""
     names = {PeerId(peer.node_key): peer.operator for peer in parts.config.peers}
     names |= {PeerId(one.node_key): one.operator for one in parts.driver.machine.record.validators}
-    return [f"no link to {names.get(peer) or peer.hex()}: {why}" for peer, why in parts.links.refused.items()]
+    return [
+        NO_LINK(names=names.get(peer) or peer.hex(), why=why) for peer, why in parts.links.refused.items()
+    ]
 
 
 def measure_backup_age(parts: Parts) -> float | None:
@@ -165,21 +182,18 @@ def _find_backup(parts: Parts) -> list[str]:
     age = measure_backup_age(parts)
     if age is None:
         is_dev = parts.executor.rules.is_dev
-        return [] if is_dev else ["this node has made no backup of the books: coopd backup run FOLDER"]
+        return [] if is_dev else [NO_BACKUP()]
     if age <= BACKUP_AGE_SECONDS_MAX:
         return []
-    return [f"the last backup is {int(age) // 86_400:,} days old: coopd backup run FOLDER"]
+    return [BACKUP_OLD(age=int(age) // 86400)]
 
 
 def _find_disk(parts: Parts) -> list[Warned]:
     free = free_disk_bytes(parts.config.home)
     if parts.driver.is_disk_low or free < DISK_FREE_BYTES_MIN:
-        text = "the disk is almost full: nothing is written, and this node does not vote"
+        text = DISK_FULL()
         return [Warned("disk_full", text)]
     if free < DISK_FREE_BYTES_WARNED:
-        text = (
-            f"{free >> 20:,} MiB of disk are free: "
-            f"below {DISK_FREE_BYTES_MIN >> 20} MiB this node writes nothing and does not vote"
-        )
+        text = DISK_FILLING(free=free >> 20, least=DISK_FREE_BYTES_MIN >> 20)
         return [Warned("disk_filling", text)]
     return []

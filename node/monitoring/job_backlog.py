@@ -10,6 +10,7 @@ by the log, `coopd status` and /metrics.
 from typing import Final
 
 from node.log import get_logger
+from node.messages.daemon_texts import JOBS_LATE
 from node.store.store import Store
 from node.transactions.executor import Executor
 from protocol.chain.receipt import decode_receipt
@@ -83,4 +84,4 @@ class Backlog:
 
 def _late(count: int, seconds: int) -> str:
     shown = f"{count:,}" if count < JOBS_PER_BLOCK_MAX else f"{count:,} or more"
-    return f"{shown} jobs of the chain are late, the oldest by {seconds:,} s: jobs_block_gas may be too small"
+    return JOBS_LATE(shown=shown, seconds=seconds)

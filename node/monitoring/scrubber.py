@@ -19,6 +19,7 @@ from typing import Final
 import trio
 
 from node.log import get_logger
+from node.messages.message import Bilingual
 from node.store.derived import CHECKED, find_next_fault
 from node.store.state import state_damaged
 from node.store.store import Store
@@ -113,9 +114,16 @@ class Scrubber:
                     rows = list(islice(state.scan(b"", after), STATE_KEYS_A_STEP))
                     for key, value in rows:
                         if not self._executor.tree.holds(key, value):
-                            raise state_damaged(state.height, f"the value of key {key.hex()} is another one")
+                            raise state_damaged(
+                                state.height,
+                                Bilingual(
+                                    "the value of key {key} is another one",
+                                    "键 {key} 的值不符",
+                                    key=key.hex(),
+                                ),
+                            )
                     is_done = len(rows) < STATE_KEYS_A_STEP
                     if is_done and state.count() != self._executor.tree.size:
-                        raise state_damaged(state.height, "keys are missing")
+                        raise state_damaged(state.height, Bilingual("keys are missing", "缺少一些键"))
                     after = rows[-1][0] + b"\0" if rows else after
             yield

@@ -14,6 +14,7 @@ from typing import Any
 from node.consensus.consensus_keys import OwnKeys
 from node.errors import OperationError
 from node.log import get_logger
+from node.messages.daemon_texts import KEYS_UNREADABLE, NEXT_KEY_ABSENT, VERSION_ABSENT
 from node.transactions.executor import Executor
 from protocol.builtins import REGISTRY
 from protocol.params import UPGRADE_RETRIES_MAX
@@ -73,10 +74,9 @@ class UpcomingChanges:
         try:
             held = {key.public_key for key in self._keys.list()}
         except OperationError as failure:
-            return [f"the consensus keys of this node cannot be read: {failure.why}"]
+            return [KEYS_UNREADABLE(why=failure.why)]
         return [
-            f"epoch {epoch} names consensus key {key.hex()[:16]} for this node, not on this machine: "
-            "bring it here, or coopd validator rotate"
+            NEXT_KEY_ABSENT(epoch=epoch, key=key.hex()[:16])
             for epoch, node_key, key in places
             if node_key == self._node_key() and key not in held
         ]
@@ -100,8 +100,5 @@ def _read_upgrade(row: Any) -> _Upgrade:
 
 
 def _missing(one: _Upgrade) -> str:
-    package = f" (package {one.package})" if one.package else ""
-    return (
-        f"contract {one.contract} runs in version {one.version}{package} from block {one.first_height:,} on, "
-        "and this node does not have just that: install it, or the node stops there"
-    )
+    version = f"{one.version} (package {one.package})" if one.package else one.version
+    return VERSION_ABSENT(contract=one.contract, version=version, first_height=one.first_height)

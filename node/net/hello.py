@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from node.config import VERSION
+from node.messages.daemon_texts import PEER_NEWER, PEER_OLDER
 from protocol import codec
 from protocol.codec import Reader
 from protocol.errors import Code, Rejected
@@ -76,5 +77,6 @@ def decode_hello(data: bytes) -> Hello:
 
 def explain_refusal(ours: Hello, theirs: Hello) -> str:
     """Say why two nodes cannot talk, and whose operator has to upgrade."""
-    who = "that node" if theirs.newest < ours.oldest else "this node"
-    return f"it runs {theirs.describe()}, this node {ours.describe()}: upgrade {who}"
+    if theirs.newest < ours.oldest:
+        return PEER_OLDER(theirs=theirs.describe(), ours=ours.describe())
+    return PEER_NEWER(theirs=theirs.describe(), ours=ours.describe())

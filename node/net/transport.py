@@ -7,6 +7,9 @@ from dataclasses import dataclass
 from enum import IntEnum
 from typing import NewType, Protocol
 
+from node.errors import OperationError
+from node.messages.message import Bilingual
+
 PeerId = NewType("PeerId", bytes)
 """Compressed secp256k1 public key of a node's identity key, 33 bytes."""
 
@@ -116,3 +119,23 @@ def dials(me: PeerEntry, other: PeerEntry) -> bool:
     if not other.addresses:
         return False
     return not me.addresses or me.peer < other.peer
+
+
+def cannot_listen(missing: str) -> OperationError:
+    """Return the error for addresses that could not be bound."""
+    return OperationError(
+        "net.listen",
+        Bilingual(
+            "The node cannot listen on {missing}.",
+            "节点无法监听 {missing}。",
+            missing=missing or Bilingual("its address", "其地址"),
+        ),
+        Bilingual(
+            "The port is taken by another program, or the address is not of this machine.",
+            "端口被其他程序占用，或地址不属于本机。",
+        ),
+        Bilingual(
+            "Stop the other program, or set another listen address in the configuration.",
+            "请停止这个程序，或在配置中换一个监听地址。",
+        ),
+    )

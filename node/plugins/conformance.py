@@ -17,6 +17,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.errors import OperationError
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
 from node.plugins.lint import lint
 from node.plugins.loading import Source, load, read_modules
 from node.plugins.trial import open_source
@@ -126,9 +128,17 @@ def _run(
         last = done.stderr.strip().splitlines()[-1:] or ["no word"]
         raise OperationError(
             "plugin.malformed",
-            f"The plugin was not tried: {python} ended with {done.returncode}.",
-            f"{last[0]}.",
-            "name an interpreter that has coincurve and msgpack, or correct the plugin",
+            Bilingual(
+                "The plugin was not tried: {python} ended with {returncode}.",
+                "插件未经检验：{python} 以 {returncode} 结束。",
+                python=python,
+                returncode=done.returncode,
+            ),
+            SENTENCE(text=last[0]),
+            Bilingual(
+                "name an interpreter that has coincurve and msgpack, or correct the plugin",
+                "请指定装有 coincurve 和 msgpack 的解释器，或更正插件",
+            ),
         )
     found: dict[str, Any] = json.loads(done.stdout)
     return found

@@ -18,6 +18,9 @@ from pathlib import Path
 from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual, verbatim
+from node.messages.translation import as_message
 from node.plugins.lint import lint
 from node.typed_input import read_text_file
 from protocol import codec, crypto
@@ -80,16 +83,38 @@ def find_installed(name: str) -> Source:
     except (metadata.PackageNotFoundError, ValueError):
         raise OperationError(
             "plugin.missing",
-            f"The plugin {wanted or name!r} is not installed.",
-            "the setting plugins names it, and this Python does not find it.",
-            f"install it into {sys.prefix}, or take it out of the settings",
+            Bilingual(
+                "The plugin {wanted!r} is not installed.", "插件 {wanted!r} 没有安装。", wanted=wanted or name
+            ),
+            Bilingual(
+                "the setting plugins names it, and this Python does not find it.",
+                "设置 plugins 中有它，但这个 Python 找不到。",
+            ),
+            Bilingual(
+                "install it into {prefix}, or take it out of the settings",
+                "请装入 {prefix}，或从设置中去掉",
+                prefix=sys.prefix,
+            ),
         ) from None
     if not version or found.version != version:
         raise OperationError(
             "plugin.version",
-            f"The plugin {wanted} is not of the version that is wanted.",
-            f"the setting plugins says {name!r}; {wanted}=={found.version} is installed.",
-            "install that version, or name this one: a plugin is always named with its version",
+            Bilingual(
+                "The plugin {wanted} is not of the version that is wanted.",
+                "插件 {wanted} 的版本不符。",
+                wanted=wanted,
+            ),
+            Bilingual(
+                "the setting plugins says {name!r}; {wanted}=={version} is installed.",
+                "设置 plugins 写的是 {name!r}；已安装 {wanted}=={version}。",
+                name=name,
+                wanted=wanted,
+                version=found.version,
+            ),
+            Bilingual(
+                "install that version, or name this one: a plugin is always named with its version",
+                "请安装这个版本，或改写为已有版本：插件须连同版本指定",
+            ),
         )
     entries = [(entry.module, entry.attr) for entry in found.entry_points if entry.group == GROUP]
     return _source(wanted, version, Path(str(found.locate_file(""))), entries)
@@ -107,17 +132,39 @@ def find_project(folder: Path) -> Source:
         entries = [(text.partition(":")[0], text.partition(":")[2]) for text in points.values()]
         name, version = str(project["name"]), str(project["version"])
     except (OSError, ValueError, KeyError, AttributeError, TypeError) as wrong:
-        _refuse(str(folder), f"{folder / PROJECT_FILE} has no entry points {GROUP!r}: {wrong}")
+        _refuse(
+            str(folder),
+            Bilingual(
+                "{path} has no entry points {group!r}: {wrong}",
+                "{path} 没有入口点 {group!r}：{wrong}",
+                path=folder / PROJECT_FILE,
+                group=GROUP,
+                wrong=as_message(wrong),
+            ),
+        )
     root = folder / "src" if (folder / "src").is_dir() else folder
     return _source(name, version, root.absolute(), entries)
 
 
 def _source(name: str, version: str, root: Path, entries: list[tuple[str, str]]) -> Source:
     if not entries:
-        _refuse(name, f"it has no entry point of the group {GROUP!r}")
+        _refuse(
+            name,
+            Bilingual(
+                "it has no entry point of the group {group!r}", "它没有 {group!r} 组的入口点", group=GROUP
+            ),
+        )
     for module, attribute in entries:
         if not attribute.isidentifier() or not all(part.isidentifier() for part in module.split(".")):
-            _refuse(name, f"the entry point {module}:{attribute} is not module:NAME")
+            _refuse(
+                name,
+                Bilingual(
+                    "the entry point {module}:{attribute} is not module:NAME",
+                    "入口点 {module}:{attribute} 不是 module:NAME 的形式",
+                    module=module,
+                    attribute=attribute,
+                ),
+            )
     return Source(name, version, root, tuple(sorted(entries)))
 
 
@@ -134,9 +181,17 @@ def load(source: Source) -> tuple[Contract, ...]:
             shown = "; ".join(str(breach) for breach in breaches[:BREACHES_SHOWN])
             raise OperationError(
                 "plugin.refused",
-                f"The plugin {source.package} is refused: it breaks {len(breaches)} rules for plugins.",
-                shown,
-                "have its author correct it: coopd contract check shows all of it",
+                Bilingual(
+                    "The plugin {package} is refused: it breaks {count} rules for plugins.",
+                    "不能使用插件 {package}：它违反 {count} 条插件规则。",
+                    package=source.package,
+                    count=len(breaches),
+                ),
+                verbatim(shown),
+                Bilingual(
+                    "have its author correct it: coopd contract check shows all of it",
+                    "请作者更正：coopd contract check 列出全部",
+                ),
             )
     return tuple(_load(source, modules, module, attribute) for modules, module, attribute in read)
 
@@ -146,13 +201,39 @@ def _load(source: Source, modules: dict[str, str], module: str, attribute: str) 
         loaded: Any = importlib.import_module(module)
         contract = getattr(loaded, attribute)
     except Exception as wrong:
-        _refuse(source.name, f"{module} cannot be loaded: {type(wrong).__name__}: {wrong}")
+        _refuse(
+            source.name,
+            Bilingual(
+                "{module} cannot be loaded: {kind}: {wrong}",
+                "无法加载 {module}：{kind}：{wrong}",
+                module=module,
+                kind=type(wrong).__name__,
+                wrong=as_message(wrong),
+            ),
+        )
     for name in modules:
         found = getattr(sys.modules.get(name), "__file__", None)
         if found is None or Path(found).resolve() != find_file(source, name).resolve():
-            _refuse(source.name, f"the module {name} was loaded from {found}, not from {source.root}")
+            _refuse(
+                source.name,
+                Bilingual(
+                    "the module {name} was loaded from {found}, not from {root}",
+                    "模块 {name} 是从 {found} 加载的，而不是 {root}",
+                    name=name,
+                    found=found,
+                    root=source.root,
+                ),
+            )
     if not isinstance(contract, Contract):
-        _refuse(source.name, f"{module}:{attribute} is no contract")
+        _refuse(
+            source.name,
+            Bilingual(
+                "{module}:{attribute} is no contract",
+                "{module}:{attribute} 不是 contract",
+                module=module,
+                attribute=attribute,
+            ),
+        )
     return with_code(contract, compute_code_hash(modules))
 
 
@@ -169,15 +250,39 @@ def read_modules(source: Source, module: str) -> dict[str, str]:
         if name in found:
             continue
         if len(found) == MODULES_MAX:
-            _refuse(source.name, f"it has more than {MODULES_MAX} modules")
+            _refuse(
+                source.name,
+                Bilingual(
+                    "it has more than {modules_max} modules",
+                    "它的模块超过 {modules_max} 个",
+                    modules_max=MODULES_MAX,
+                ),
+            )
         path = find_file(source, name)
         try:
             data = path.read_bytes()
             found[name] = data.decode("utf-8")
         except (OSError, UnicodeDecodeError) as wrong:
-            _refuse(source.name, f"the module {name} cannot be read: {wrong}")
+            _refuse(
+                source.name,
+                Bilingual(
+                    "the module {name} cannot be read: {wrong}",
+                    "无法读取模块 {name}：{wrong}",
+                    name=name,
+                    wrong=as_message(wrong),
+                ),
+            )
         if len(data) > MODULE_BYTES_MAX:
-            _refuse(source.name, f"the module {name} has {len(data)} bytes, limit {MODULE_BYTES_MAX}")
+            _refuse(
+                source.name,
+                Bilingual(
+                    "the module {name} has {count} bytes, limit {most}",
+                    "模块 {name} 有 {count} 字节，上限为 {most}",
+                    name=name,
+                    count=len(data),
+                    most=MODULE_BYTES_MAX,
+                ),
+            )
         parent = name.rpartition(".")[0]
         waiting += [parent] if parent else []
         waiting += _list_imports(source, name, path, found[name])
@@ -235,19 +340,30 @@ def _check_apart(contracts: tuple[Contract, ...]) -> None:
         ):
             raise OperationError(
                 "plugin.clash",
-                "Two contracts of this node have one number or one name.",
-                f"contract {contract.id}, {contract.name!r}, version {contract.version} is there twice, or is"
-                f" {other or contract.name!r} already.",
-                "take one of the plugins out of the settings",
+                Bilingual(
+                    "Two contracts of this node have one number or one name.",
+                    "本节点有两个合约编号或名称相同。",
+                ),
+                Bilingual(
+                    "contract {id}, {name!r}, version {version} is there twice, or is {other!r} already.",
+                    "合约 {id}、{name!r}、版本 {version} 出现两次，或已是 {other!r}。",
+                    id=contract.id,
+                    name=contract.name,
+                    version=contract.version,
+                    other=other or contract.name,
+                ),
+                Bilingual("take one of the plugins out of the settings", "请从设置中去掉其中一个插件"),
             )
         versions.add((contract.id, contract.version))
         taken[contract.id] = contract.name
 
 
-def _refuse(name: str, why: str) -> NoReturn:
+def _refuse(name: str, why: Bilingual) -> NoReturn:
     raise OperationError(
         "plugin.malformed",
-        f"The plugin {name} cannot be used.",
-        f"{why}.",
-        "see docs/plugins.md, or take it out of the settings",
+        Bilingual("The plugin {name} cannot be used.", "插件 {name} 不可用。", name=name),
+        SENTENCE(text=why),
+        Bilingual(
+            "see docs/plugins.md, or take it out of the settings", "请看 docs/plugins.md，或从设置中去掉"
+        ),
     )

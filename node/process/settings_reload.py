@@ -13,6 +13,8 @@ from typing import Final
 from node.config import Config
 from node.errors import OperationError
 from node.log import get_logger, set_up
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 
 LOG: Final = frozenset({"log_format", "log_level"})
 TAKEN: Final = LOG | {"peers"}
@@ -74,9 +76,18 @@ def check_certificate(config: Config) -> None:
     except OSError as failure:
         raise OperationError(
             "gateway.certificate",
-            "The certificate of the gateway cannot be used.",
-            f"{certificate} with the key {key}: {failure.strerror}.",
-            "name PEM files without a passphrase in gateway_tls_certificate and gateway_tls_key",
+            Bilingual("The certificate of the gateway cannot be used.", "网关的证书无法使用。"),
+            Bilingual(
+                "{certificate} with the key {key}: {cause}.",
+                "{certificate} 和密钥 {key}：{cause}。",
+                certificate=certificate,
+                key=key,
+                cause=as_message(failure.strerror),
+            ),
+            Bilingual(
+                "name PEM files without a passphrase in gateway_tls_certificate and gateway_tls_key",
+                "请在 gateway_tls_certificate 和 gateway_tls_key 中指定没有口令的 PEM 文件",
+            ),
         ) from None
 
 

@@ -24,6 +24,7 @@ from ipaddress import IPv6Address, ip_address
 from typing import Final
 
 from node.config import is_loopback
+from node.messages.message import Bilingual
 from node.rpc.sign_in import SCHEME, Proof
 
 LOCAL_NAMES: Final = frozenset({"localhost", "127.0.0.1", "[::1]"})
@@ -58,37 +59,59 @@ class Denied:
     """Refuse a request: HTTP status, why, and what the caller or the operator can do."""
 
     status: int
-    why: str
-    do: str
+    why: Bilingual
+    do: Bilingual
 
 
 OTHER_NAME: Final = Denied(
     403,
-    "this gateway does not go by that host name",
-    "its operator can add it to gateway_names in coopd.toml",
+    Bilingual("this gateway does not go by that host name", "本网关没有这个主机名"),
+    Bilingual(
+        "its operator can add it to gateway_names in coopd.toml",
+        "运营方可将它加入 coopd.toml 的 gateway_names",
+    ),
 )
 _OTHER_ORIGIN: Final = Denied(
-    403, "this origin may not call the gateway", "its operator can add it to gateway_origins in coopd.toml"
+    403,
+    Bilingual("this origin may not call the gateway", "这个网页来源不能调用本网关"),
+    Bilingual(
+        "its operator can add it to gateway_origins in coopd.toml",
+        "运营方可将它加入 coopd.toml 的 gateway_origins",
+    ),
 )
 _NO_JSON: Final = Denied(
-    415, "the content type must be application/json", "send the header Content-Type: application/json"
+    415,
+    Bilingual("the content type must be application/json", "内容类型须为 application/json"),
+    Bilingual(
+        "send the header Content-Type: application/json", "请发送请求头 Content-Type: application/json"
+    ),
 )
 _NOT_OPEN: Final = Denied(
     401,
-    "this gateway is not open to callers from elsewhere",
-    "send the node's token (gateway.token in its folder) as Authorization: Bearer TOKEN, "
-    "or let its operator set gateway_open = true",
+    Bilingual("this gateway is not open to callers from elsewhere", "本网关没有对外开放"),
+    Bilingual(
+        "send the node's token (gateway.token in its folder) as Authorization: Bearer TOKEN, or let its "
+        "operator set gateway_open = true",
+        "请以 Authorization: Bearer TOKEN 出示节点令牌（节点文件夹中的 gateway.token），或请运营方设置 "
+        "gateway_open = true",
+    ),
 )
 _WRONG_TOKEN: Final = Denied(
     401,
-    "the token is wrong",
-    "send what stands in gateway.token in the node's folder; a new one counts once the node has reloaded",
+    Bilingual("the token is wrong", "令牌不对"),
+    Bilingual(
+        "send what stands in gateway.token in the node's folder; a new one counts once the node has reloaded",
+        "请出示节点文件夹中 gateway.token 的内容；节点重新载入设置后，新令牌才生效",
+    ),
 )
 METRICS_CLOSED: Final = Denied(
     401,
-    "the numbers of a node are not public",
-    "let Prometheus send the node's token, "
-    "or set metrics_port in coopd.toml and scrape 127.0.0.1 at that port",
+    Bilingual("the numbers of a node are not public", "节点的运行指标不公开"),
+    Bilingual(
+        "let Prometheus send the node's token, or set metrics_port in coopd.toml and scrape 127.0.0.1 at "
+        "that port",
+        "请让 Prometheus 出示节点令牌，或在 coopd.toml 设置 metrics_port，并从 127.0.0.1 的这个端口抓取",
+    ),
 )
 
 

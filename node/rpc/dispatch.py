@@ -15,6 +15,8 @@ from typing import Any, Final, Generic, TypeVar
 
 import msgspec
 
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.failure import RpcFailure, error_object, failure_of
 from node.rpc.json_text import BadJson, count_values, parse_json, write_json
 from node.rpc.request_resources import Work
@@ -185,7 +187,12 @@ class Dispatcher(Generic[C]):
         except Rejected as rejected:
             failure = failure_of(rejected)
         except VersionsMissing as missing:
-            failure = RpcFailure("chain.upgrade_missing", detail=f"it runs contract {missing}")
+            failure = RpcFailure(
+                "chain.upgrade_missing",
+                detail=Bilingual(
+                    "it runs contract {missing}", "账本正在使用合约 {missing}", missing=as_message(missing)
+                ),
+            )
         except Exception as bug:
             self._on_bug(reply.method, bug)
             failure = RpcFailure("rpc.internal", detail=type(bug).__name__)
@@ -228,9 +235,9 @@ def _read_body(body: bytes, limits: Limits, work: Work) -> Any:
     try:
         value = parse_json(body)
     except BadJson as bad:
-        raise RpcFailure("rpc.parse", detail=str(bad)) from None
+        raise RpcFailure("rpc.parse", detail=as_message(bad)) from None
     if value == []:
-        raise RpcFailure("rpc.invalid_request", detail="an empty batch")
+        raise RpcFailure("rpc.invalid_request", detail=Bilingual("an empty batch", "批量请求是空的"))
     if isinstance(value, list) and len(value) > limits.batch_max:
         raise _too_large(len(value), "calls", limits.batch_max)
     char_bytes = 1 if body.isascii() and b"\\" not in body else 4  # one wide character widens a whole string
@@ -249,7 +256,15 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
     if isinstance(given, list):
         names = kind.__struct_encode_fields__
         if len(given) > len(names):
-            raise RpcFailure("rpc.bad_params", detail=f"{len(given)} params, at most {len(names)} are taken")
+            raise RpcFailure(
+                "rpc.bad_params",
+                detail=Bilingual(
+                    "{count} params, at most {names} are taken",
+                    "有 {count} 个参数，最多 {names} 个",
+                    count=len(given),
+                    names=len(names),
+                ),
+            )
         given = dict(zip(names, given, strict=False))
     else:
         for name, alias in PARAM_ALIASES.items():
@@ -264,15 +279,25 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
 def _read_id(call: Any) -> tuple[str | int | None, bool]:
     """Return the id, and whether the call is a notification; refuse what is no request."""
     if not isinstance(call, dict):
-        raise RpcFailure("rpc.invalid_request", detail="a call is an object")
+        raise RpcFailure("rpc.invalid_request", detail=Bilingual("a call is an object", "调用须是一个对象"))
     # A bad id cannot be echoed; everything else that is wrong still has its id.
     call_id = call.get("id")
     if not (call_id is None or isinstance(call_id, str) or type(call_id) is int):
-        raise RpcFailure("rpc.invalid_request", detail="an id is a text, a whole number or null")
+        raise RpcFailure(
+            "rpc.invalid_request",
+            detail=Bilingual("an id is a text, a whole number or null", "id 须是文字、整数或 null"),
+        )
     if isinstance(call_id, str) and len(call_id) > ID_CHARS_MAX:
-        raise RpcFailure("rpc.invalid_request", detail=f"an id has at most {ID_CHARS_MAX} characters")
+        raise RpcFailure(
+            "rpc.invalid_request",
+            detail=Bilingual(
+                "an id has at most {id_chars_max} characters",
+                "id 最多 {id_chars_max} 个字符",
+                id_chars_max=ID_CHARS_MAX,
+            ),
+        )
     if type(call_id) is int and not INTEGER_ID_MIN <= call_id <= INTEGER_ID_MAX:
-        raise RpcFailure("rpc.invalid_request", detail="an id fits 64 bits")
+        raise RpcFailure("rpc.invalid_request", detail=Bilingual("an id fits 64 bits", "id 不能超过 64 位"))
     if call.get("jsonrpc") != "2.0" or not isinstance(call.get("method"), str):
         raise _Malformed(call_id)
     if not isinstance(call.get("params", {}), dict | list):
@@ -284,7 +309,13 @@ class _Malformed(RpcFailure):
     """Refuse what is no request, but has an id that can be echoed."""
 
     def __init__(self, call_id: str | int | None) -> None:
-        super().__init__("rpc.invalid_request", detail="jsonrpc is not 2.0, or method or params are wrong")
+        super().__init__(
+            "rpc.invalid_request",
+            detail=Bilingual(
+                "jsonrpc is not 2.0, or method or params are wrong",
+                "jsonrpc 不是 2.0，或 method、params 有误",
+            ),
+        )
         self.call_id = call_id
 
 

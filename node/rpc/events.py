@@ -17,6 +17,7 @@ from typing import Any, Final, Self, TypeAlias
 
 import msgspec
 
+from node.messages.message import Bilingual
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import event_form, find_job, header_form, memo_text, program_form
 from node.rpc.json_text import write_json
@@ -115,7 +116,9 @@ def read_cursor(text: str) -> Cursor:
     """
     found = _CURSOR.fullmatch(text)
     if not found or int(found[2]) > INDEX_MAX:
-        raise RpcFailure("rpc.bad_params", detail="a cursor is height.index")
+        raise RpcFailure(
+            "rpc.bad_params", detail=Bilingual("a cursor is height.index", "游标的写法是 height.index")
+        )
     return Cursor(int(found[1]), int(found[2]))
 
 

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from node.catalog import Entry, by_code, by_slug, fill
+from node.messages.message import Bilingual
 from protocol.chain.receipt import Receipt
 from protocol.errors import Rejected
 from protocol.money import date_from_days
@@ -43,7 +44,9 @@ class RpcFailure(Exception):
 
 def failure_of_rejection(code: int, detail: str, **params: Any) -> RpcFailure:
     """Return the failure for a kernel code, as a node answers a transaction."""
-    return RpcFailure(by_code(code).slug, detail=detail or "no detail", code=int(code), **params)
+    return RpcFailure(
+        by_code(code).slug, detail=detail or Bilingual("no detail", "没有更多说明"), code=int(code), **params
+    )
 
 
 def failure_of(rejected: Rejected) -> RpcFailure:
@@ -60,7 +63,9 @@ def failure_of_receipt(receipt: Receipt, registry: Registry) -> RpcFailure:
     limit = room_left(limit)
     return RpcFailure(
         by_code(receipt.code).slug,
-        detail=(meaning.rstrip(".") or f"rule {rule}") if rule or meaning else "no rule named",
+        detail=(meaning.rstrip(".") or Bilingual("rule {rule}", "规则 {rule}", rule=rule))
+        if rule or meaning
+        else Bilingual("no rule named", "没有指明规则"),
         code=int(receipt.code),
         rule=rule or "-",
         limit=_plain(limit),
@@ -97,10 +102,15 @@ def error_object(entry: Entry, params: dict[str, Any], language: str) -> dict[st
             "fix": text.fix,
             "retry": entry.retry.value,
             "outcome": entry.outcome.value,
-            "params": params,
+            "params": encode_params(params),
             "doc": f"/e/{entry.number}",
         },
     }
+
+
+def encode_params(params: dict[str, Any]) -> dict[str, Any]:
+    """Return the parameters of a failure as JSON has them: a message is its English."""
+    return {name: str(value) if isinstance(value, Bilingual) else value for name, value in params.items()}
 
 
 def _plain(value: int | str | bytes | None) -> str:

@@ -21,6 +21,9 @@ from node.config import Config, is_loopback, read_token
 from node.errors import OperationError
 from node.ipc.client import DaemonClient
 from node.log import get_logger, set_up
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.messages.vocabulary import choose_vocabulary
 from node.plugins.loading import install_plugins
 from node.process.garbage_collection import calm_collector
@@ -80,9 +83,20 @@ def open_door(config: Config) -> Door:
     if not is_loopback(config.gateway_host) and token is None:
         raise OperationError(
             "gateway.no_token",
-            "The gateway did not start: it would be open to the network without a token.",
-            f"gateway_host is {config.gateway_host}, and {config.token_path} is missing.",
-            "make one with: coopd keys token, or set gateway_host to 127.0.0.1",
+            Bilingual(
+                "The gateway did not start: it would be open to the network without a token.",
+                "网关未启动：没有令牌就会对网络开放。",
+            ),
+            Bilingual(
+                "gateway_host is {gateway_host}, and {token_path} is missing.",
+                "gateway_host 为 {gateway_host}，而 {token_path} 不存在。",
+                gateway_host=config.gateway_host,
+                token_path=config.token_path,
+            ),
+            Bilingual(
+                "make one with: coopd keys token, or set gateway_host to 127.0.0.1",
+                "请生成：coopd keys token，或将 gateway_host 设为 127.0.0.1",
+            ),
         )
     origins = [read_origin(text) for text in config.gateway_origins]
     names = {read_origin(text).partition("://")[2] for text in config.gateway_names}
@@ -189,15 +203,22 @@ def _read_token(path: Path) -> str | None:
     except OSError as failure:
         raise OperationError(
             "gateway.no_token",
-            "The gateway did not start: its token cannot be read.",
-            f"{path}: {failure.strerror}.",
-            f"check owner and mode of {path}",
+            Bilingual("The gateway did not start: its token cannot be read.", "网关未启动：无法读取令牌。"),
+            SENTENCE_ABOUT(subject=path, text=as_message(failure.strerror)),
+            Bilingual("check owner and mode of {path}", "请检查 {path} 的所有者和权限", path=path),
         ) from failure
     if mode & 0o077:
         raise OperationError(
             "gateway.token_mode",
-            "The gateway did not start: other people of this machine can read its token.",
-            f"{path} has mode {mode:o}.",
-            f"chmod 600 {path}, or make a new one: coopd keys token",
+            Bilingual(
+                "The gateway did not start: other people of this machine can read its token.",
+                "网关未启动：本机其他人可读其令牌。",
+            ),
+            Bilingual("{path} has mode {mode:o}.", "{path} 的权限为 {mode:o}。", path=path, mode=mode),
+            Bilingual(
+                "chmod 600 {path}, or make a new one: coopd keys token",
+                "请执行 chmod 600 {path}，或重新生成：coopd keys token",
+                path=path,
+            ),
         )
     return token

@@ -12,6 +12,8 @@ from typing import Any, Final, NoReturn
 
 import msgspec
 
+from node.messages.message import Bilingual
+
 JSON_DEPTH_MAX: Final = 16
 INTEGER_CHARS_MAX: Final = 20
 NUMBER_CHARS_MAX: Final = 128
@@ -79,7 +81,7 @@ def _explain(failure: Exception) -> str:
 
 
 def _refuse_constant(name: str) -> NoReturn:
-    raise BadJson(f"{name} is not JSON")
+    raise BadJson(Bilingual("{name} is not JSON", "{name} 与 JSON 不同", name=name))
 
 
 def _read_integer(text: str) -> int:

@@ -15,6 +15,8 @@ from typing import Final
 
 from node.ipc.client import DaemonClient, DaemonUnreachable
 from node.ipc.messages import Admin, Answer, Request, Verdict
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.access import Caller
 from node.rpc.failure import RpcFailure, failure_of_rejection
 from node.rpc.page_files import Site
@@ -202,7 +204,14 @@ async def check_verdict(tx_id: TxId, coming: asyncio.Future[Verdict], work: Work
 
 def _failure_of_silence(failure: DaemonUnreachable) -> RpcFailure:
     slug = "node.unreachable" if failure.sent else "node.not_ready"
-    return RpcFailure(slug, detail=f"the daemon does not answer ({failure})")
+    return RpcFailure(
+        slug,
+        detail=Bilingual(
+            "the daemon does not answer ({failure})",
+            "记账程序没有应答（{failure}）",
+            failure=as_message(failure),
+        ),
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -246,7 +255,10 @@ class Call:
             case int():
                 raise RpcFailure("chain.height_unavailable", asked=at, height=self.height)
             case _:
-                raise RpcFailure("rpc.bad_params", detail="at is a height, latest or earliest")
+                raise RpcFailure(
+                    "rpc.bad_params",
+                    detail=Bilingual("at is a height, latest or earliest", "at 须是高度、latest 或 earliest"),
+                )
 
     def state_height_of(self, at: int | str | None) -> Height:
         """Return the height that a parameter `at` means where a state is asked for: `earliest` is the oldest

@@ -7,6 +7,8 @@ numbers are JSON numbers below 2^53 and strings above. It knows kinds, not contr
 import re
 from typing import Any, Final, assert_never, cast
 
+from node.messages.common import HEX_NEEDED
+from node.messages.message import Bilingual
 from protocol.addresses import format_address, parse_address
 from protocol.codec import Value
 from protocol.errors import Code, Rejected
@@ -31,14 +33,14 @@ def from_hex(text: str, what: str = "bytes") -> bytes:
     """
     lower = text.lower()
     if not lower.startswith("0x"):
-        raise Rejected(Code.MALFORMED, f"{what}: 0x-hex is needed")
+        raise Rejected(Code.MALFORMED, HEX_NEEDED(path=what))
     try:
         # `fromhex` also skips spaces, which would make one value many texts.
         data = bytes.fromhex(lower[2:])
     except ValueError:
-        raise Rejected(Code.MALFORMED, f"{what}: 0x-hex is needed") from None
+        raise Rejected(Code.MALFORMED, HEX_NEEDED(path=what)) from None
     if 2 * len(data) != len(lower) - 2:
-        raise Rejected(Code.MALFORMED, f"{what}: 0x-hex is needed")
+        raise Rejected(Code.MALFORMED, HEX_NEEDED(path=what))
     return data
 
 
@@ -85,7 +87,10 @@ def kind_value(kind: Kind, given: Any, hrp: str, name: str) -> Value:
     """
     value = _read(kind, given, hrp, name)
     if not kind.holds(value):
-        raise Rejected(Code.TYPE, f"{name}: not of kind {kind.name}")
+        raise Rejected(
+            Code.TYPE,
+            Bilingual("{name}: not of kind {kind}", "{name} 不属于类型 {kind}", name=name, kind=kind.name),
+        )
     return value
 
 
@@ -101,7 +106,14 @@ def _read(kind: Kind, given: Any, hrp: str, name: str) -> Value:
             )
         case Integer(name=kind_name) if kind_name in AMOUNT_NAMES or isinstance(given, str):
             if not isinstance(given, str) or not _AMOUNT.fullmatch(given):
-                raise Rejected(Code.TYPE, f"{name}: an amount is a decimal string of minor units")
+                raise Rejected(
+                    Code.TYPE,
+                    Bilingual(
+                        "{name}: an amount is a decimal string of minor units",
+                        "{name} 须写成十进制文字，以最小单位计",
+                        name=name,
+                    ),
+                )
             return int(given)
         case Data(name="address") if isinstance(given, str) and not given.startswith("0x"):
             return read_address(given, hrp)
@@ -158,7 +170,10 @@ def read_address(text: str, hrp: str) -> Address:
     """
     found, address = parse_address(text)
     if found != hrp:
-        raise Rejected(Code.BAD_ADDRESS, f"an address of this network begins with {hrp}1")
+        raise Rejected(
+            Code.BAD_ADDRESS,
+            Bilingual("an address of this network begins with {hrp}1", "本社的账号以 {hrp}1 开头", hrp=hrp),
+        )
     return address
 
 

@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import Final
 
 from node.errors import OperationError
+from node.messages.message import Bilingual
 from node.store.environment import Txn
 from node.store.records import BlockCommit, Head, decode_head
 from node.store.tables import BLOCK_HEIGHTS, BLOCKS, CERTIFICATES, EPOCHS, HEADERS, META
@@ -232,9 +233,16 @@ def load_served(txn: Txn, height: int) -> tuple[bytes, bytes] | None:
     if fault is not None:
         raise BlockDamaged(
             "store.block_damaged",
-            f"The stored block {height} is not the one that was committed.",
-            f"{fault}: bytes changed on the disk.",
-            "let the node fetch the block again from its peers, and check the disk.",
+            Bilingual(
+                "The stored block {height} is not the one that was committed.",
+                "已存的区块 {height} 与当时确认的不同。",
+                height=height,
+            ),
+            Bilingual("{fault}: bytes changed on the disk.", "{fault}：磁盘上的数据变了。", fault=fault),
+            Bilingual(
+                "let the node fetch the block again from its peers, and check the disk.",
+                "请让节点从其他节点重新获取这个区块，并检查磁盘。",
+            ),
         )
     assert block is not None and certificate is not None
     return block, certificate

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 from node.errors import OperationError
 from node.files import sync
 from node.log import get_logger
+from node.messages.message import Bilingual
 from node.store.blocks import load_head
 from node.store.environment import DATA_FILE, DISK_FREE_BYTES_MIN, Environment, free_disk_bytes, locked
 from node.store.previous_database import Former, finish_replacing, replace_store
@@ -95,7 +96,19 @@ def _check_space(path: Path, disk_free: Callable[[Path], int]) -> None:
     if free < needed:
         raise OperationError(
             "store.disk_low",
-            "Node did not start: there is no room to convert its database.",
-            f"{free >> 20} MiB are free for {path}, {needed >> 20} MiB are needed.",
-            "free some space and start it again; until then the older version still runs",
+            Bilingual(
+                "Node did not start: there is no room to convert its database.",
+                "节点未启动：磁盘空间不够转换数据库。",
+            ),
+            Bilingual(
+                "{free} MiB are free for {path}, {needed} MiB are needed.",
+                "{path} 剩余 {free} MiB，需要 {needed} MiB。",
+                free=free >> 20,
+                path=path,
+                needed=needed >> 20,
+            ),
+            Bilingual(
+                "free some space and start it again; until then the older version still runs",
+                "请腾出空间再启动；在这之前旧版本仍可运行",
+            ),
         )

@@ -32,6 +32,9 @@ import lmdb
 
 from node.errors import OperationError
 from node.files import sync
+from node.messages.common import SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.store.tables import META, Schema
 
 MAP_BYTES: Final = 1 << 37
@@ -211,9 +214,11 @@ class Environment:
             if path.exists():
                 raise OperationError(
                     "store.exists",
-                    f"There is a database in {path} already.",
-                    "creating a new one would overwrite the chain.",
-                    "use the one that is there, or choose another folder.",
+                    Bilingual("There is a database in {path} already.", "{path} 中已有数据库。", path=path),
+                    Bilingual("creating a new one would overwrite the chain.", "新建会覆盖现有的账本。"),
+                    Bilingual(
+                        "use the one that is there, or choose another folder.", "请使用现有的，或另选文件夹。"
+                    ),
                 )
             draft = path.with_name(path.name + ".draft")
             shutil.rmtree(draft, ignore_errors=True)
@@ -257,9 +262,14 @@ class Environment:
         if not (path / DATA_FILE).is_file():
             raise OperationError(
                 "store.missing",
-                f"There is no database in {path}.",
-                "this node was not set up, or its data folder is another one.",
-                "set the node up first, or name its data folder.",
+                Bilingual("There is no database in {path}.", "{path} 中没有数据库。", path=path),
+                Bilingual(
+                    "this node was not set up, or its data folder is another one.",
+                    "这个节点未设置，或数据文件夹不对。",
+                ),
+                Bilingual(
+                    "set the node up first, or name its data folder.", "请先设置节点，或指定数据文件夹。"
+                ),
             )
         lock = None if readonly else _take_lock(path)
         try:
@@ -419,9 +429,9 @@ def _read_version(raw: lmdb.Environment, path: Path) -> int:
     if row is None:
         raise StorageBroken(
             "store.foreign",
-            f"{path} is not a database of this program.",
-            "it does not say which version wrote it.",
-            "name the right data folder.",
+            Bilingual("{path} is not a database of this program.", "{path} 不是本程序的数据库。", path=path),
+            Bilingual("it does not say which version wrote it.", "其中没有写明由哪个版本写入。"),
+            Bilingual("name the right data folder.", "请指定正确的数据文件夹。"),
         )
     return int.from_bytes(row, "big")
 
@@ -431,17 +441,42 @@ def _check_schema(raw: lmdb.Environment, schema: Schema, path: Path) -> None:
     if found > schema.version:
         raise OperationError(
             "store.newer",
-            f"The database in {path} was written by a newer version of this program.",
-            f"it has schema {found}, this version knows schemas up to {schema.version}.",
-            "run the newer version again, or start from a backup of the older one.",
+            Bilingual(
+                "The database in {path} was written by a newer version of this program.",
+                "{path} 中的数据库由更新的版本写成。",
+                path=path,
+            ),
+            Bilingual(
+                "it has schema {found}, this version knows schemas up to {version}.",
+                "其结构为 {found}，本版本最高支持 {version}。",
+                found=found,
+                version=schema.version,
+            ),
+            Bilingual(
+                "run the newer version again, or start from a backup of the older one.",
+                "请运行较新版本，或从旧版本的备份开始。",
+            ),
         )
     if found < schema.version:
         raise OperationError(
             "store.older",
-            f"The database in {path} was written by an older version of this program.",
-            f"it has schema {found}, this version needs {schema.version}.",
-            "start the node: it converts it. If it cannot, run the older version, make a backup with it, and"
-            " restore that: coopd backup restore",
+            Bilingual(
+                "The database in {path} was written by an older version of this program.",
+                "{path} 中的数据库由较旧的版本写成。",
+                path=path,
+            ),
+            Bilingual(
+                "it has schema {found}, this version needs {version}.",
+                "其结构为 {found}，本版本需要 {version}。",
+                found=found,
+                version=schema.version,
+            ),
+            Bilingual(
+                "start the node: it converts it. If it cannot, run the older version, make a backup with "
+                "it, and restore that: coopd backup restore",
+                "请启动节点，它会转换数据库。如果不能转换，请运行旧版本做一份备份，再恢复：coopd backup "
+                "restore",
+            ),
         )
 
 
@@ -468,9 +503,16 @@ def _take_lock(path: Path) -> int:
         os.close(handle)
         raise OperationError(
             "store.locked",
-            f"Another process works on the database in {path}.",
-            "two writers would destroy it.",
-            "stop the other node, or give this one a data folder of its own.",
+            Bilingual(
+                "Another process works on the database in {path}.",
+                "另一进程正使用 {path} 中的数据库。",
+                path=path,
+            ),
+            Bilingual("two writers would destroy it.", "两个写者会毁坏它。"),
+            Bilingual(
+                "stop the other node, or give this one a data folder of its own.",
+                "请停止另一节点，或给本节点单独的数据文件夹。",
+            ),
         ) from None
     return handle
 
@@ -490,29 +532,50 @@ def _refuse(failure: lmdb.Error, path: Path) -> NoReturn:
     if isinstance(failure, lmdb.MapFullError):
         raise StorageBroken(
             "store.map_full",
-            f"The database in {path} has reached {MAP_BYTES >> 30} GiB.",
-            "that is the largest that this version can address.",
-            "run a version that can address more; everything is kept.",
+            Bilingual(
+                "The database in {path} has reached {map_bytes} GiB.",
+                "{path} 中的数据库已达 {map_bytes} GiB。",
+                path=path,
+                map_bytes=MAP_BYTES >> 30,
+            ),
+            Bilingual("that is the largest that this version can address.", "这是本版本支持的上限。"),
+            Bilingual(
+                "run a version that can address more; everything is kept.",
+                "请改用上限更高的版本；数据都会保留。",
+            ),
         ) from failure
     if isinstance(failure, lmdb.ReadersFullError):
         raise OperationError(
             "store.readers_full",
-            "The database has no place for another reader.",
-            f"{READERS_MAX} readers are at work.",
-            "try again; if it stays, start the node again.",
+            Bilingual("The database has no place for another reader.", "数据库已无读者空位。"),
+            Bilingual(
+                "{readers_max} readers are at work.",
+                "有 {readers_max} 个读者在工作。",
+                readers_max=READERS_MAX,
+            ),
+            Bilingual("try again; if it stays, start the node again.", "请重试；若仍是这样，请重启节点。"),
         ) from failure
     raise StorageBroken(
         "store.broken",
-        f"The database in {path} failed.",
-        f"{type(failure).__name__}: {failure}.",
-        "check the disk, then start the node again; it checks the database first.",
+        Bilingual("The database in {path} failed.", "{path} 中的数据库出错。", path=path),
+        SENTENCE_ABOUT(subject=type(failure).__name__, text=as_message(failure)),
+        Bilingual(
+            "check the disk, then start the node again; it checks the database first.",
+            "请检查磁盘，再启动节点；节点会先检查数据库。",
+        ),
     ) from failure
 
 
 def _disk_low(path: Path, free_bytes: int) -> OperationError:
     return OperationError(
         "store.disk_low",
-        "The node stopped writing: the disk is almost full.",
-        f"{free_bytes >> 20} MiB are free for {path}, {DISK_FREE_BYTES_MIN >> 20} MiB are needed.",
-        "free some space; the node goes on by itself.",
+        Bilingual("The node stopped writing: the disk is almost full.", "节点停止写入：磁盘将满。"),
+        Bilingual(
+            "{free_bytes} MiB are free for {path}, {least} MiB are needed.",
+            "{path} 剩余 {free_bytes} MiB，需要 {least} MiB。",
+            free_bytes=free_bytes >> 20,
+            path=path,
+            least=DISK_FREE_BYTES_MIN >> 20,
+        ),
+        Bilingual("free some space; the node goes on by itself.", "请腾出空间；节点会自行继续。"),
     )

@@ -7,6 +7,9 @@ from node.config import Config
 from node.errors import OperationError
 from node.files import find_file_system
 from node.log import get_logger
+from node.messages.common import MISSING_FILE, SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.store.conversion import convert_store
 from node.store.history import list_journal_rows
 from node.store.store import Store
@@ -37,9 +40,17 @@ def open_store(config: Config) -> Store:
         store.close()
         raise OperationError(
             "genesis.other",
-            "Node did not start: the data folder holds another chain.",
-            f"{config.genesis_path} is not the genesis of {config.store_path}.",
-            "use a data folder of its own for each chain",
+            Bilingual(
+                "Node did not start: the data folder holds another chain.",
+                "节点未启动：数据文件夹中是另一本账。",
+            ),
+            Bilingual(
+                "{genesis_path} is not the genesis of {store_path}.",
+                "{genesis_path} 不是 {store_path} 的创世。",
+                genesis_path=config.genesis_path,
+                store_path=config.store_path,
+            ),
+            Bilingual("use a data folder of its own for each chain", "每本账请用单独的数据文件夹"),
         )
     return store
 
@@ -78,14 +89,17 @@ def load_genesis(path: Path) -> Genesis:
     except FileNotFoundError:
         raise OperationError(
             "genesis.missing",
-            "Node did not start: it has no chain.",
-            f"{path} is missing.",
-            "copy genesis.bin of the co-op there, or found a local one: coopd localnet up",
+            Bilingual("Node did not start: it has no chain.", "节点未启动：没有账本。"),
+            MISSING_FILE(path=path),
+            Bilingual(
+                "copy genesis.bin of the co-op there, or found a local one: coopd localnet up",
+                "请把合作社的 genesis.bin 复制到那里，或建本地账本：coopd localnet up",
+            ),
         ) from None
     except Rejected as refusal:
         raise OperationError(
             "genesis.malformed",
-            "Node did not start: its genesis cannot be read.",
-            f"{path}: {refusal}.",
-            "copy genesis.bin of the co-op there again",
+            Bilingual("Node did not start: its genesis cannot be read.", "节点未启动：无法读取创世。"),
+            SENTENCE_ABOUT(subject=path, text=as_message(refusal)),
+            Bilingual("copy genesis.bin of the co-op there again", "请重新复制合作社的 genesis.bin"),
         ) from refusal

@@ -10,6 +10,7 @@ from itertools import islice
 from typing import Final
 
 from node.errors import OperationError
+from node.messages.message import Bilingual
 from node.store.blocks import height_key, load_head
 from node.store.environment import Txn
 from node.store.packing import Changes, pack_changes
@@ -72,13 +73,24 @@ class StateView:
         return self.head.height if first is None else Height(int.from_bytes(first, "big") - 1)
 
 
-def state_damaged(height: int, why: str) -> OperationError:
+def state_damaged(height: int, why: Bilingual) -> OperationError:
     """Make the error of a state that is not the one of the head: the node must end."""
     return OperationError(
         "store.state_damaged",
-        "The node stops: its books on disk are not those that were committed.",
-        f"state at height {height}: {why}; bytes changed on the disk.",
-        "check the disk, then: coopd rejoin; it asks the peers first. A node alone: coopd backup restore",
+        Bilingual(
+            "The node stops: its books on disk are not those that were committed.",
+            "节点停止：磁盘上的账目与已提交的不符。",
+        ),
+        Bilingual(
+            "state at height {height}: {why}; bytes changed on the disk.",
+            "高度 {height} 的状态：{why}；磁盘字节已改变。",
+            height=height,
+            why=why,
+        ),
+        Bilingual(
+            "check the disk, then: coopd rejoin; it asks the peers first. A node alone: coopd backup restore",
+            "请检查磁盘，然后运行 coopd rejoin（它会先询问其他节点）。只有一个节点时：coopd backup restore",
+        ),
     )
 
 

@@ -16,6 +16,8 @@ from struct import error as StructError
 from typing import Final
 
 from node.errors import OperationError
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.store import blocks, history, jobs
 from node.store.environment import Peek, Txn
 from node.store.job_proof import HISTORY_KEY, NO_RUNS, JobHistory, decode_job_proof, read_history
@@ -52,9 +54,18 @@ class RowDamaged(OperationError):
     def __init__(self, height: int, fault: str) -> None:
         super().__init__(
             "store.row_damaged",
-            f"What is stored of block {height:,} is not what was committed.",
-            f"{fault}: bytes changed on the disk.",
-            "ask another gateway; let the node fetch the block again, and check the disk.",
+            Bilingual(
+                "What is stored of block {height:,} is not what was committed.",
+                "区块 {height:,} 已存的内容与当时确认的不同。",
+                height=height,
+            ),
+            Bilingual(
+                "{fault}: bytes changed on the disk.", "{fault}：磁盘上的数据变了。", fault=as_message(fault)
+            ),
+            Bilingual(
+                "ask another gateway; let the node fetch the block again, and check the disk.",
+                "请换一个网关；让节点重新获取这个区块，并检查磁盘。",
+            ),
         )
         self.height = height
         self.fault = fault

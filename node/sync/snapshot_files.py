@@ -17,6 +17,9 @@ from typing import Final
 
 from node.errors import OperationError
 from node.files import sync, write_part, write_whole
+from node.messages.common import ABOUT, NONE, SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from protocol.errors import Rejected
 from protocol.sync.snapshot import (
     Anchor,
@@ -70,7 +73,9 @@ class SnapshotFolder:
         try:
             return decode_manifest(self._read(height, _MANIFEST))
         except Rejected as refusal:
-            raise damaged(height, f"its manifest: {refusal}") from refusal
+            raise damaged(
+                height, Bilingual("its manifest: {refusal}", "其清单：{refusal}", refusal=as_message(refusal))
+            ) from refusal
 
     def load_anchor(self, height: int) -> Anchor:
         """Read what a snapshot stands on.
@@ -81,7 +86,9 @@ class SnapshotFolder:
         try:
             return decode_anchor(self._read(height, _ANCHOR))
         except Rejected as refusal:
-            raise damaged(height, f"its anchor: {refusal}") from refusal
+            raise damaged(
+                height, Bilingual("its anchor: {refusal}", "其锚：{refusal}", refusal=as_message(refusal))
+            ) from refusal
 
     def load_chunk(self, height: int, digest: Hash32) -> bytes:
         """Read a chunk.
@@ -165,12 +172,24 @@ class SnapshotFolder:
         except OSError as failure:
             is_there = self.place(height).is_dir()
             if is_there:
-                raise damaged(height, f"{name}: {failure.strerror}") from failure
+                raise damaged(height, ABOUT(subject=name, text=as_message(failure.strerror))) from failure
             raise OperationError(
                 "snapshot.missing",
-                f"There is no snapshot of height {height:,}.",
-                f"{self.path} has: {', '.join(map(str, self.heights())) or 'none'}.",
-                "list them: coopd snapshot ls, or make one: coopd snapshot create",
+                Bilingual(
+                    "There is no snapshot of height {height:,}.",
+                    "没有高度 {height:,} 的快照。",
+                    height=height,
+                ),
+                Bilingual(
+                    "{path} has: {names}.",
+                    "{path} 中有：{names}。",
+                    path=self.path,
+                    names=", ".join(map(str, self.heights())) or NONE,
+                ),
+                Bilingual(
+                    "list them: coopd snapshot ls, or make one: coopd snapshot create",
+                    "列出：coopd snapshot ls，或制作：coopd snapshot create",
+                ),
             ) from None
 
 
@@ -179,11 +198,18 @@ def chunk_name(digest: Hash32) -> str:
     return digest.hex() + ".chunk"
 
 
-def damaged(height: int, why: str) -> OperationError:
+def damaged(height: int, why: Bilingual) -> OperationError:
     """Return the error of a snapshot that is not what it says."""
     return OperationError(
         "snapshot.damaged",
-        f"The snapshot of height {height:,} is not what it says it is.",
-        f"{why}.",
-        "do not use it; make a new one: coopd snapshot create, or take another copy",
+        Bilingual(
+            "The snapshot of height {height:,} is not what it says it is.",
+            "高度 {height:,} 的快照与其声明不符。",
+            height=height,
+        ),
+        SENTENCE(text=why),
+        Bilingual(
+            "do not use it; make a new one: coopd snapshot create, or take another copy",
+            "请勿使用；重新制作：coopd snapshot create，或另取一份",
+        ),
     )

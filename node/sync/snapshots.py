@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from node.errors import OperationError
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.store.snapshot_anchor import load_anchor
 from node.store.store import Store
 from node.sync.snapshot_files import SnapshotFolder, damaged
@@ -46,10 +48,21 @@ def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = N
         if state is None or anchor is None:
             raise OperationError(
                 "snapshot.unavailable",
-                f"No snapshot was made of height {height:,}.",
-                f"the chain ends at {view.height:,}, and states are kept from height {view.oldest():,} on; "
-                "genesis needs no snapshot.",
-                "choose a height in between, or none for the newest",
+                Bilingual(
+                    "No snapshot was made of height {height:,}.",
+                    "没有制作高度 {height:,} 的快照。",
+                    height=height,
+                ),
+                Bilingual(
+                    "the chain ends at {height:,}, and states are kept from height {oldest:,} on; genesis "
+                    "needs no snapshot.",
+                    "账本止于 {height:,}，状态自高度 {oldest:,} 起保存；创世无需快照。",
+                    height=view.height,
+                    oldest=view.oldest(),
+                ),
+                Bilingual(
+                    "choose a height in between, or none for the newest", "请选其间的高度，或不填以取最新"
+                ),
             )
         rows = [make_row(key, value) for key, value in state.scan(b"")]
     rows.sort()
@@ -88,9 +101,26 @@ class Verified:
             try:
                 pairs = check_chunk(data, path, entry.digest, self.genesis.tree_bits)
             except Rejected as refusal:
-                raise damaged(height, f"chunk {at} of {len(chunks)}: {refusal}") from refusal
+                raise damaged(
+                    height,
+                    Bilingual(
+                        "chunk {at} of {count}: {refusal}",
+                        "第 {at} 块（共 {count} 块）：{refusal}",
+                        at=at,
+                        count=len(chunks),
+                        refusal=as_message(refusal),
+                    ),
+                ) from refusal
             if len(data) != entry.size_bytes:
-                raise damaged(height, f"chunk {at} has {len(data)} bytes, the manifest says otherwise")
+                raise damaged(
+                    height,
+                    Bilingual(
+                        "chunk {at} has {count} bytes, the manifest says otherwise",
+                        "第 {at} 块有 {count} 字节，与清单不符",
+                        at=at,
+                        count=len(data),
+                    ),
+                )
             yield pairs
             if on_chunk is not None:
                 on_chunk(at, len(chunks))
@@ -110,11 +140,14 @@ def open_snapshot(
     manifest, anchor = folder.load_manifest(height), folder.load_anchor(height)
     try:
         if anchor.header.height != height:
-            raise damaged(height, f"it is of height {anchor.header.height:,}")
+            raise damaged(
+                height,
+                Bilingual("it is of height {height:,}", "它的高度是 {height:,}", height=anchor.header.height),
+            )
         check_anchor(genesis, anchor, accepted=accepted)
         return Verified(genesis, manifest, anchor, check_manifest(manifest, anchor.header))
     except Rejected as refusal:
-        raise damaged(height, str(refusal)) from refusal
+        raise damaged(height, as_message(refusal)) from refusal
 
 
 def check_rows(verified: Verified, folder: SnapshotFolder, on_chunk: Progress | None = None) -> None:
@@ -125,7 +158,10 @@ def check_rows(verified: Verified, folder: SnapshotFolder, on_chunk: Progress | 
     """
     rows = sum(len(pairs) for pairs in verified.read(folder, on_chunk))
     if rows != verified.manifest.rows:
-        raise damaged(verified.manifest.height, f"{rows:,} rows; the manifest says otherwise")
+        raise damaged(
+            verified.manifest.height,
+            Bilingual("{rows:,} rows; the manifest says otherwise", "共 {rows:,} 行，与清单不符", rows=rows),
+        )
 
 
 def adopt_snapshot(store: Store, folder: SnapshotFolder, manifest: Manifest, anchor: Anchor) -> None:
@@ -143,7 +179,14 @@ def adopt_snapshot(store: Store, folder: SnapshotFolder, manifest: Manifest, anc
                 yield check_chunk(folder.load_incoming(entry.digest) or b"", path, entry.digest, bits)
             except Rejected as refusal:
                 folder.drop_incoming(entry.digest)
-                raise damaged(manifest.height, f"a chunk that was fetched: {refusal}") from refusal
+                raise damaged(
+                    manifest.height,
+                    Bilingual(
+                        "a chunk that was fetched: {refusal}",
+                        "获取的一块：{refusal}",
+                        refusal=as_message(refusal),
+                    ),
+                ) from refusal
 
     store.adopt(anchor, read)
     folder.clear_incoming()

@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
+from node.messages.message import Bilingual
 from node.terms.templates import number_votes
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
@@ -40,7 +41,7 @@ def _find_nothing(form: str, name: str) -> Existing | None:
 
 
 def _find_nobody(name: str) -> Address:
-    raise ValueError(f"a known name: {name} is none")
+    raise ValueError(Bilingual("a known name: {name} is none", "已知的名称：没有 {name}", name=name))
 
 
 def _name_nobody(address: Address) -> str:

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
+from node.messages.message import Bilingual
 from node.terms.context import Coop, Existing
 from node.terms.form import (
     CHANGES,
@@ -70,7 +71,7 @@ def decide(form: Form, table: Mapping[str, Any], coop: Coop, locate: Locate = lo
     wanted = str(table[CHANGES])
     existing = coop.find_existing(form.name, wanted)
     if existing is None:
-        right = f"the name of a {form.title} of this co-op"
+        right = Bilingual("the name of a {title} of this co-op", "本社已有的{title}的名称", title=form.title)
         raise BadTerms((Problem("terms.value", locate(CHANGES), form.name, CHANGES, f'"{wanted}"', right),))
     before = write_terms(form, existing.arguments, coop)
     given = {key: value for key, value in table.items() if key not in (CHANGES, LIKE)}
@@ -136,7 +137,12 @@ def _list_steps(terms: Terms, existing: Existing, coop: Coop, locate: Locate) ->
     before = Terms(form, terms.contract, terms.method, existing.arguments).values
     changed = {name for name, value in terms.values.items() if value != before[name]}
     changed -= {field.name for field in method.arguments}
-    right = f"it never changes: for a new {form.title} leave out {CHANGES}"
+    right = Bilingual(
+        "it never changes: for a new {title} leave out {key}",
+        "这一项不能改动；要新设{title}请去掉 {key} 一行",
+        title=form.title,
+        key=CHANGES,
+    )
     problems = [
         Problem("terms.fixed", locate(key.name), f"{form.name} {existing.name}", key.name, "", right)
         for key in form.keys

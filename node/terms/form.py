@@ -5,11 +5,14 @@ makes a whole table out of arguments. Which forms there are is `all_forms.py`.
 """
 
 import unicodedata
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from difflib import get_close_matches
 from typing import Any, Final, NamedTuple
 
+from node.messages.common import ONE_OF
+from node.messages.message import Bilingual, join_messages
+from node.messages.translation import as_message
 from node.terms.context import Coop
 from node.terms.notation import Notation, Unreadable, Values
 from node.terms.templates import find_template, list_templates, list_usual
@@ -126,16 +129,28 @@ class Problem:
     found: str
     right: str
 
-    def __str__(self) -> str:
-        said = f"{self.found}; right is {self.right}" if self.found else self.right
-        return ": ".join([part for part in (self.where, self.table, self.key, said) if part])
+    def describe(self) -> Bilingual:
+        """Say on one line where the problem is and what would be right."""
+        said = (
+            Bilingual(
+                "{found}; right is {right}", "{found}；应为 {right}", found=self.found, right=self.right
+            )
+            if self.found
+            else self.right
+        )
+        return join_messages(filter(None, (self.where, self.table, self.key, said)), ": ", "：")
+
+
+def describe_problems(problems: Iterable[Problem]) -> Bilingual:
+    """Describe problems, one a line."""
+    return join_messages([problem.describe() for problem in problems], "\n", "\n")
 
 
 class BadTerms(Exception):
     """A table cannot be used; every problem of it is named."""
 
     def __init__(self, problems: tuple[Problem, ...]) -> None:
-        super().__init__("\n".join(map(str, problems)))
+        super().__init__(describe_problems(problems))
         self.problems = problems
 
 
@@ -177,7 +192,7 @@ def read_terms(
         like = choose_like(form, table, coop)
         found = find_like(form, like, coop)
         if found is None:
-            refuse("terms.template", LIKE, like, f"one of: {', '.join(list_templates(form.name))}")
+            refuse("terms.template", LIKE, like, ONE_OF(names=", ".join(list_templates(form.name))))
             raise BadTerms(tuple(problems))
         template |= found
     for name, written in table.items():
@@ -186,20 +201,30 @@ def read_terms(
             given[key.name] = (name, written)
         elif name != LIKE:
             close = get_close_matches(name, [key.name for key in form.keys], 1)
-            refuse("terms.unknown_key", name, None, f"no such key; {_suggest(close, form)}")
+            refuse(
+                "terms.unknown_key",
+                name,
+                None,
+                Bilingual("no such key; {close}", "没有这一项；{close}", close=_suggest(close, form)),
+            )
     values: dict[str, Value] = {}
     contract, method = form.find_method(coop)
     fields = {field.name: field for field in method.arguments}
     for key in sorted(form.keys, key=lambda key: key.name != CURRENCY):
         name, written = given.get(key.name, (key.name, template.get(key.name)))
         if written is None:
-            refuse("terms.missing", name, None, f"it is missing: {key.doc}")
+            refuse(
+                "terms.missing",
+                name,
+                None,
+                Bilingual("it is missing: {doc}", "缺少这一项（{doc}）", doc=key.doc),
+            )
             continue
         try:
             read = key.notation.read(written, coop)
             _check(key, [fields[field] for field in key.fields], read, coop)
         except Unreadable as bad:
-            refuse("terms.value", name, written, str(bad))
+            refuse("terms.value", name, written, as_message(bad))
             continue
         values.update(zip(key.fields, read, strict=True))
         if key.name == CURRENCY:
@@ -247,18 +272,28 @@ def _check(key: Key, fields: list[Field], values: Values, coop: Coop) -> None:
         match field.kind:
             case Integer(low=low, high=high) if len(fields) == 1:
                 least, most = (key.notation.write((bound,), coop) for bound in (low, high))
-                raise Unreadable(f"{least} to {most}")
+                raise Unreadable(Bilingual("{least} to {most}", "{least} 至 {most}", least=least, most=most))
             case Integer(low=low, high=high):
-                raise Unreadable(f"{low:,} to {high:,}")
+                raise Unreadable(Bilingual("{low:,} to {high:,}", "{low:,} 至 {high:,}", low=low, high=high))
             case Text(high=high):
-                raise Unreadable(f"a text of at most {high} bytes")
+                raise Unreadable(
+                    Bilingual("a text of at most {high} bytes", "最多 {high} 字节的文字", high=high)
+                )
             case Many(low=low, high=high):
-                raise Unreadable(f"a list of {low} to {high}")
+                raise Unreadable(
+                    Bilingual("a list of {low} to {high}", "{low} 至 {high} 项的列表", low=low, high=high)
+                )
         raise Unreadable(field.kind.name)
 
 
 def _suggest(close: list[str], form: Form) -> str:
-    return f"did you mean {close[0]}?" if close else f"there are {', '.join(key.name for key in form.keys)}"
+    return (
+        Bilingual("did you mean {close}?", "您是指 {close} 吗？", close=close[0])
+        if close
+        else Bilingual(
+            "there are {names}", "可用的有 {names}", names=", ".join(key.name for key in form.keys)
+        )
+    )
 
 
 def _show(written: Any) -> str:

@@ -9,6 +9,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final, Protocol, TypeAlias
 
+from node.messages.common import A_TEXT, ONE_OF
+from node.messages.message import Bilingual, join_messages
 from node.rpc.amounts import format_amount
 from node.terms.context import Coop
 from node.typed_input import BadInput, fold_name, read_amount, respell_amount, straighten
@@ -59,7 +61,7 @@ class Notation(Protocol):
 def read_text(written: Any) -> str:
     """Return a text or a number as it was typed, with plain digits and signs."""
     if isinstance(written, bool) or not isinstance(written, str | int):
-        raise Unreadable("a text")
+        raise Unreadable(A_TEXT)
     return straighten(str(written))
 
 
@@ -75,7 +77,7 @@ class Words:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, str) or (self.is_needed and not written.strip()):
-            raise Unreadable("a text")
+            raise Unreadable(A_TEXT)
         return (" ".join(unicodedata.normalize("NFC", written).split()),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -89,7 +91,7 @@ class Count:
     def read(self, written: Any, coop: Coop) -> Values:
         text = read_text(written)
         if not re.fullmatch(_WHOLE, text):
-            raise Unreadable("a whole number")
+            raise Unreadable(Bilingual("a whole number", "一个整数"))
         return (int(text.replace(",", "")),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -103,7 +105,7 @@ class YesNo:
     def read(self, written: Any, coop: Coop) -> Values:
         found = written if isinstance(written, bool) else _YES.get(read_text(written).lower())
         if found is None:
-            raise Unreadable("true or false")
+            raise Unreadable(Bilingual("true or false", "true 或 false"))
         return (found,)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -121,14 +123,33 @@ class Money:
         if shares := _SHARES.fullmatch(text):
             return (int(shares[1].replace(",", "")) * coop.share_price,)
         if right := respell_amount(text):
-            raise Unreadable(f'"{right}": as it stands it can be read in two ways')
+            raise Unreadable(
+                Bilingual(
+                    '"{right}": as it stands it can be read in two ways',
+                    '"{right}"（现在的写法有两种读法）',
+                    right=right,
+                )
+            )
         try:
             return (read_amount(text, currency.decimals, currency.symbol, may_be_zero=True),)
         except BadInput:
             digits = (
-                f"with at most {currency.decimals} digits after the point" if currency.decimals else "whole"
+                Bilingual(
+                    "with at most {count} digits after the point",
+                    "、最多 {count} 位小数的",
+                    count=currency.decimals,
+                )
+                if currency.decimals
+                else Bilingual("whole", "的整数")
             )
-            raise Unreadable(f'an amount in {currency.symbol}, {digits}, such as "2,500"') from None
+            raise Unreadable(
+                Bilingual(
+                    'an amount in {symbol}, {digits}, such as "2,500"',
+                    '以 {symbol} 计{digits}金额，例如 "2,500"',
+                    symbol=currency.symbol,
+                    digits=digits,
+                )
+            ) from None
 
     def write(self, values: Values, coop: Coop) -> Any:
         assert type(values[0]) is int
@@ -153,12 +174,20 @@ class Percent:
         if not found:
             plain = re.fullmatch(r"([0-9]+)(?:[.,]([0-9]+))? ?%?", text)
             right = "" if plain is None else f"{plain[1]}{'.' if plain[2] else ''}{plain[2] or ''} %"
-            raise Unreadable(f'"{right}"' if right else 'a rate such as "4.5 %"')
+            raise Unreadable(
+                f'"{right}"' if right else Bilingual('a rate such as "4.5 %"', '一个比率，例如 "4.5 %"')
+            )
         part = (found[2] or "").rstrip("0")
         unit = self.unit * (1 if found[3] == "%" else 100)
         digits = len(str(unit)) - 1
         if len(part) > digits:
-            raise Unreadable(f"a rate with at most {digits} digits after the point")
+            raise Unreadable(
+                Bilingual(
+                    "a rate with at most {digits} digits after the point",
+                    "最多 {digits} 位小数的比率",
+                    digits=digits,
+                )
+            )
         return (int(found[1].replace(",", "")) * unit + int(part.ljust(digits, "0") or "0"),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -192,7 +221,14 @@ class Proportion:
                 if numerator * int(found[3]) == denominator * int(found[2]):
                     return (bp,)
         examples = ", ".join(['"' + f"{words} 2/3".strip() + '"' for words in self.fractions])
-        raise Unreadable(f"a fraction such as {examples}, of at most {DENOMINATOR_MAX} parts")
+        raise Unreadable(
+            Bilingual(
+                "a fraction such as {examples}, of at most {most} parts",
+                "分数，如 {examples}，分母最大为 {most}",
+                examples=examples,
+                most=DENOMINATOR_MAX,
+            )
+        )
 
     def write(self, values: Values, coop: Coop) -> Any:
         bp = values[0]
@@ -221,7 +257,13 @@ class Span:
         if found is None or word not in self.units:
             if text == "0":
                 return (0,)
-            raise Unreadable(f'a time in {" or ".join(f"{unit}s" for unit in self.units)}, such as "3 days"')
+            raise Unreadable(
+                Bilingual(
+                    'a time in {names}, such as "3 days"',
+                    '一段时间（{names}），例如 "3 days"',
+                    names=join_messages([f"{unit}s" for unit in self.units], " or ", " 或 "),
+                )
+            )
         return (int(found[1].replace(",", "")) * self.units[word],)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -242,7 +284,7 @@ class Choice:
     def read(self, written: Any, coop: Coop) -> Values:
         text = " ".join(read_text(written).lower().replace("_", " ").split())
         if text not in self.words:
-            raise Unreadable(f"one of: {', '.join(self.words)}")
+            raise Unreadable(ONE_OF(names=", ".join(self.words)))
         return (int(self.words[text]),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -258,7 +300,7 @@ class Range:
         if not isinstance(pair, list):
             pair = [pair]
         if not 1 <= len(pair) <= 2:
-            raise Unreadable("the least and the most, such as [1, 48]")
+            raise Unreadable(Bilingual("the least and the most, such as [1, 48]", "最少和最多，例如 [1, 48]"))
         return (*Count().read(pair[0], coop), *Count().read(pair[-1], coop))
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -275,7 +317,13 @@ class Period:
         found = _SPAN.fullmatch(read_text(written).lower())
         word = "" if found is None else _UNITS.get(found[2], found[2].removesuffix("s"))
         if found is None or word not in self.units:
-            raise Unreadable(f'a period in {" or ".join(f"{unit}s" for unit in self.units)}, as in "1 month"')
+            raise Unreadable(
+                Bilingual(
+                    'a period in {names}, as in "1 month"',
+                    '一个周期（{names}），例如 "1 month"',
+                    names=join_messages([f"{unit}s" for unit in self.units], " or ", " 或 "),
+                )
+            )
         return int(found[1].replace(",", "")), int(self.units[word])
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -292,7 +340,7 @@ class Each:
     def read(self, written: Any, coop: Coop) -> Values:
         items = [part for part in written.split(",") if part.strip()] if isinstance(written, str) else written
         if not isinstance(items, list):
-            raise Unreadable("a list")
+            raise Unreadable(Bilingual("a list", "一个列表"))
         return (tuple([self.item.read(item, coop)[0] for item in items]),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -348,7 +396,7 @@ class Named:
         for name, number in known.items():
             if fold_name(text) == fold_name(name):
                 return (number,)
-        raise Unreadable(f"one of: {', '.join(known) or 'none is there'}")
+        raise Unreadable(ONE_OF(names=", ".join(known) or Bilingual("none is there", "还没有")))
 
     def write(self, values: Values, coop: Coop) -> Any:
         known: Mapping[str, int] = getattr(coop, self.numbers)
@@ -382,7 +430,12 @@ class MethodName:
         for method in () if found is None else found.methods:
             if found is not None and method.name == name:
                 return ((found.id, method.id),)
-        raise Unreadable('a method such as "treasury.allot": see coop call')
+        raise Unreadable(
+            Bilingual(
+                'a method such as "treasury.allot": see coop call',
+                '一个方法，例如 "treasury.allot"；见 coop call',
+            )
+        )
 
     def write(self, values: Values, coop: Coop) -> Any:
         found = coop.registry.methods.get(values[0])  # type: ignore[arg-type]

@@ -11,6 +11,9 @@ from pathlib import Path
 from typing import Any, Final, TypeAlias
 
 from node.errors import OperationError
+from node.messages.common import CORRECT_THE_LINE, SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.typed_input import BadInput, read_text_file
 
 KeyPath: TypeAlias = tuple[str | int, ...]
@@ -51,7 +54,11 @@ class TomlFile:
     def locate(self, *path: str | int) -> str:
         """Return where a key stands, as in `founding.toml, line 24`."""
         line = self.find_line(*path)
-        return self.name if line is None else f"{self.name}, line {line}"
+        return (
+            self.name
+            if line is None
+            else Bilingual("{name}, line {line}", "{name} 第 {line} 行", name=self.name, line=line)
+        )
 
 
 def read_toml_file(path: Path) -> TomlFile:
@@ -75,7 +82,10 @@ def _parse(name: str, text: str) -> dict[str, Any]:
             return tomllib.loads(_straighten(text), parse_float=str)
         except (ValueError, RecursionError):
             raise OperationError(
-                "terms.toml", f"{name} is not TOML.", f"{failure}.", "correct that line"
+                "terms.toml",
+                Bilingual("{name} is not TOML.", "{name} 不是 TOML。", name=name),
+                SENTENCE(text=as_message(failure)),
+                CORRECT_THE_LINE,
             ) from failure
 
 

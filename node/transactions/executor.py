@@ -13,6 +13,7 @@ from typing import Any
 
 from node.config import VERSION
 from node.errors import OperationError
+from node.messages.message import Bilingual
 from node.store.history import list_journal_rows
 from node.store.job_proof import HISTORY_KEY, JobProof
 from node.store.records import BlockCommit, Head
@@ -111,7 +112,9 @@ class Executor:
         with store.view() as view:
             self.tree = StateTree.build(genesis.tree_bits, view.items())
         if self.tree.root != self.head.state_root:
-            raise state_damaged(self.head.height, "its root is not that of the block")
+            raise state_damaged(
+                self.head.height, Bilingual("its root is not that of the block", "它的根与区块中的不符")
+            )
         self._require_versions()
 
     def build(
@@ -386,9 +389,20 @@ def explain_missing(state: StateReader, missing: Versions) -> OperationError:
     names = ", ".join(_name_version(state, number, version) for number, version in missing)
     return OperationError(
         "upgrade.missing",
-        "Node stopped: the next block needs another version of a contract.",
-        f"the co-operative decided contract {names}; this node, {VERSION}, does not have just that.",
-        "install it (a plugin must also stand in the setting plugins), then start the node: it goes on",
+        Bilingual(
+            "Node stopped: the next block needs another version of a contract.",
+            "节点停止：下一区块需要另一版本的合约。",
+        ),
+        Bilingual(
+            "the co-operative decided contract {names}; this node, {version}, does not have just that.",
+            "合作社决定了合约 {names}；本节点 {version} 没有这个版本。",
+            names=names,
+            version=VERSION,
+        ),
+        Bilingual(
+            "install it (a plugin must also stand in the setting plugins), then start the node: it goes on",
+            "请安装它（插件还须写入设置 plugins），再启动节点，即可继续",
+        ),
     )
 
 

@@ -14,6 +14,7 @@ from typing import Final, Protocol
 
 import trio
 
+from node.messages.daemon_texts import ALREADY_RECEIVED, BAD_SIGNATURE, BAD_SIGNATURE_IN_BLOCK
 from node.net.transport import Channel, PeerId
 from node.net.wire import BATCH_FLUSH_BYTES, BATCH_TXS_MAX, encode_batch
 from node.transactions.backpressure import Backpressure
@@ -49,10 +50,10 @@ VERIFIED_TXS_MAX: Final = 20_000
 VERIFIED_BYTES_MAX: Final = 32 << 20
 """Signed bytes of these together: what the mempool holds at most."""
 
-_KNOWN: Final = Rejected(Code.EXISTS, "this transaction was already received")
+_KNOWN: Final = Rejected(Code.EXISTS, ALREADY_RECEIVED())
 """The commonest answer, made once: it is handed back, never raised."""
 
-_FORGED: Final = Rejected(Code.BAD_SIG, "a signature does not hold")
+_FORGED: Final = Rejected(Code.BAD_SIG, BAD_SIGNATURE())
 
 
 class Broadcast(Protocol):
@@ -155,7 +156,7 @@ class Intake:
         """
         fresh = [signed for signed in transactions if signed.raw not in self._verified]
         if fresh and not all(await self.verify(fresh)):
-            raise Rejected(Code.BAD_SIG, "block holds a transaction whose signature does not hold")
+            raise Rejected(Code.BAD_SIG, BAD_SIGNATURE_IN_BLOCK())
         for signed in fresh:
             self._remember(signed)
 

@@ -30,6 +30,7 @@ from dataclasses import dataclass
 from heapq import heapify, heappop, heappush, heapreplace
 from typing import Final, NoReturn, TypeAlias
 
+from node.messages.daemon_texts import ALREADY_RECEIVED, SEQUENCE_TAKEN
 from protocol.chain.transaction import UNORDERED, SignedTransaction
 from protocol.errors import Code, Rejected
 from protocol.types import Address, TxId
@@ -175,7 +176,7 @@ class Mempool:
         """
         tx_id = signed.id
         if tx_id in self._entries or tx_id in self._seen:
-            raise Rejected(Code.EXISTS, "this transaction was already received")
+            raise Rejected(Code.EXISTS, ALREADY_RECEIVED())
         tx, size = signed.tx, len(signed.raw)
         sequence = tx.sequence
         key = (tx.nonce_holder, tx.lane)
@@ -184,7 +185,7 @@ class Mempool:
         if lane is not None:
             at = len(lane) if sequence > lane[-1].sequence else bisect_left(lane, sequence, key=_sequence_of)
             if at < len(lane) and lane[at].sequence == sequence:
-                raise Rejected(Code.NONCE_USED, f"sequence {sequence} of lane {tx.lane} waits already")
+                raise Rejected(Code.NONCE_USED, SEQUENCE_TAKEN(sequence=sequence, lane=tx.lane))
         queue = self._queues.get(payer)
         limits = self._limits
         is_favoured = tx_id in self._favoured

@@ -22,6 +22,8 @@ import msgspec
 
 from node.errors import OperationError, disk_errors
 from node.files import sync, wipe, write_new, write_over
+from node.messages.common import MISSING_FILE, NO_KEY_SAVED, NONE, SENTENCE
+from node.messages.message import Bilingual, join_messages
 from node.typed_input import BadInput, decode_text
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, read_phrase
@@ -90,7 +92,7 @@ class Keyring:
 
     def names(self) -> tuple[str, ...]:
         """List the keys of the folder, sorted; none when there is no folder."""
-        with disk_errors("key.disk", "list the keys"):
+        with disk_errors("key.disk", Bilingual("list the keys", "列出密钥")):
             if not self._path.exists():
                 return ()
             found = [
@@ -120,16 +122,20 @@ class Keyring:
         elif passphrase is None:
             raise _refused(
                 "passphrase",
-                f"The key {name} was not opened.",
-                "it is sealed.",
-                "give its passphrase; a node reads it from the file that passphrase_file names in coopd.toml",
+                Bilingual("The key {name} was not opened.", "密钥 {name} 没有打开。", name=name),
+                Bilingual("it is sealed.", "它已加密。"),
+                Bilingual(
+                    "give its passphrase; a node reads it from the file that passphrase_file names in "
+                    "coopd.toml",
+                    "请给出口令；节点从 coopd.toml 中 passphrase_file 指定的文件读取",
+                ),
             )
         else:
             from node.wallet import keystore  # slow to import, and an unencrypted key does without
 
             secret = keystore.decrypt(document, passphrase)
         if public_key_of(secret) != _public_key(key_file):
-            raise _malformed("its public key is not that of its secret key")
+            raise _malformed(Bilingual("its public key is not that of its secret key", "公钥与私钥不符"))
         return secret
 
     def destroy(self, name: str) -> None:
@@ -139,12 +145,17 @@ class Keyring:
             OperationError: key.missing, key.name, key.disk.
         """
         path = self._file(name)
-        with disk_errors("key.disk", f"destroy the key {name}"):
+        with disk_errors("key.disk", Bilingual("destroy the key {name}", "销毁密钥 {name}", name=name)):
             try:
                 path.rename(path.with_suffix(_DESTROYED))
             except FileNotFoundError:
-                why = f"{path} is missing."
-                raise _refused("missing", "No key was destroyed.", why, "see: coopd keys show") from None
+                why = MISSING_FILE(path=path)
+                raise _refused(
+                    "missing",
+                    Bilingual("No key was destroyed.", "没有销毁密钥。"),
+                    why,
+                    Bilingual("see: coopd keys show", "请看：coopd keys show"),
+                ) from None
             sync(self._path)
         self.finish_destroying()
 
@@ -154,7 +165,7 @@ class Keyring:
         Raises:
             OperationError: key.disk.
         """
-        with disk_errors("key.disk", "destroy a key"):
+        with disk_errors("key.disk", Bilingual("destroy a key", "销毁密钥")):
             for path in self._path.glob(f"*{_DESTROYED}"):
                 wipe(path)
 
@@ -166,14 +177,20 @@ class Keyring:
         """
         path = self._file(name)
         document = self._write(secret, passphrase)
-        with disk_errors("key.disk", f"save the key {name}"):
+        with disk_errors("key.disk", Bilingual("save the key {name}", "保存密钥 {name}", name=name)):
             self._path.mkdir(mode=0o700, parents=True, exist_ok=True)
             self._check_folder()
             try:
                 write_new(path, document)
             except FileExistsError:
-                why = f"{path} exists, and a key is never overwritten."
-                raise _refused("exists", "No key was saved.", why, "choose another name") from None
+                why = Bilingual(
+                    "{path} exists, and a key is never overwritten.",
+                    "{path} 已存在，密钥从不覆盖。",
+                    path=path,
+                )
+                raise _refused(
+                    "exists", NO_KEY_SAVED, why, Bilingual("choose another name", "请换一个名字")
+                ) from None
         return KeyEntry(name, public_key_of(secret), passphrase is not None)
 
     def replace(self, name: str, secret: SecretKey, passphrase: str | None) -> None:
@@ -186,14 +203,17 @@ class Keyring:
             "the place of a key is for that key alone"
         )
         document = self._write(secret, passphrase)
-        with disk_errors("key.disk", f"save the key {name}"):
+        with disk_errors("key.disk", Bilingual("save the key {name}", "保存密钥 {name}", name=name)):
             write_over(self._file(name), document)
 
     def _write(self, secret: SecretKey, passphrase: str | None) -> bytes:
         """Write a key as its file holds it."""
         if passphrase == "":
             raise _refused(
-                "passphrase", "No key was saved.", "the passphrase is empty.", "choose a passphrase"
+                "passphrase",
+                NO_KEY_SAVED,
+                Bilingual("the passphrase is empty.", "口令为空。"),
+                Bilingual("choose a passphrase", "请设定口令"),
             )
         fields: dict[str, object]
         if passphrase is None:
@@ -209,25 +229,45 @@ class Keyring:
 
     def _read(self, name: str) -> tuple[_KeyFile, bytes]:
         path = self._file(name)
-        with disk_errors("key.disk", f"read the key {name}"):
+        with disk_errors("key.disk", Bilingual("read the key {name}", "读取密钥 {name}", name=name)):
             try:
                 document = _read_private(path)
             except FileNotFoundError:
-                known = ", ".join(self.names()) or "none"
-                what = f"There is no key named {name}."
-                why = f"{self._path} holds: {known}."
-                raise _refused("missing", what, why, f"name one of them, or: coop key new {name}") from None
+                known = join_messages(self.names()) or NONE
+                what = Bilingual("There is no key named {name}.", "没有名为 {name} 的密钥。", name=name)
+                why = Bilingual(
+                    "{path} holds: {known}.", "{path} 中有：{known}。", path=self._path, known=known
+                )
+                raise _refused(
+                    "missing",
+                    what,
+                    why,
+                    Bilingual(
+                        "name one of them, or: coop key new {name}",
+                        "请从中指定一个，或：coop key new {name}",
+                        name=name,
+                    ),
+                ) from None
             self._check_folder()
         try:
             document = decode_text(document, name).encode()
             return msgspec.json.decode(document, type=_KeyFile), document
         except (msgspec.MsgspecError, BadInput):
-            raise _malformed("it is no key file of this program") from None
+            raise _malformed(Bilingual("it is no key file of this program", "不是本程序的密钥文件")) from None
 
     def _file(self, name: str) -> Path:
         if not _NAME.fullmatch(name):
-            why = f"a name has 1 to {NAME_CHARS_MAX} characters of a-z, 0-9, - and _, not - or _ first."
-            raise _refused("name", "This cannot be the name of a key.", why, "choose another name")
+            why = Bilingual(
+                "a name has 1 to {most} characters of a-z, 0-9, - and _, not - or _ first.",
+                "名字为 1 到 {most} 个 a-z、0-9、- 或 _ 字符，不以 - 或 _ 开头。",
+                most=NAME_CHARS_MAX,
+            )
+            raise _refused(
+                "name",
+                Bilingual("This cannot be the name of a key.", "这不能作密钥名。"),
+                why,
+                Bilingual("choose another name", "请换一个名字"),
+            )
         return self._path / f"{name}{_SUFFIX}"
 
     def _check_folder(self) -> None:
@@ -240,18 +280,30 @@ def _read_private(path: Path) -> bytes:
     with open(os.open(path, os.O_RDONLY | os.O_CLOEXEC | os.O_NONBLOCK), "rb") as file:
         mode = os.fstat(file.fileno()).st_mode
         if not stat.S_ISREG(mode):
-            raise _malformed("it is no regular file")
+            raise _malformed(Bilingual("it is no regular file", "不是普通文件"))
         _check_mode(path, mode, 0o077, "600")
         document = file.read(KEY_FILE_BYTES_MAX + 1)
     if len(document) > KEY_FILE_BYTES_MAX:
-        raise _malformed(f"it is longer than {KEY_FILE_BYTES_MAX:,} bytes")
+        raise _malformed(
+            Bilingual("it is longer than {most:,} bytes", "长于 {most:,} 字节", most=KEY_FILE_BYTES_MAX)
+        )
     return document
 
 
 def _check_mode(path: Path, mode: int, forbidden: int, wanted: str) -> None:
     if mode & forbidden:
-        why = f"{path} has mode {stat.S_IMODE(mode):o}: other people of this machine can reach the key."
-        raise _refused("mode", "The key was not touched.", why, f"chmod {wanted} {path}")
+        why = Bilingual(
+            "{path} has mode {mode:o}: other people of this machine can reach the key.",
+            "{path} 的权限为 {mode:o}：本机其他人可接触密钥。",
+            path=path,
+            mode=stat.S_IMODE(mode),
+        )
+        raise _refused(
+            "mode",
+            Bilingual("The key was not touched.", "没有动用密钥。"),
+            why,
+            Bilingual("chmod {wanted} {path}", "请执行 chmod {wanted} {path}", wanted=wanted, path=path),
+        )
 
 
 def _public_key(key_file: _KeyFile) -> PublicKey:
@@ -260,7 +312,7 @@ def _public_key(key_file: _KeyFile) -> PublicKey:
     except ValueError:
         data = b""
     if not is_public_key(data):
-        raise _malformed("its public key is none")
+        raise _malformed(Bilingual("its public key is none", "公钥无效"))
     return PublicKey(data)
 
 
@@ -268,13 +320,15 @@ def _read_plain(key_file: _KeyFile) -> SecretKey:
     try:
         return SecretKey(bytes.fromhex(key_file.secret_key))
     except (ValueError, Rejected):
-        raise _malformed("what it holds is no secret key") from None
+        raise _malformed(Bilingual("what it holds is no secret key", "其内容不是私钥")) from None
 
 
-def _malformed(why: str) -> OperationError:
-    do = "restore the file, or recover the key from its phrase"
-    return _refused("malformed", "The key file cannot be read.", f"{why}.", do)
+def _malformed(why: Bilingual) -> OperationError:
+    do = Bilingual("restore the file, or recover the key from its phrase", "请恢复文件，或用助记词找回密钥")
+    return _refused(
+        "malformed", Bilingual("The key file cannot be read.", "无法读取密钥文件。"), SENTENCE(text=why), do
+    )
 
 
-def _refused(kind: str, what: str, why: str, do: str) -> OperationError:
+def _refused(kind: str, what: Bilingual, why: Bilingual, do: Bilingual) -> OperationError:
     return OperationError(f"key.{kind}", what, why, do)

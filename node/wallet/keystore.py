@@ -28,6 +28,8 @@ from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurv
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from node.errors import OperationError
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
 from node.typed_input import BadInput, decode_text
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
@@ -132,23 +134,35 @@ def decrypt(document: bytes, passphrase: str) -> SecretKey:
     else:
         raise OperationError(
             "key.wrong_passphrase",
-            "The key was not opened.",
-            "the passphrase does not fit this key, or the file was changed.",
-            "try again; without the passphrase, recover the key from its phrase",
+            Bilingual("The key was not opened.", "密钥没有打开。"),
+            Bilingual(
+                "the passphrase does not fit this key, or the file was changed.", "口令不符，或文件已被改动。"
+            ),
+            Bilingual(
+                "try again; without the passphrase, recover the key from its phrase",
+                "请重试；没有口令时请用助记词找回",
+            ),
         )
     try:
         return SecretKey(_aes_ctr(key, iv, ciphertext))
     except Rejected:
-        raise _malformed("what it holds is no secret key") from None
+        raise _malformed(Bilingual("what it holds is no secret key", "其内容不是私钥")) from None
 
 
 def _read(document: bytes) -> _Crypto:
     if len(document) > DOCUMENT_BYTES_MAX:
-        raise _malformed(f"it is longer than {DOCUMENT_BYTES_MAX:,} bytes")
+        raise _malformed(
+            Bilingual("it is longer than {most:,} bytes", "长于 {most:,} 字节", most=DOCUMENT_BYTES_MAX)
+        )
     try:
         return msgspec.json.decode(decode_text(document, "key"), type=_Document).crypto
     except (msgspec.MsgspecError, BadInput):
-        raise _malformed("it is no Web3 Secret Storage document of version 3 with aes-128-ctr") from None
+        raise _malformed(
+            Bilingual(
+                "it is no Web3 Secret Storage document of version 3 with aes-128-ctr",
+                "不是 Web3 Secret Storage 第 3 版 aes-128-ctr 文件",
+            )
+        ) from None
 
 
 def _derive(crypto: _Crypto, passphrase: bytes) -> bytes:
@@ -158,24 +172,45 @@ def _derive(crypto: _Crypto, passphrase: bytes) -> bytes:
         return _derive_pbkdf2(msgspec.convert(crypto.kdfparams, _Pbkdf2), passphrase)
     except msgspec.ValidationError:
         raise _malformed(
-            f"the parameters of {crypto.kdf} are incomplete, or others than this program reads"
+            Bilingual(
+                "the parameters of {kdf} are incomplete, or others than this program reads",
+                "{kdf} 的参数不全，或本程序不读取",
+                kdf=crypto.kdf,
+            )
         ) from None
 
 
 def _derive_scrypt(params: _Scrypt, passphrase: bytes) -> bytes:
     n, r, p = params.n, params.r, params.p
     if n < 2 or n & (n - 1) or r < 1 or p < 1:
-        raise _malformed("scrypt needs n, a power of two above 1, and r and p from 1")
+        raise _malformed(
+            Bilingual(
+                "scrypt needs n, a power of two above 1, and r and p from 1",
+                "scrypt 的 n 须为大于 1 的二的幂，r 与 p 至少为 1",
+            )
+        )
     if 128 * n * r > SCRYPT_MEMORY_BYTES_MAX or p > SCRYPT_LANES_MAX:
         raise _malformed(
-            f"scrypt asks for more than {SCRYPT_MEMORY_BYTES_MAX >> 20} MiB or {SCRYPT_LANES_MAX} lanes"
+            Bilingual(
+                "scrypt asks for more than {most} MiB or {scrypt_lanes_max} lanes",
+                "scrypt 要求超过 {most} MiB 或 {scrypt_lanes_max} 条通道",
+                most=SCRYPT_MEMORY_BYTES_MAX >> 20,
+                scrypt_lanes_max=SCRYPT_LANES_MAX,
+            )
         )
     return _run_scrypt(passphrase, _hex(params.salt), n, r, p)
 
 
 def _derive_pbkdf2(params: _Pbkdf2, passphrase: bytes) -> bytes:
     if not 1 <= params.c <= PBKDF2_ROUNDS_MAX:
-        raise _malformed(f"pbkdf2 asks for {params.c} rounds; 1 to {PBKDF2_ROUNDS_MAX:,} are allowed")
+        raise _malformed(
+            Bilingual(
+                "pbkdf2 asks for {c} rounds; 1 to {most:,} are allowed",
+                "pbkdf2 要求 {c} 轮；允许 1 到 {most:,}",
+                c=params.c,
+                most=PBKDF2_ROUNDS_MAX,
+            )
+        )
     return hashlib.pbkdf2_hmac("sha256", passphrase, _hex(params.salt), params.c, _DERIVED_BYTES)
 
 
@@ -213,13 +248,16 @@ def _hex(text: str, size_bytes: int | None = None) -> bytes:
     try:
         data = bytes.fromhex(text)
     except ValueError:
-        raise _malformed("a field is not hexadecimal") from None
+        raise _malformed(Bilingual("a field is not hexadecimal", "有字段不是十六进制")) from None
     if len(data) > SALT_BYTES_MAX or size_bytes not in (None, len(data)):
-        raise _malformed("a field has the wrong length")
+        raise _malformed(Bilingual("a field has the wrong length", "有字段长度不对"))
     return data
 
 
-def _malformed(why: str) -> OperationError:
+def _malformed(why: Bilingual) -> OperationError:
     return OperationError(
-        "key.malformed", "The key file cannot be read.", f"{why}.", "restore the file, or recover the key"
+        "key.malformed",
+        Bilingual("The key file cannot be read.", "无法读取密钥文件。"),
+        SENTENCE(text=why),
+        Bilingual("restore the file, or recover the key", "请恢复文件，或找回密钥"),
     )

@@ -21,6 +21,8 @@ from cryptography.hazmat.primitives.keywrap import InvalidUnwrap, aes_key_unwrap
 
 from node.errors import OperationError
 from node.exports.memo_text import SEALED_PREFIX
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
 from protocol.errors import Rejected
@@ -63,17 +65,30 @@ def seal(text: str, payer: Address, payee: Address, readers: tuple[PublicKey, ..
     if not 1 <= len(readers) <= READERS_MAX:
         raise OperationError(
             "memo.readers",
-            "The memo was not sealed.",
-            f"it has {len(readers)} readers; 1 to {READERS_MAX} can be.",
-            "name the payer, the payee and at most one auditor",
+            Bilingual("The memo was not sealed.", "附言没有加密。"),
+            Bilingual(
+                "it has {count} readers; 1 to {readers_max} can be.",
+                "有 {count} 个读者；可有 1 到 {readers_max} 个。",
+                count=len(readers),
+                readers_max=READERS_MAX,
+            ),
+            Bilingual(
+                "name the payer, the payee and at most one auditor", "请指定付款人、收款人及至多一名审计员"
+            ),
         )
     plain, limit = text.encode(), compute_text_bytes_max(len(readers))
     if len(plain) > limit:
         raise OperationError(
             "memo.too_long",
-            "The memo was not sealed.",
-            f"it has {len(plain)} bytes; for {len(readers)} readers at most {limit} fit.",
-            "write less",
+            Bilingual("The memo was not sealed.", "附言没有加密。"),
+            Bilingual(
+                "it has {count} bytes; for {readers} readers at most {limit} fit.",
+                "有 {count} 字节；{readers} 个读者时最多 {limit}。",
+                count=len(plain),
+                readers=len(readers),
+                limit=limit,
+            ),
+            Bilingual("write less", "请写短些"),
         )
     ephemeral, key = SecretKey(secrets.token_bytes(32)), secrets.token_bytes(KEY_BYTES)
     head = PREFIX + bytes([len(readers)]) + crypto.public_key_of(ephemeral)
@@ -90,11 +105,11 @@ def open_memo(memo: bytes, view_secret: SecretKey, payer: Address, payee: Addres
     count = memo[len(PREFIX)] if len(memo) > _HEAD_BYTES and is_private(memo) else 0
     end = _HEAD_BYTES + count * WRAPPED_BYTES
     if not 1 <= count <= READERS_MAX or len(memo) < end + TAG_BYTES:
-        raise _damaged("its form is not that of a sealed memo")
+        raise _damaged(Bilingual("its form is not that of a sealed memo", "格式不是加密附言"))
     try:
         wrap = _compute_wrap(view_secret, PublicKey(memo[len(PREFIX) + 1 : _HEAD_BYTES]))
     except Rejected:
-        raise _damaged("it names no public key") from None
+        raise _damaged(Bilingual("it names no public key", "其中没有公钥")) from None
     for at in range(_HEAD_BYTES, end, WRAPPED_BYTES):
         try:
             key = aes_key_unwrap(wrap, memo[at : at + WRAPPED_BYTES])
@@ -103,7 +118,9 @@ def open_memo(memo: bytes, view_secret: SecretKey, payer: Address, payee: Addres
         try:
             return AESGCM(key).decrypt(_NONCE, memo[end:], memo[:end] + payer + payee).decode()
         except (InvalidTag, UnicodeDecodeError):
-            raise _damaged("it was changed, or belongs to another payment") from None
+            raise _damaged(
+                Bilingual("it was changed, or belongs to another payment", "它被改动，或属于另一笔付款")
+            ) from None
     return None
 
 
@@ -111,7 +128,10 @@ def _compute_wrap(secret: SecretKey, public_key: PublicKey) -> bytes:
     return crypto.digest(Domain.MEMO_WRAP, crypto.exchange(secret, public_key))
 
 
-def _damaged(why: str) -> OperationError:
+def _damaged(why: Bilingual) -> OperationError:
     return OperationError(
-        "memo.damaged", "The memo cannot be opened.", f"{why}.", "ask the payer what it said"
+        "memo.damaged",
+        Bilingual("The memo cannot be opened.", "附言无法打开。"),
+        SENTENCE(text=why),
+        Bilingual("ask the payer what it said", "请向付款人询问内容"),
     )

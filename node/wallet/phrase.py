@@ -15,6 +15,7 @@ from functools import cache
 from typing import TYPE_CHECKING, BinaryIO, Final, NoReturn
 
 from node.errors import OperationError
+from node.messages.message import Bilingual
 from node.typed_input import FILE_BYTES_MAX, decode_text, fold_name
 
 if TYPE_CHECKING:
@@ -78,16 +79,31 @@ def read_phrase(text: str) -> Phrase:
     """
     words, language = _split(text)
     if len(words) not in WORD_COUNTS:
-        raise _refused("word_count", f"it has {len(words)} words.", "type all 12, 15, 18, 21 or 24 words")
+        raise _refused(
+            "word_count",
+            Bilingual("it has {count} words.", "有 {count} 个词。", count=len(words)),
+            Bilingual("type all 12, 15, 18, 21 or 24 words", "请输入全部 12、15、18、21 或 24 个词"),
+        )
     book = _book(language)
     known = frozenset(book.wordlist)
     wrong = [str(position) for position, word in enumerate(words, 1) if word not in known]
     if wrong:
-        why = f"not in the {language.value} word list: word {', '.join(wrong)}."
-        raise _refused("word", why, "compare these words with what you wrote down")
+        why = Bilingual(
+            "not in the {value} word list: word {names}.",
+            "不在 {value} 词表中：第 {names} 个词。",
+            value=language.value,
+            names=", ".join(wrong),
+        )
+        raise _refused(
+            "word", why, Bilingual("compare these words with what you wrote down", "请与您抄写的内容核对")
+        )
     joined = " ".join(words)
     if not book.check(joined):
-        raise _refused("checksum", "all words are known, but they do not fit together.", "check their order")
+        raise _refused(
+            "checksum",
+            Bilingual("all words are known, but they do not fit together.", "每个词都认识，但合不成一组。"),
+            Bilingual("check their order", "请检查顺序"),
+        )
     return Phrase(joined, language)
 
 
@@ -123,8 +139,10 @@ def _split(text: str) -> tuple[list[str], Language]:
     return [one for _, one in found], Language.CHINESE if is_chinese else Language.ENGLISH
 
 
-def _refused(kind: str, why: str, do: str) -> OperationError:
-    return OperationError(f"phrase.{kind}", "The recovery phrase was not accepted.", why, do)
+def _refused(kind: str, why: Bilingual, do: Bilingual) -> OperationError:
+    return OperationError(
+        f"phrase.{kind}", Bilingual("The recovery phrase was not accepted.", "助记词不被接受。"), why, do
+    )
 
 
 @cache

@@ -14,6 +14,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.errors import OperationError
+from node.messages.message import Bilingual
 from node.wallet.vault import SALT_BYTES, Papers
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
@@ -66,9 +67,11 @@ def open_copy(copy: bytes, view_secret: SecretKey) -> tuple[Address, dict[bytes,
     except (InvalidTag, Rejected, ValueError):
         raise OperationError(
             "papers.copy",
-            "The copy of the register cannot be opened.",
-            "it was changed, or is sealed for somebody else.",
-            "ask the registrar for a new one: coop papers share",
+            Bilingual("The copy of the register cannot be opened.", "名册副本打不开。"),
+            Bilingual("it was changed, or is sealed for somebody else.", "它被改动过，或是给别人的。"),
+            Bilingual(
+                "ask the registrar for a new one: coop papers share", "请登记员重新生成：coop papers share"
+            ),
         ) from None
     return Address(head[:_REGISTRAR_BYTES]), {
         crypto.sha256(one): read_entry(one[SALT_BYTES:]) for one in salted

@@ -29,6 +29,8 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.errors import OperationError, disk_errors
 from node.files import wipe, write_whole
+from node.messages.common import KEEP_THE_PAPERS, MISSING_FILE, SENTENCE
+from node.messages.message import Bilingual
 from protocol import codec, crypto
 from protocol.codec import Reader
 from protocol.crypto import Domain, SecretKey
@@ -111,9 +113,9 @@ class Vault:
         if not plain:
             raise _refused(
                 "number",
-                "No tag was made.",
-                "the number has neither digits nor letters.",
-                "type it as it stands on the paper",
+                Bilingual("No tag was made.", "没有生成查重码。"),
+                Bilingual("the number has neither digits nor letters.", "这个号码既无数字也无字母。"),
+                Bilingual("type it as it stands on the paper", "请照证件上的写法输入"),
             )
         return Hash32(hmac.digest(self.pepper(), plain.encode(), hashlib.sha256))
 
@@ -132,12 +134,26 @@ class Vault:
         """
         path = self._folder / "pepper"
         if len(pepper) != PEPPER_BYTES:
-            why = f"it has {PEPPER_BYTES} bytes; this has {len(pepper)}."
-            raise _refused("pepper", "This is no pepper.", why, "copy it again: coop papers pepper")
+            why = Bilingual(
+                "it has {pepper_bytes} bytes; this has {count}.",
+                "应有 {pepper_bytes} 字节；这里有 {count} 字节。",
+                pepper_bytes=PEPPER_BYTES,
+                count=len(pepper),
+            )
+            raise _refused(
+                "pepper",
+                Bilingual("This is no pepper.", "这不是查重密钥。"),
+                why,
+                Bilingual("copy it again: coop papers pepper", "请重新复制：coop papers pepper"),
+            )
         if path.exists() and self._unseal_own(path, b"pepper") != pepper:
-            why = f"{path} holds another one: the tags made with it would match no more."
-            do = "keep it, or move that file away by hand"
-            raise _refused("pepper", "The pepper was not replaced.", why, do)
+            why = Bilingual(
+                "{path} holds another one: the tags made with it would match no more.",
+                "{path} 中另有一个：用它生成的查重码将不再匹配。",
+                path=path,
+            )
+            do = Bilingual("keep it, or move that file away by hand", "请保留它，或手工移走这份文件")
+            raise _refused("pepper", Bilingual("The pepper was not replaced.", "没有更换查重密钥。"), why, do)
         self._write(path, _seal(self._key, pepper, b"pepper"))
 
     # --- records
@@ -149,8 +165,18 @@ class Vault:
             OperationError: papers.too_large, papers.disk.
         """
         if len(papers.content) > PAPERS_BYTES_MAX:
-            why = f"they have {len(papers.content):,} bytes, the limit is {PAPERS_BYTES_MAX:,}."
-            raise _refused("too_large", "The papers were not kept.", why, "scan them smaller")
+            why = Bilingual(
+                "they have {count:,} bytes, the limit is {most:,}.",
+                "共 {count:,} 字节，上限 {most:,}。",
+                count=len(papers.content),
+                most=PAPERS_BYTES_MAX,
+            )
+            raise _refused(
+                "too_large",
+                Bilingual("The papers were not kept.", "没有保存证件。"),
+                why,
+                Bilingual("scan them smaller", "请缩小扫描件"),
+            )
         found, key = papers.compute_commitment(), secrets.token_bytes(KEY_BYTES)
         head = codec.encode((papers.member, papers.name, papers.salt))
         record = len(head).to_bytes(_LENGTH_BYTES, "big") + head + papers.content
@@ -172,9 +198,9 @@ class Vault:
             member, name = fields.integer(0, UINT32_MAX), fields.text(NAME_BYTES_MAX)
             papers = Papers(member, name, fields.data_up_to(SALT_BYTES), record[end:])
         except Rejected:
-            raise _damaged("its fields cannot be read") from None
+            raise _damaged(Bilingual("its fields cannot be read", "无法读取其字段")) from None
         if papers.compute_commitment() != commitment:
-            raise _damaged("it is of another commitment")
+            raise _damaged(Bilingual("it is of another commitment", "它属于另一个校验码"))
         return papers
 
     def has(self, commitment: bytes) -> bool:
@@ -192,7 +218,7 @@ class Vault:
         Raises:
             OperationError: papers.disk.
         """
-        with disk_errors("papers.disk", "erase the papers"):
+        with disk_errors("papers.disk", Bilingual("erase the papers", "销毁证件")):
             for suffix in ("key", "box"):
                 path = self._path(commitment, suffix)
                 if path.exists():
@@ -204,7 +230,7 @@ class Vault:
         return self._folder / f"{commitment.hex()}.{suffix}"
 
     def _write(self, path: Path, data: bytes) -> None:
-        with disk_errors("papers.disk", "keep the papers"):
+        with disk_errors("papers.disk", KEEP_THE_PAPERS):
             self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, data)
 
@@ -218,19 +244,31 @@ class Vault:
             raise
 
     def _unseal(self, key: bytes, path: Path, bound: bytes) -> bytes:
-        with disk_errors("papers.disk", "read the papers"):
+        with disk_errors("papers.disk", Bilingual("read the papers", "读取证件")):
             try:
                 with path.open("rb") as file:
                     data = file.read(_FILE_BYTES_MAX)
             except FileNotFoundError:
-                do = "name others, or look where they were brought: coop papers list"
+                do = Bilingual(
+                    "name others, or look where they were brought: coop papers list",
+                    "请指定其他证件，或到提交处查看：coop papers list",
+                )
                 raise _refused(
-                    "missing", "There are no such papers here.", f"{path} is missing.", do
+                    "missing",
+                    Bilingual("There are no such papers here.", "这里没有这些证件。"),
+                    MISSING_FILE(path=path),
+                    do,
                 ) from None
         try:
             return AESGCM(key).decrypt(data[:_NONCE_BYTES], data[_NONCE_BYTES:], bound)
         except (InvalidTag, ValueError):
-            raise _damaged(f"{path} was changed, or was sealed with another key") from None
+            raise _damaged(
+                Bilingual(
+                    "{path} was changed, or was sealed with another key",
+                    "{path} 被改动，或由另一密钥密封",
+                    path=path,
+                )
+            ) from None
 
 
 def _seal(key: bytes, data: bytes, bound: bytes) -> bytes:
@@ -238,10 +276,14 @@ def _seal(key: bytes, data: bytes, bound: bytes) -> bytes:
     return nonce + AESGCM(key).encrypt(nonce, data, bound)
 
 
-def _damaged(why: str) -> OperationError:
-    do = "restore the folder, or ask the member for the papers again"
-    return _refused("damaged", "The papers cannot be opened.", f"{why}.", do)
+def _damaged(why: Bilingual) -> OperationError:
+    do = Bilingual(
+        "restore the folder, or ask the member for the papers again", "请恢复文件夹，或请社员重新提交证件"
+    )
+    return _refused(
+        "damaged", Bilingual("The papers cannot be opened.", "无法打开证件。"), SENTENCE(text=why), do
+    )
 
 
-def _refused(kind: str, what: str, why: str, do: str) -> OperationError:
+def _refused(kind: str, what: Bilingual, why: Bilingual, do: Bilingual) -> OperationError:
     return OperationError(f"papers.{kind}", what, why, do)

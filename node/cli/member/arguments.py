@@ -23,6 +23,8 @@ from node.cli.member.member_session import is_chinese, known_contracts, say, ses
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NOTHING_SIGNED, SENTENCE
+from node.messages.message import Bilingual, join_messages, verbatim
 from node.rpc.amounts import format_amount
 from node.rpc.values import AMOUNT_NAMES, camel, from_hex, kind_value
 from node.typed_input import (
@@ -119,8 +121,20 @@ class Words:
         if len(given) != len(fields):
             typed = [f for index, f in enumerate(fields) if owner is None or index != at]
             raise _refused(
-                f"{name} takes {len(typed)} arguments, {len(texts)} were typed",
-                f"as in: coop call {contract.name} {method.name} {' '.join(f.name.upper() for f in typed)}",
+                Bilingual(
+                    "{name} takes {count} arguments, {texts} were typed",
+                    "{name} 需要 {count} 个参数，输入了 {texts} 个",
+                    name=name,
+                    count=len(typed),
+                    texts=len(texts),
+                ),
+                Bilingual(
+                    "as in: coop call {name} {method} {names}",
+                    "例如：coop call {name} {method} {names}",
+                    name=contract.name,
+                    method=method.name,
+                    names=" ".join(f.name.upper() for f in typed),
+                ),
             )
         known: dict[str, Value] = {}
         for field, text in zip(fields, given, strict=True):
@@ -155,7 +169,7 @@ class Words:
         try:
             value = self._read(Field(field.name, kind, field.doc), text, known)
         except (BadInput, NoMember) as bad:
-            why = say("{name}: ", "", name=field.name) + session.terminal.translate(bad.why)
+            why = Bilingual("{name}: ", "", name=field.name) + bad.why
             raise Failure(bad.what, why, bad.do, "cli.usage", Exit.USAGE) from None
         except (ValueError, OSError, Rejected, msgspec.MsgspecError) as bad:
             raise _misfit(field, kind, text, f" ({bad})") from None
@@ -247,8 +261,13 @@ class Words:
         found = self.client.call("members_byAccount", account=self.home.write_address(address))["value"]
         if found is None:
             name = self.home.name_of(address)
-            why = say("{name} is no member yet.", "{name} 还不是社员。", name=name)
-            raise NoMember("There is no such member.", why, "apply with: coop apply", "cli.nothing")
+            why = Bilingual("{name} is no member yet.", "{name} 还不是社员。", name=name)
+            raise NoMember(
+                Bilingual("There is no such member.", "没有找到这位社员。"),
+                why,
+                Bilingual("apply with: coop apply", "请申请：coop apply"),
+                "cli.nothing",
+            )
         return int(found["member"])
 
     def asset(self, number: Value = None) -> Asset:
@@ -290,7 +309,10 @@ class Words:
         for asset in self._all_assets().values():
             if straighten(symbol).upper() in ("", asset.symbol):
                 return asset
-        raise _refused(f"there is no currency {symbol[:20]}", "see: coop query assets assets 0")
+        raise _refused(
+            Bilingual("there is no currency {symbol}", "没有币种 {symbol}", symbol=symbol[:20]),
+            Bilingual("see: coop query assets assets 0", "请看：coop query assets assets 0"),
+        )
 
     def show_time(self, seconds: int) -> str:
         """Write a time as the co-op's calendar and clocks show it."""
@@ -327,15 +349,13 @@ def read_memo(text: str) -> bytes:
     """
     memo = text.encode()
     if len(memo) > MEMO_BYTES_MAX:
-        why = say(
+        why = Bilingual(
             "a memo has at most {most} bytes, yours has {has:,}.",
             "附言最多 {most} 字节，这条有 {has:,} 字节；一个汉字占 3 字节。",
             most=MEMO_BYTES_MAX,
             has=len(memo),
         )
-        raise Failure(
-            "Nothing was signed.", why, say("shorten it", "请写短一些"), "cli.long_memo", Exit.USAGE
-        )
+        raise Failure(NOTHING_SIGNED, why, Bilingual("shorten it", "请写短一些"), "cli.long_memo", Exit.USAGE)
     return memo
 
 
@@ -382,7 +402,10 @@ def split_call(text: str) -> list[str]:
     with suppress(ValueError):
         if words := shlex.split(text):
             return words
-    raise _refused("a call is empty, or a quote in it is not closed", "as in: 'shares.buy 1 5'")
+    raise _refused(
+        Bilingual("a call is empty, or a quote in it is not closed", "有一项是空的，或引号没有配对"),
+        Bilingual("as in: 'shares.buy 1 5'", "例如：'shares.buy 1 5'"),
+    )
 
 
 def read_digest(text: str) -> bytes:
@@ -398,9 +421,12 @@ def find_contract(name: str) -> Contract:
     """
     found = known_contracts().by_name.get(name)
     if found is None:
-        close = ", ".join(get_close_matches(name, sorted(known_contracts().by_name)))
+        close = join_messages(get_close_matches(name, sorted(known_contracts().by_name)))
         raise _refused(
-            f"there is no contract {name[:40]}", f"the closest: {close}" if close else "see: coop call --help"
+            Bilingual("there is no contract {name}", "没有合约 {name}", name=name[:40]),
+            Bilingual("the closest: {close}", "相近的有：{close}", close=close)
+            if close
+            else Bilingual("see: coop call --help", "请看：coop call --help"),
         )
     return found
 
@@ -417,7 +443,15 @@ def find_method(name: str) -> tuple[Contract, Method]:
         if wanted in (method.name, camel(method.name)):
             return contract, method
     names = ", ".join(method.name for method in contract.methods)
-    raise _refused(f"{contract.name} has no method {wanted[:40]}", f"it has: {names}")
+    raise _refused(
+        Bilingual(
+            "{name} has no method {wanted}",
+            "{name} 没有方法 {wanted}",
+            name=contract.name,
+            wanted=wanted[:40],
+        ),
+        Bilingual("it has: {names}", "可用：{names}", names=names),
+    )
 
 
 def explain_kind(kind: Kind) -> str:
@@ -458,13 +492,22 @@ def read_plain(value: Any) -> Value:
 
 def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:
     """Refuse a text that is no value of its field; the causes and texts of the schemas are English."""
-    if not is_chinese():
-        return _refused(f"{field.name}: {text[:60]!r} is no {kind.name}{cause}", field.doc)
-    why, do = f"参数 {field.name} 不能是 {text[:60]!r}。", f"请填写：{explain_kind(kind)}"
-    return Failure("This cannot be sent.", why, do, "cli.usage", Exit.USAGE)
+    why = Bilingual(
+        "{name}: {text!r} is no {kind}{cause}",
+        "参数 {name} 不能是 {text!r}",
+        name=field.name,
+        text=text[:60],
+        kind=kind.name,
+        cause=cause,
+    )
+    return _refused(why, verbatim(field.doc or "see: coop call --help", f"请填写：{explain_kind(kind)}"))
 
 
-def _refused(why: str, how: str) -> Failure:
+def _refused(why: Bilingual, how: Bilingual) -> Failure:
     return Failure(
-        "This cannot be sent.", f"{why}.", f"{how or 'see: coop call --help'}", "cli.usage", Exit.USAGE
+        Bilingual("This cannot be sent.", "无法发送。"),
+        SENTENCE(text=why),
+        how,
+        "cli.usage",
+        Exit.USAGE,
     )

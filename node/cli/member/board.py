@@ -19,6 +19,8 @@ from node.cli.member.submit import act, act_and_show, ask, ask_all, open_actor, 
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.files import write_whole
+from node.messages.common import NOTHING_PROPOSED
+from node.messages.message import Bilingual
 from node.rpc.amounts import format_amount
 from node.typed_input import find_name, read_json_file, read_name
 from protocol import crypto
@@ -176,13 +178,13 @@ def _policy_of(threshold: int, publics: list[str]) -> Value:
         read_policy(policy)
     except Rejected:
         raise Failure(
-            say("These keys make no account.", "这些密钥不能组成账户。"),
-            say(
+            Bilingual("These keys make no account.", "这些密钥不能组成账户。"),
+            Bilingual(
                 "it takes 1 to {most} different keys, of which one or more decide.",
                 "须有 1 到 {most} 把不同的密钥；签名数至少为 1，不超过密钥数。",
                 most=POLICY_LEAVES_MAX,
             ),
-            say("as in: ", "例如：") + "coop multisig new board 2 ada bo cy",
+            Bilingual("as in: ", "例如：") + "coop multisig new board 2 ada bo cy",
             "cli.usage",
             Exit.USAGE,
         ) from None
@@ -225,9 +227,12 @@ def propose(
         raw = make_program(decisions, 0)
     elif not program:
         raise Failure(
-            "Nothing was proposed.",
-            "it is not said what the account shall do.",
-            "as in: coop multisig propose board --file FILE; or calls: coop call --help",
+            NOTHING_PROPOSED,
+            Bilingual("it is not said what the account shall do.", "没有写明这个账号要做什么。"),
+            Bilingual(
+                "as in: coop multisig propose board --file FILE; or calls: coop call --help",
+                "例如：coop multisig propose board --file FILE；或直接写调用：coop call --help",
+            ),
             "cli.usage",
             Exit.USAGE,
         )

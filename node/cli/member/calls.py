@@ -10,6 +10,8 @@ from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.submit import act, open_actor, open_words, show_receipt
 from node.cli.member.value_words import show_field, show_value
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NAME_ONE
+from node.messages.message import Bilingual
 from node.rpc.values import camel, kind_json
 from protocol.codec import Value
 from protocol.vm.contract import Query
@@ -46,9 +48,9 @@ def call_contract(
         given = actor.client.call("grants_grant", grant=grant)["value"]
         if given is None:
             raise Failure(
-                "There is no such grant.",
-                f"number {grant}.",
-                "see: coop query grants by_grantee ME",
+                Bilingual("There is no such grant.", "没有这项授权。"),
+                Bilingual("number {grant}.", "编号 {grant}。", grant=grant),
+                Bilingual("see: coop query grants by_grantee ME", "请看：coop query grants by_grantee ME"),
                 "cli.nothing",
             )
         owner = session.home.find_address(given["grantor"])
@@ -132,9 +134,13 @@ def _find_query(contract: str, name: str) -> Query:
         if name in (query.name, camel(query.name)):
             return query
     raise Failure(
-        f"{found.name} has no query {name[:40]}.",
-        f"it has: {', '.join(query.name for query in found.queries)}.",
-        "name one of them",
+        Bilingual(
+            "{name} has no query {other}.", "{name} 没有查询 {other}。", name=found.name, other=name[:40]
+        ),
+        Bilingual(
+            "it has: {names}.", "可用：{names}。", names=", ".join(query.name for query in found.queries)
+        ),
+        NAME_ONE,
         "cli.usage",
         Exit.USAGE,
     )
@@ -142,8 +148,20 @@ def _find_query(contract: str, name: str) -> Query:
 
 def _too_many(query: Query, contract: str) -> Failure:
     names = " ".join(field.name.upper() for field in query.arguments)
-    how = f"as in: coop query {contract} {query.name} {names}"
-    return Failure("Nothing was asked.", "too many arguments.", how, "cli.usage", Exit.USAGE)
+    how = Bilingual(
+        "as in: coop query {contract} {name} {names}",
+        "例如：coop query {contract} {name} {names}",
+        contract=contract,
+        name=query.name,
+        names=names,
+    )
+    return Failure(
+        Bilingual("Nothing was asked.", "没有查询。"),
+        Bilingual("too many arguments.", "参数过多。"),
+        how,
+        "cli.usage",
+        Exit.USAGE,
+    )
 
 
 def _list_methods(contract: str) -> None:

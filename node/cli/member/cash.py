@@ -19,6 +19,7 @@ from node.cli.member.submit import (
 from node.cli.member.value_words import name_of
 from node.cli.payments import read_typed_amount
 from node.cli.terminal import Exit, Failure, slug_of
+from node.messages.message import Bilingual, Template
 from node.rpc.values import from_hex
 from node.typed_input import fold_name
 from protocol import codec
@@ -247,20 +248,23 @@ def place_order(
 def _check_times(words: Words, first: int, ends: int) -> None:
     latest = words.now + JOB_AHEAD_SECONDS_MAX
     if first <= words.now:
-        texts = ("{first} is past: it is {now} now.", "{first} 已经过去，现在是 {now}。")
+        why = Template("{first} is past: it is {now} now.", "{first} 已经过去，现在是 {now}。")
     elif first > latest:
-        texts = ("{first} is too far ahead: the latest is {latest}.", "{first} 太远，最晚是 {latest}。")
+        why = Template("{first} is too far ahead: the latest is {latest}.", "{first} 太远，最晚是 {latest}。")
     elif ends and ends < first:
-        texts = (
+        why = Template(
             "it would end on {ends}, before it begins on {first}.",
             "结束时间 {ends} 早于开始时间 {first}。",
         )
     else:
         return
     times = {"first": first, "now": words.now, "latest": latest, "ends": ends}
-    why = say(*texts, **{name: words.show_time(time) for name, time in times.items()})
     raise Failure(
-        "No order was made.", why, say("type another date", "请换一个日期"), "cli.bad_date", Exit.USAGE
+        Bilingual("No order was made.", "没有设立自动转账。"),
+        why(**{name: words.show_time(time) for name, time in times.items()}),
+        Bilingual("type another date", "请换一个日期"),
+        "cli.bad_date",
+        Exit.USAGE,
     )
 
 
@@ -272,9 +276,13 @@ def read_unit(every: str) -> int:
             return unit
     if every not in UNITS:
         raise Failure(
-            "No order was made.",
-            f"{every!r} is not once, day, week or month.",
-            "choose one",
+            Bilingual("No order was made.", "没有设立自动转账。"),
+            Bilingual(
+                "{every!r} is not once, day, week or month.",
+                "{every!r} 不是 once、day、week 或 month。",
+                every=every,
+            ),
+            Bilingual("choose one", "请选一个"),
             "cli.usage",
             Exit.USAGE,
         )

@@ -11,6 +11,9 @@ from node.cli.member.papers import read_secret
 from node.cli.payments import build_transaction, read_time
 from node.cli.terminal import Exit, Failure
 from node.files import write_new
+from node.messages.common import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.values import to_hex
 from node.typed_input import BadInput, read_text_file
 from node.wallet.letters import (
@@ -73,12 +76,15 @@ def open_letter(typed: str, member: int | None) -> Letter:
     """
     home = session.home
     chain = home.chain().genesis.name
-    code = read_code(chain, typed or read_secret("code on the letter: "))
+    code = read_code(chain, typed or read_secret(Bilingual("code on the letter", "信上的开户码")))
     if code is None:
         raise Failure(
-            "This code has a typing error.",
-            "its last four signs do not fit the others, or it is of another co-op.",
-            "compare it with the letter, sign by sign",
+            Bilingual("This code has a typing error.", "开户码输入有误。"),
+            Bilingual(
+                "its last four signs do not fit the others, or it is of another co-op.",
+                "最后四位与前面的不符，或它属于别的合作社。",
+            ),
+            Bilingual("compare it with the letter, sign by sign", "请对照信件逐位检查"),
             "claim.code",
             Exit.USAGE,
         )
@@ -125,16 +131,24 @@ def claim_account(
             write_new(out, "".join([tx + "\n" for tx in txs]).encode())
         except OSError as error:
             raise Failure(
-                "The claim waits at this gateway, but its file was not written.",
-                f"{out}: {error.strerror}.",
-                "name a file that does not exist, in a folder that does",
+                Bilingual(
+                    "The claim waits at this gateway, but its file was not written.",
+                    "开通申请已交到这个网关，但文件没有写成。",
+                ),
+                SENTENCE_ABOUT(subject=out, text=as_message(error.strerror)),
+                NAME_A_NEW_FILE,
                 "claim.file",
                 Exit.USAGE,
             ) from None
     terminal.show(
         {"name": name, "address": address, "check": check},
         terminal.translate(
-            f"Tell the desk the check number {check}. Once it has confirmed: coop --as {name} me"
+            Bilingual(
+                "Tell the desk the check number {check}. Once it has confirmed: coop --as {name} me",
+                "请把核对号 {check} 告诉柜台。柜台确认后：coop --as {name} me",
+                check=check,
+                name=name,
+            )
         ),
     )
 
@@ -143,14 +157,17 @@ def offer_file(file: Path) -> None:
     """Hand to the gateway what `coop claim --out` has written, however a mail has wrapped its lines."""
     try:
         txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(read_text_file(file).split()))
-        why = "it holds no claim"
+        why = Bilingual("it holds no claim", "里面没有开通申请")
     except BadInput as error:
-        txs, why = [], str(error)
+        txs, why = [], as_message(error)
     if not txs:
         raise Failure(
-            "Nothing was signed.",
-            f"{file}: {why}.",
-            "ask the member for the file of: coop claim --out FILE",
+            NOTHING_SIGNED,
+            SENTENCE_ABOUT(subject=file, text=why),
+            Bilingual(
+                "ask the member for the file of: coop claim --out FILE",
+                "请向社员索取 coop claim --out FILE 生成的文件",
+            ),
             "claim.file",
             Exit.USAGE,
         )

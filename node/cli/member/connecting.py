@@ -9,6 +9,7 @@ from node.cli.member.member_session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import read_token
 from node.errors import disk_errors
+from node.messages.message import Bilingual
 from node.typed_input import straighten
 from protocol.chain.genesis import Genesis, decode_genesis
 
@@ -75,13 +76,16 @@ def _read_token_file(path: Path) -> str:
         OperationError: member.token: it cannot be read.
         Failure: it holds none.
     """
-    with disk_errors("member.token", "read the token"):
+    with disk_errors("member.token", Bilingual("read the token", "读取令牌")):
         token = read_token(path)
     if token is None:
         raise Failure(
-            "Not connected: there is no token in that file.",
-            f"{path} is empty.",
-            "name gateway.token in the folder of the node, or a copy of it",
+            Bilingual("Not connected: there is no token in that file.", "未连接：这份文件中没有令牌。"),
+            Bilingual("{path} is empty.", "{path} 是空的。", path=path),
+            Bilingual(
+                "name gateway.token in the folder of the node, or a copy of it",
+                "请指定节点文件夹中的 gateway.token，或它的副本",
+            ),
             "member.token",
             Exit.USAGE,
         )

@@ -11,6 +11,7 @@ from node.cli.member.member_session import say, session
 from node.cli.member.submit import act_and_show, open_words
 from node.cli.member.value_words import show_percent
 from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
 from node.typed_input import find_name
 from protocol.addresses import format_address
 from protocol.contracts.credit.records import PART_POINTS
@@ -120,9 +121,12 @@ def dispute(part: str, document: str, /, *, dry_run: bool = False) -> None:
     found = find_name(part, numbers)
     if found is None:
         raise Failure(
-            f"{part} is no part of a score.", "Each part has one name.", f"one of {', '.join(PARTS)}",
-            "cli.usage", Exit.USAGE,
-        )  # fmt: skip
+            Bilingual("{part} is no part of a score.", "信用分没有 {part} 这一项。", part=part),
+            Bilingual("Each part has one name.", "每一项只有一个名称。"),
+            Bilingual("one of {names}", "{names} 之一", names=", ".join(PARTS)),
+            "cli.usage",
+            Exit.USAGE,
+        )
     number = numbers[found]
     assert number <= len(PART_POINTS)
     act_and_show([("credit.dispute", [str(number), document])], dry_run=dry_run)

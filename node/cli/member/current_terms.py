@@ -10,6 +10,7 @@ from node.cli.member.arguments import Words, find_method
 from node.cli.member.member_session import known_contracts, session
 from node.cli.member.submit import ask, ask_all
 from node.cli.terminal import Failure
+from node.messages.message import Bilingual
 from node.rpc.values import camel, kind_value
 from node.terms.all_forms import FORMS
 from node.terms.context import Coop, Currency, Existing
@@ -144,7 +145,9 @@ def _find_address(name: str) -> Address:
     try:
         return session.home.find_address(name)
     except Failure as nobody:
-        raise ValueError(f"a contact or an address: {nobody.what}") from None
+        raise ValueError(
+            Bilingual("a contact or an address: {what}", "联系人或账号：{what}", what=nobody.what)
+        ) from None
 
 
 def _name_address(address: Address) -> str:

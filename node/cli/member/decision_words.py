@@ -8,6 +8,8 @@ from node.cli.member.current_terms import open_coop
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.value_words import quote
 from node.exports.memo_text import show_line
+from node.messages.common import ABOUT
+from node.messages.message import Bilingual
 from node.messages.rule_changes import explain_upgrade, format_changes
 from node.terms.all_forms import FORMS
 from node.terms.decision import Decision, recognise
@@ -45,7 +47,7 @@ def _describe_named(call: Value, words: Words) -> list[str]:
         typed = Terms(form, *found, values)
         if typed.name == form.closed_by:
             closed = open_coop(words).find_existing(form.name, str(values[0]))
-            return [] if closed is None else [session.terminal.say("{}, closed", _name(form, closed.name))]
+            return [] if closed is None else [_name(form, closed.name) + say(", closed", "（不再接受申请）")]
         if typed.name in (form.method, form.set_by) and len(form.keys) > KEYS_SHORT:
             decision = recognise(typed, open_coop(words))
             return [] if decision is None else describe_decision(decision)
@@ -54,41 +56,50 @@ def _describe_named(call: Value, words: Words) -> list[str]:
 
 def describe_decision(decision: Decision) -> list[str]:
     """Say what is decided, and in which values it differs from what it is like."""
-    say = session.terminal.say
     is_change = decision.changed is not None
     title = _title(decision)
-    lines = [say("{}, changed", title) if is_change else say("{}, like {}", title, quote(decision.like))]
+    like = say(", like {like}", "（参照 {like}）", like=quote(decision.like))
+    lines = [title + (say(", changed", "（改动）") if is_change else like)]
     for key, value, usual in decision.differences:
-        lines.append(f"  {key.name:<18} " + say("{}: {}", _show_change(value, usual), say(key.doc)))
+        lines.append(f"  {key.name:<18} " + _label(_show_change(value, usual), key.doc))
     if is_change and decision.form.closed_by:
-        lines.append("  " + say("It takes the place of the old one; loans that run keep their terms."))
+        lines.append(
+            "  "
+            + say(
+                "It takes the place of the old one; loans that run keep their terms.",
+                "新的代替旧的；已有贷款条件不变。",
+            )
+        )
     return lines
 
 
 def _title(decision: Decision) -> str:
     if decision.changed is not None:
         return _name(decision.form, decision.changed.name)
-    say = session.terminal.say
-    return say("New {}: {}", say(decision.form.title), decision.name).rstrip(":： ")
+    return _label(Bilingual("New ", "新设") + decision.form.title, decision.name).rstrip(":： ")
 
 
 def _name(form: Form, name: str) -> str:
-    title = session.terminal.say(form.title)
-    return session.terminal.say("{}: {}", title[0].upper() + title[1:], name).rstrip(":： ")
+    title = session.terminal.translate(form.title)
+    return _label(title[0].upper() + title[1:], name).rstrip(":： ")
 
 
 def _show_change(value: Any, usual: Any) -> str:
     """Write a value and what it was; of a list what comes and goes."""
-    say = session.terminal.say
     if usual is None:
-        return show_value(value) or say("none")
+        return show_value(value) or say("none", "无")
     if isinstance(value, list) and isinstance(usual, list) and set(value) != set(usual):
         parts = (
-            ("with {}", [item for item in value if item not in usual]),
-            ("without {}", [item for item in usual if item not in value]),
+            (say("with ", "增加 "), [item for item in value if item not in usual]),
+            (say("without ", "去掉 "), [item for item in usual if item not in value]),
         )
-        return "; ".join([say(text, show_value(items)) for text, items in parts if items])
-    return say("{} instead of {}", show_value(value) or say("none"), show_value(usual) or say("none"))
+        return "; ".join([text + show_value(items) for text, items in parts if items])
+    now, was = [show_value(one) or say("none", "无") for one in (value, usual)]
+    return say("{now} instead of {was}", "{now}（原为 {was}）", now=now, was=was)
+
+
+def _label(subject: str, text: str) -> str:
+    return session.terminal.translate(ABOUT(subject=subject, text=text))
 
 
 def title_of(decisions: list[Decision]) -> str:
@@ -100,5 +111,5 @@ def title_of(decisions: list[Decision]) -> str:
             values = [
                 f"{key.name.replace('_', ' ')} {show_value(value)}" for key, value, _ in decision.differences
             ]
-            titles[-1] = session.terminal.say("{}: {}", titles[-1], ", ".join(values))
+            titles[-1] = _label(titles[-1], ", ".join(values))
     return "; ".join(titles).encode()[:TITLE_BYTES].decode(errors="ignore")

@@ -16,10 +16,12 @@ from node.cli.member.decision_words import describe_decision
 from node.cli.member.member_session import session
 from node.cli.member.submit import ask
 from node.cli.terminal import Exit, Failure
+from node.messages.common import SENTENCE, SENTENCE_ABOUT
+from node.messages.message import Bilingual, join_messages
 from node.terms.all_forms import FORMS, SECTIONS
 from node.terms.context import Coop, Existing
 from node.terms.decision import Decision, decide
-from node.terms.form import CHANGES, LIKE, BadTerms, Form, Locate, Problem, locate_nothing
+from node.terms.form import CHANGES, LIKE, BadTerms, Form, Locate, Problem, describe_problems, locate_nothing
 from node.terms.toml_file import TomlFile, read_toml_file
 from protocol.codec import Value
 from protocol.types import Address
@@ -71,7 +73,10 @@ def find_form(name: str) -> Form:
     """
     form = FORMS.get(name.lower()) or SECTIONS.get(name.lower())
     if form is None:
-        raise _refused(f"there is nothing called {name[:40]}", f"name one of: {', '.join(FORMS)}")
+        raise _refused(
+            Bilingual("there is nothing called {name}", "没有叫 {name} 的项目", name=name[:40]),
+            Bilingual("name one of: {names}", "请从中选一项：{names}", names=", ".join(FORMS)),
+        )
     return form
 
 
@@ -92,9 +97,11 @@ def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
         return found[0]
     names = ", ".join([f"{form.name} {known.number}" for form, known in found])
     raise Failure(
-        "Several things have that number or name." if found else "There is nothing of that number or name.",
-        f"{text[:60]}{f': {names}' if names else ''}.",
-        "name one of them: coop product list",
+        Bilingual("Several things have that number or name.", "有几项用同一个编号或名称。")
+        if found
+        else Bilingual("There is nothing of that number or name.", "没有这个编号或名称。"),
+        SENTENCE_ABOUT(subject=text[:60], text=names) if names else SENTENCE(text=text[:60]),
+        Bilingual("name one of them: coop product list", "请指明是哪一项：coop product list"),
         "cli.nothing",
     )
 
@@ -109,7 +116,12 @@ def read_shown(words: Words, asked: Asked, program: str) -> list[Decision]:
         Failure: terms.refused, with all problems at once; or nothing can be decided.
     """
     if program:
-        raise _refused("calls were typed beside what is decided by name", "propose them by themselves")
+        raise _refused(
+            Bilingual(
+                "calls were typed beside what is decided by name", "既写了调用，又写了按名称决定的内容"
+            ),
+            Bilingual("propose them by themselves", "请把调用单独提出"),
+        )
     decisions = read_decisions(words, asked)
     lines = [line for decision in decisions for line in describe_decision(decision)]
     session.terminal.note("\n".join(lines))
@@ -131,21 +143,42 @@ def read_decisions(words: Words, asked: Asked) -> list[Decision]:
     if problems:
         raise failure_of_terms(problems)
     if not any(decision.differences or decision.changed is None for decision in found):
-        raise _refused("nothing in it differs from what there is", "change a value")
+        raise _refused(
+            Bilingual("nothing in it differs from what there is", "内容与现行规定完全相同"),
+            Bilingual("change a value", "请改动一个值"),
+        )
     return found
 
 
 def _list_tables(asked: Asked, coop: Coop, problems: list[Problem]) -> Iterator[Table]:
     if asked.file is not None:
         if asked.new or asked.change or asked.values:
-            raise _refused("a file says all by itself", "leave out --new, --change and what belongs to them")
+            raise _refused(
+                Bilingual("a file says all by itself", "文件中已写明全部内容"),
+                Bilingual(
+                    "leave out --new, --change and what belongs to them",
+                    "请去掉 --new、--change 及其后的选项",
+                ),
+            )
         yield from _list_sections(read_toml_file(asked.file), problems)
         return
     table = read_options(asked.values)
     if bool(asked.new) == bool(asked.change):
         unknown = ", ".join([f"--{name.replace('_', '-')}" for name in table])
-        why = f"it is not said to what {unknown} belongs" if unknown else "it is both new and a change"
-        raise _refused(why, 'as in: coop propose --new loan --name "School Fees" --rate "4 %"')
+        why = (
+            Bilingual(
+                "it is not said to what {unknown} belongs", "没有写明 {unknown} 属于哪一项", unknown=unknown
+            )
+            if unknown
+            else Bilingual("it is both new and a change", "不能既新设又改动")
+        )
+        raise _refused(
+            why,
+            Bilingual(
+                'as in: coop propose --new loan --name "School Fees" --rate "4 %"',
+                '例如：coop propose --new loan --name "School Fees" --rate "4 %"',
+            ),
+        )
     if asked.new:
         yield find_form(asked.new), table, locate_nothing
     else:
@@ -160,7 +193,7 @@ def _list_sections(
     for name, content in file.table.items():
         tables = content if isinstance(content, list) else [content]
         if name not in SECTIONS or not all(isinstance(table, dict) for table in tables):
-            right = f"a section of: {', '.join(SECTIONS)}"
+            right = Bilingual("a section of: {names}", "应为其中一节：{names}", names=", ".join(SECTIONS))
             problems.append(Problem("terms.unknown_key", file.locate(name), "", name, "", right))
             continue
         for at, table in enumerate(tables):
@@ -206,7 +239,12 @@ def find_vote_for(words: Words, needed: Mapping[tuple[int, int], str]) -> str:
         if needed.keys() <= {(one["contract"], one["method"]) for one in methods}:
             return str(row["type"])
     names = ", ".join(sorted(needed.values()))
-    raise _refused(f"no type of votes can decide all of it: {names}", "name fewer things in one proposal")
+    raise _refused(
+        Bilingual(
+            "no type of votes can decide all of it: {names}", "没有一种表决能同时决定：{names}", names=names
+        ),
+        Bilingual("name fewer things in one proposal", "请分成几项提案"),
+    )
 
 
 def check_account(words: Words, account: Address, decisions: list[Decision]) -> None:
@@ -220,11 +258,18 @@ def check_account(words: Words, account: Address, decisions: list[Decision]) -> 
     for step in [step for found in decisions for step in found.steps]:
         offices = {known.name for known in step.method.capabilities if isinstance(known, Role)}
         if not offices & held:
-            who = " or ".join([*sorted(offices), "a vote of the members"])
+            who = Bilingual("a vote of the members", "社员表决")
+            if offices:
+                who = (
+                    Bilingual("{offices} or ", "{offices} 或", offices=join_messages(sorted(offices), " or "))
+                    + who
+                )
             raise Failure(
-                "This account cannot decide it.",
-                f"{step.name} takes {who}.",
-                "put the same to the members: coop propose",
+                Bilingual("This account cannot decide it.", "这个账号不能决定此事。"),
+                Bilingual("{name} takes {who}.", "{name} 须由 {who} 决定。", name=step.name, who=who),
+                Bilingual(
+                    "put the same to the members: coop propose", "请把同样的内容提交社员表决：coop propose"
+                ),
                 "cli.not_allowed",
             )
 
@@ -232,13 +277,22 @@ def check_account(words: Words, account: Address, decisions: list[Decision]) -> 
 def failure_of_terms(problems: list[Problem]) -> Failure:
     """Return the failure for values that cannot be used."""
     return Failure(
-        "This cannot be decided.",
-        "\n".join([str(problem) for problem in problems]),
-        "correct each of them; all keys: coop product new loan",
+        Bilingual("This cannot be decided.", "这些内容还不能用来决定。"),
+        describe_problems(problems),
+        Bilingual(
+            "correct each of them; all keys: coop product new loan",
+            "请逐项更正；全部项目见：coop product new loan",
+        ),
         "terms.refused",
         Exit.USAGE,
     )
 
 
-def _refused(why: str, how: str) -> Failure:
-    return Failure("Nothing was decided.", f"{why}.", how, "cli.usage", Exit.USAGE)
+def _refused(why: Bilingual, how: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("Nothing was decided.", "没有作出任何决定。"),
+        SENTENCE(text=why),
+        how,
+        "cli.usage",
+        Exit.USAGE,
+    )

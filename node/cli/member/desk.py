@@ -27,6 +27,9 @@ from node.cli.member.submit import (
 from node.cli.payments import read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
+from node.messages.common import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.rpc.values import from_hex, to_hex
 from node.typed_input import straighten
@@ -90,9 +93,17 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_ru
     accounts = [_find_holder(actor, holder) for holder in holders]
     if not 2 <= needed <= len(set(accounts)) == len(accounts):
         raise Failure(
-            "Nothing was signed.",
-            f"{needed} shall sign, and {len(set(accounts))} different key holders are named.",
-            "name each key holder once; at least two sign together",
+            NOTHING_SIGNED,
+            Bilingual(
+                "{needed} shall sign, and {count} different key holders are named.",
+                "须有 {needed} 人签名，而列出了 {count} 位不同的签名人。",
+                needed=needed,
+                count=len(set(accounts)),
+            ),
+            Bilingual(
+                "name each key holder once; at least two sign together",
+                "请把每位签名人列一次，至少两人共同签名",
+            ),
             "desk.holders",
             Exit.USAGE,
         )
@@ -143,7 +154,13 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
     if dry_run:
         return show_receipt(receipt, actor.words)
     _hand_out(file, printed, account)
-    _note(f"It counts in seven days, if another one of the board types: coop desk confirm {member}")
+    _note(
+        Bilingual(
+            "It counts in seven days, if another one of the board types: coop desk confirm {member}",
+            "七天后生效，还须另一位理事执行：coop desk confirm {member}",
+            member=member,
+        )
+    )
 
 
 @desk_app.command
@@ -170,7 +187,11 @@ def claim(
     actor, terminal = open_actor(), session.terminal
     items = _list_claims(actor)
     if not check:
-        return terminal.show(items, "\n".join(map(_describe, items)) or terminal.translate("No claim waits."))
+        return terminal.show(
+            items,
+            "\n".join(map(_describe, items))
+            or terminal.translate(Bilingual("No claim waits.", "没有待开通的账户。")),
+        )
     check = straighten(check).replace(" ", "")
     matching = [one for one in items if one["check"] == check]
     if len(matching) != 1:
@@ -190,7 +211,11 @@ def claim(
         ):
             raise _other_device(check)
         _note(
-            "Compare the papers with the register: this device will sign for the account, and no earlier one."
+            Bilingual(
+                "Compare the papers with the register: this device will sign for the account, and no "
+                "earlier one.",
+                "请核对证件。这台设备将能为账户签名，原来的设备全部失效。",
+            )
         )
         if dry_run:
             return _show_untried(actor, signed.tx)
@@ -220,7 +245,14 @@ def pay(
         dry_run: Sign and send nothing; show what would happen.
     """
     minor, asset = read_typed_amount(session.client(), amount, currency or None)
-    _note(f"The member pays {format_amount(minor, asset.decimals, asset.symbol)} to {who}.")
+    _note(
+        Bilingual(
+            "The member pays {minor} to {who}.",
+            "这位社员将付给 {who} {minor}。",
+            minor=format_amount(minor, asset.decimals, asset.symbol),
+            who=who,
+        )
+    )
     _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, dry_run)
 
 
@@ -248,19 +280,36 @@ def audit() -> None:
             break
         after = page["next"]
     lines = [
-        f"Member {one['member']} acts only beside {_contact(one['officer'])}; times: {one['times']}."
+        Bilingual(
+            "Member {member} acts only beside {officer}; times: {times}.",
+            "{member} 号社员只经 {officer} 办理，共 {times} 次。",
+            member=one["member"],
+            officer=_contact(one["officer"]),
+            times=one["times"],
+        )
         for one in items
     ]
-    terminal.show(items, "\n".join(map(terminal.translate, lines or ["Nobody acts at one desk alone."])))
+    terminal.show(
+        items,
+        "\n".join(
+            map(
+                terminal.translate,
+                lines or [Bilingual("Nobody acts at one desk alone.", "没有只经一名柜台人员办理的社员。")],
+            )
+        ),
+    )
 
 
 def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
     actor, card = open_actor(), open_letter("", member)
     if actor.address not in card.officers:
         raise Failure(
-            "Nothing was signed.",
-            "a letter counts together with somebody else who holds the office desk.",
-            "ask one of them to do it",
+            NOTHING_SIGNED,
+            Bilingual(
+                "a letter counts together with somebody else who holds the office desk.",
+                "开户信须由另一位担任柜台职务的人共同签名。",
+            ),
+            Bilingual("ask one of them to do it", "请交给他们办理"),
             "desk.office",
         )
 
@@ -286,7 +335,7 @@ def _show_untried(actor: Actor, tx: Transaction) -> None:
 
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
     warn_of_equal(actor, half.tx.actors, calls_of(half.tx))
-    session.terminal.confirm("Sign and send?")
+    session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
     secret = session.load_key(actor.name)
     signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
     return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
@@ -295,15 +344,25 @@ def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
 def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:
     """Draw a code, unless who draws it could also use it and the co-op has somebody else for the desk."""
     if file.exists() or not file.parent.is_dir():
-        raise _not_written(f"{file} exists, or its folder does not.")
+        raise _not_written(
+            Bilingual(
+                "{file} exists, or its folder does not.", "{file} 已存在，或它的文件夹不存在。", file=file
+            )
+        )
     chain, code = actor.genesis.name, draw_code()
     key = derive_letter_key(chain, code).public_key
     officers = actor.client.call("claim_prepare", key=to_hex(key))["officers"]
     if _name(actor.address) in officers and len(officers) > 1:
         raise Failure(
-            "No letter was made.",
-            "you hold the office desk: with the code you could act for the member alone.",
-            "ask a colleague without that office, or let the member draw a code on the page",
+            Bilingual("No letter was made.", "没有生成开户信。"),
+            Bilingual(
+                "you hold the office desk: with the code you could act for the member alone.",
+                "您担任柜台职务，知道开户码就能独自动用社员的账户。",
+            ),
+            Bilingual(
+                "ask a colleague without that office, or let the member draw a code on the page",
+                "请交给不担任这个职务的同事，或请社员在页面上自己生成开户码",
+            ),
             "desk.draws_code",
         )
     coop = actor.client.call("page_getSetup")["name"]
@@ -316,14 +375,20 @@ def _write(file: Path, printed: PrintedLetter) -> None:
     try:
         write_whole(file, printed.render(session.terminal.language).encode())
     except OSError as error:
-        raise _not_written(f"{file}: {error.strerror}.") from None
+        raise _not_written(SENTENCE_ABOUT(subject=file, text=as_message(error.strerror))) from None
 
 
 def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
     session.terminal.show(
         {"member": printed.member, "address": _name(account), "code": printed.code, "link": printed.link},
         session.terminal.translate(
-            f"Member {printed.member}, account {_name(account)}. Print {file}, then delete it."
+            Bilingual(
+                "Member {member}, account {account}. Print {file}, then delete it.",
+                "{member} 号社员，账号 {account}。请打印 {file}，然后删除它。",
+                member=printed.member,
+                account=_name(account),
+                file=file,
+            )
         ),
     )
 
@@ -378,7 +443,13 @@ def _find_account(actor: Actor, member: int) -> Address:
 def _describe(item: dict[str, Any]) -> str:
     who = _contact(item["address"])
     if not item["isOpen"]:
-        return session.terminal.translate(f"{who} wants to join: a registrar takes the application first.")
+        return session.terminal.translate(
+            Bilingual(
+                "{who} wants to join: a registrar takes the application first.",
+                "{who} 想入社，先由登记员受理申请。",
+                who=who,
+            )
+        )
     entry = (
         say(
             "name: {name}   papers: {papers}",
@@ -393,7 +464,15 @@ def _describe(item: dict[str, Any]) -> str:
         )
     )
     return (
-        session.terminal.translate(f"Member {item['member']} ({who}) waits with a letter.") + f"\n  {entry}"
+        session.terminal.translate(
+            Bilingual(
+                "Member {member} ({who}) waits with a letter.",
+                "{member} 号社员（{who}）凭开户信等待开通。",
+                member=item["member"],
+                who=who,
+            )
+        )
+        + f"\n  {entry}"
     )
 
 
@@ -409,11 +488,11 @@ def _note(text: str) -> None:
     session.terminal.note(session.terminal.translate(text))
 
 
-def _not_written(why: str) -> Failure:
+def _not_written(why: Bilingual) -> Failure:
     return Failure(
-        "No letter was made.",
+        Bilingual("No letter was made.", "没有生成开户信。"),
         why,
-        "name a file that does not exist, in a folder that does",
+        NAME_A_NEW_FILE,
         "desk.file",
         Exit.USAGE,
     )
@@ -421,8 +500,15 @@ def _not_written(why: str) -> Failure:
 
 def _other_device(check: str) -> Failure:
     return Failure(
-        "Nothing was signed.",
-        f"no claim with the check number {check[:20]} waits for you at this gateway.",
-        "read it again, and let the member use the same gateway; see: coop desk claim",
+        NOTHING_SIGNED,
+        Bilingual(
+            "no claim with the check number {check} waits for you at this gateway.",
+            "这台服务器上没有核对号为 {check} 的待办。",
+            check=check[:20],
+        ),
+        Bilingual(
+            "read it again, and let the member use the same gateway; see: coop desk claim",
+            "请再看一遍，并请社员使用同一台服务器。查看：coop desk claim",
+        ),
         "desk.no_claim",
     )

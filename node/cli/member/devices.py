@@ -10,6 +10,8 @@ from node.cli.member.member_session import say, session
 from node.cli.member.signers import not_opened
 from node.cli.member.submit import Actor, act, open_actor, show_receipt
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NOTHING_SIGNED
+from node.messages.message import Bilingual
 from node.rpc.values import from_hex, to_hex
 from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number
@@ -17,9 +19,9 @@ from protocol import p256
 
 KEY_LEAF: Final = 0
 _KINDS: Final = {
-    0: "the coop program",
-    p256.SCHEME_DEVICE: "key of a browser",
-    p256.SCHEME_PASSKEY: "passkey",
+    0: Bilingual("the coop program", "coop 程序"),
+    p256.SCHEME_DEVICE: Bilingual("key of a browser", "浏览器密钥"),
+    p256.SCHEME_PASSKEY: Bilingual("passkey", "指纹、人脸或锁屏密码"),
 }
 
 device_app = App(name="device", help="Phones and browsers that sign for you on the members' page.")
@@ -63,10 +65,17 @@ def add(key: str, /, *, dry_run: bool = False) -> None:
     """
     key = fold_name(key).replace(" ", "")
     if not re.fullmatch(r"0x[12][23][0-9a-f]{64}", key):
-        raise _refused("this is not the key of a browser.", "copy all of it from the page: 0x and 66 signs")
+        raise _refused(
+            Bilingual("this is not the key of a browser.", "这不是浏览器的公钥。"),
+            Bilingual("copy all of it from the page: 0x and 66 signs", "请从页面完整复制：0x 加 66 位"),
+        )
     actor, public_key = open_actor(), from_hex(key)
     check = compute_check_number(public_key)
-    said = f"The device with the check number {check} will be able to spend all your money."
+    said = Bilingual(
+        "The device with the check number {check} will be able to spend all your money.",
+        "核对号为 {check} 的设备将能动用您所有的钱。",
+        check=check,
+    )
     leaves, new = list_leaves(actor), (KEY_LEAF, public_key, 1)
     _set_leaves(actor, leaves if new in leaves else [*leaves, new], session.terminal.translate(said), dry_run)
 
@@ -88,7 +97,14 @@ def remove(check: str, /, *, dry_run: bool = False) -> None:
         if kind != KEY_LEAF or key == own or compute_check_number(key) != check
     ]
     if kept == leaves:
-        raise _refused(f"no other device has the check number {check[:20]}.", "see: coop device ls")
+        raise _refused(
+            Bilingual(
+                "no other device has the check number {check}.",
+                "没有核对号为 {check} 的其他设备。",
+                check=check[:20],
+            ),
+            Bilingual("see: coop device ls", "请看：coop device ls"),
+        )
     said = say(
         "The device with the check number {n} will sign no longer.",
         "校验码为 {n} 的设备将不能再代您签名。",
@@ -107,7 +123,10 @@ def list_leaves(actor: Actor) -> list[Any]:
         return [(KEY_LEAF, session.home.keyring.entry(actor.name).public_key, 1)]
     threshold, leaves = policy
     if threshold != 1:
-        raise _refused("several keys sign for this account together.", "see: coop multisig --help")
+        raise _refused(
+            Bilingual("several keys sign for this account together.", "这个账户由几把密钥共同签名。"),
+            Bilingual("see: coop multisig --help", "请看：coop multisig --help"),
+        )
     return list(map(read_plain, leaves))
 
 
@@ -116,5 +135,5 @@ def _set_leaves(actor: Actor, leaves: list[Any], said: str, dry_run: bool) -> No
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 
 
-def _refused(why: str, do: str) -> Failure:
-    return Failure("Nothing was signed.", why, do, "cli.device", Exit.USAGE)
+def _refused(why: Bilingual, do: Bilingual) -> Failure:
+    return Failure(NOTHING_SIGNED, why, do, "cli.device", Exit.USAGE)

@@ -15,6 +15,7 @@ from typing import Final
 import msgspec
 
 from node.cli.terminal import Failure
+from node.messages.message import Bilingual
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, Certificate, decode_certificate
@@ -67,11 +68,17 @@ class Fork(Failure):
         evidence: against everybody of whom the two certificates alone show that they signed both.
     """
 
-    def __init__(self, why: str, evidence: tuple[Evidence, ...]) -> None:
+    def __init__(self, why: Bilingual, evidence: tuple[Evidence, ...]) -> None:
         super().__init__(
-            "The chain is forked: do not trust this node, and keep both proofs.",
+            Bilingual(
+                "The chain is forked: do not trust this node, and keep both proofs.",
+                "账本出现分叉：不要相信这个节点，请保留两份证明。",
+            ),
             why,
-            "show this to the other members and operators; pay nothing until it is cleared up",
+            Bilingual(
+                "show this to the other members and operators; pay nothing until it is cleared up",
+                "请告知其他社员和运营方；查清之前不要付款",
+            ),
             "member.fork",
         )
         self.evidence = evidence
@@ -140,14 +147,22 @@ class EpochChain:
         """Say in lines what a proof up to an epoch rests on."""
         passed = [record for record in self.restarts if record.number <= epoch]
         if not passed:
-            return ["No node was trusted for this."]
+            return [Bilingual("No node was trusted for this.", "核对全在本机完成，不用相信任何服务器。")]
         return [
             *(
-                f"People restarted the chain above block {one.first_height - 1:,}; you accepted it by hand: "
-                f"0x{one.compute_hash().hex()}"
+                Bilingual(
+                    "People restarted the chain above block {first_height:,}; you accepted it by hand: "
+                    "0x{hash}",
+                    "账本在第 {first_height:,} 页之后由人工重新启动，您已亲自接受：0x{hash}",
+                    first_height=one.first_height - 1,
+                    hash=one.compute_hash().hex(),
+                )
                 for one in passed
             ),
-            "But for that no node was trusted: there you trust who published the hash.",
+            Bilingual(
+                "But for that no node was trusted: there you trust who published the hash.",
+                "这一处要相信公布校验码的人，其余不用相信任何服务器。",
+            ),
         ]
 
     @property
@@ -166,10 +181,24 @@ class EpochChain:
             Failure: two final headers end one epoch; whoever signed both is named.
         """
         if first + len(seals) > EPOCHS_MAX:
-            raise Rejected(Code.BAD_PROOF, f"{first + len(seals)} epochs, limit {EPOCHS_MAX}")
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "{first} epochs, limit {epochs_max}",
+                    "共 {first} 届，上限为 {epochs_max}",
+                    first=first + len(seals),
+                    epochs_max=EPOCHS_MAX,
+                ),
+            )
         if not 1 <= first <= len(self._trusts):
             raise Rejected(
-                Code.BAD_PROOF, f"seals from epoch {first} on do not go on from {len(self._trusts)}"
+                Code.BAD_PROOF,
+                Bilingual(
+                    "seals from epoch {first} on do not go on from {count}",
+                    "第 {first} 届起的交接记录接不上第 {count} 届",
+                    first=first,
+                    count=len(self._trusts),
+                ),
             )
         for number, seal in enumerate(seals, first):
             proof = read_proof(seal.header, seal.certificate)
@@ -198,11 +227,24 @@ class EpochChain:
         """
         header = proof.header
         if header.epoch >= len(self._trusts):
-            raise Rejected(Code.BAD_PROOF, f"epoch {header.epoch}: no proof leads there")
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "epoch {epoch}: no proof leads there", "缺少第 {epoch} 届的交接证明", epoch=header.epoch
+                ),
+            )
         trust = self._trusts[header.epoch]
         verify_header(trust, header, proof.certificate)
         if header.height < trust.record.first_height:
-            raise Rejected(Code.BAD_PROOF, f"block {header.height} is below its epoch {header.epoch}")
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "block {height} is below its epoch {epoch}",
+                    "区块 {height} 早于它所属的第 {epoch} 届",
+                    height=header.height,
+                    epoch=header.epoch,
+                ),
+            )
         if header.epoch < len(self._ends):
             end = self._ends[header.epoch]
             is_same = header.compute_id() == end.header.compute_id()
@@ -234,10 +276,17 @@ class EpochChain:
         self.check(proof)
         if self._newest is not None and proof.header.height < self._newest.header.height:
             raise Failure(
-                "The node shows an old state of the chain.",
-                f"its newest block is {proof.header.height:,}; you have proof of "
-                f"{self._newest.header.height:,}.",
-                "wait until it has caught up, or ask another node: coop connect URL",
+                Bilingual("The node shows an old state of the chain.", "节点给出的是账本的旧状态。"),
+                Bilingual(
+                    "its newest block is {height:,}; you have proof of {newest:,}.",
+                    "其最新区块为 {height:,}；您已有 {newest:,} 的证明。",
+                    height=proof.header.height,
+                    newest=self._newest.header.height,
+                ),
+                Bilingual(
+                    "wait until it has caught up, or ask another node: coop connect URL",
+                    "请等它追上，或询问另一节点：coop connect URL",
+                ),
                 "member.stale",
             )
         self._newest, self._newest_text = proof, (header, certificate)
@@ -255,19 +304,34 @@ class EpochChain:
         """
         data = read_hex(record_hash, HASH_BYTES)
         if len(data) != HASH_BYTES:
-            raise Rejected(Code.MALFORMED, "the hash of a record has 64 hexadecimal digits")
+            raise Rejected(
+                Code.MALFORMED,
+                Bilingual("the hash of a record has 64 hexadecimal digits", "校验码须是 64 位十六进制"),
+            )
         self._restarts = (*self._restarts, Hash32(data))
 
     def _check_restart(self, header: Header, record: EpochRecord) -> None:
         if is_restart(header, record) and record.compute_hash() not in self._restarts:
             text = "0x" + record.compute_hash().hex()
             raise Failure(
-                "Not accepted: the chain was restarted by people, no quorum handed it over.",
-                f"from block {record.first_height:,} on only "
-                f"{', '.join(v.operator for v in record.validators)} certify; "
-                "what the lost validators may have certified above it is gone.",
-                f"ask the co-operative for its hash; only if it is the same: coop verify chain "
-                f"--accept-restart {text}",
+                Bilingual(
+                    "Not accepted: the chain was restarted by people, no quorum handed it over.",
+                    "未接受：这本账由人工重新启动，没有足够多的运营方签名交接。",
+                ),
+                Bilingual(
+                    "from block {first_height:,} on only {names} certify; what the lost validators may have "
+                    "certified above it is gone.",
+                    "自区块 {first_height:,} 起仅 {names} 签名确认；"
+                    "失去的验证者在其上签名确认的内容已不存在。",
+                    first_height=record.first_height,
+                    names=", ".join(v.operator for v in record.validators),
+                ),
+                Bilingual(
+                    "ask the co-operative for its hash; only if it is the same: coop verify chain "
+                    "--accept-restart {text}",
+                    "请向合作社索取其哈希值；仅当相同时：coop verify chain --accept-restart {text}",
+                    text=text,
+                ),
                 "member.restart",
             )
 
@@ -283,10 +347,23 @@ class EpochChain:
         for number in self._steps_back():
             if number <= epoch and number not in self._accepted:
                 raise Failure(
-                    "Not accepted: the chain went back from BFT to Raft.",
-                    f"from block {self._trusts[number].record.first_height:,} on, under epoch {number}, one "
-                    "operator who lies is enough to deceive you; before, it took two of four.",
-                    "ask the co-operative whether it decided so; if it did: coop verify chain --accept-raft",
+                    Bilingual(
+                        "Not accepted: the chain went back from BFT to Raft.",
+                        "未接受：这本账从 BFT 退回 Raft。",
+                    ),
+                    Bilingual(
+                        "from block {first_height:,} on, under epoch {number}, one operator who lies is "
+                        "enough to deceive you; before, it took two of four.",
+                        "自区块 {first_height:,} 起（第 {number} 届），一家运营方作假就能骗过您；"
+                        "以前要两家。",
+                        first_height=self._trusts[number].record.first_height,
+                        number=number,
+                    ),
+                    Bilingual(
+                        "ask the co-operative whether it decided so; if it did: coop verify chain "
+                        "--accept-raft",
+                        "请向合作社核实；若确已决定：coop verify chain --accept-raft",
+                    ),
                     "member.fell_back",
                 )
 
@@ -297,8 +374,13 @@ class EpochChain:
         is_one_epoch = known.header.epoch == shown.header.epoch
         guilty = sorted(record.validators[i].operator for i in first & second) if is_one_epoch else []
         return Fork(
-            f"final are {_name(known.header)} and, as this node shows, {_name(shown.header)}; "
-            f"both are signed by: {', '.join(guilty) or 'different epochs'}.",
+            Bilingual(
+                "final are {header} and, as this node shows, {name}; both are signed by: {names}.",
+                "{header} 已最终确认，这个节点却显示 {name}；两者都有签名的是：{names}。",
+                header=_name(known.header),
+                name=_name(shown.header),
+                names=", ".join(guilty) or Bilingual("different epochs", "不同的届"),
+            ),
             tuple(compare_certificates(known.certificate, shown.certificate, record)),
         )
 
@@ -331,8 +413,13 @@ def read_hex(text: str, size_bytes_max: int) -> bytes:
         Rejected: MALFORMED.
     """
     if not text.startswith("0x") or len(text) > 2 + 2 * size_bytes_max:
-        raise Rejected(Code.MALFORMED, "a part is not 0x-hex, or too long")
+        raise Rejected(
+            Code.MALFORMED,
+            Bilingual("a part is not 0x-hex, or too long", "有一部分不是 0x 开头的十六进制，或者太长"),
+        )
     try:
         return bytes.fromhex(text[2:])
     except ValueError:
-        raise Rejected(Code.MALFORMED, "a part is not 0x-hex") from None
+        raise Rejected(
+            Code.MALFORMED, Bilingual("a part is not 0x-hex", "有一部分不是 0x 开头的十六进制")
+        ) from None

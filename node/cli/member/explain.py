@@ -18,6 +18,7 @@ from node.cli.member.submit import open_words, show_bound
 from node.cli.member.value_words import name_of, show_role
 from node.exports.memo_text import show_line
 from node.exports.wording import CODES
+from node.messages.message import Bilingual
 from node.rpc.failure import room_left
 from node.rpc.values import from_hex
 from node.typed_input import straighten
@@ -128,7 +129,7 @@ def _describe_result(told: dict[str, Any], words: Words) -> Iterator[str]:
     params = {
         **failure,
         "rule": rule,
-        "detail": f"rule {rule}",
+        "detail": Bilingual("rule {rule}", "规则 {rule}", rule=rule),
         "limit": limit,
         "actual": actual,
         "asked": actual,

@@ -12,6 +12,7 @@ from node.cli.member.member_session import session
 from node.cli.terminal import Exit, Failure
 from node.errors import disk_errors
 from node.files import write_whole
+from node.messages.message import Bilingual
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.contracts.policies import compute_address
 from protocol.crypto import SecretKey
@@ -40,9 +41,13 @@ def card(
     key, _ = session.me()
     if not is_name(name or key):
         raise Failure(
-            "No card was written.",
-            f"{name!r} cannot be on a card: a name is one word of a-z, 0-9, - and _.",
-            "as in: coop found card --name wema",
+            Bilingual("No card was written.", "没有制作卡片。"),
+            Bilingual(
+                "{name!r} cannot be on a card: a name is one word of a-z, 0-9, - and _.",
+                "{name!r} 不能写在卡片上：名字是一个词，只用 a-z、0-9、- 和 _。",
+                name=name,
+            ),
+            Bilingual("as in: coop found card --name wema", "例如：coop found card --name wema"),
             "found.card",
             Exit.USAGE,
         )
@@ -50,7 +55,7 @@ def card(
     made = datetime.now(UTC).date().isoformat()
     written = Card(name or key, purpose, secret.public_key, made)
     file = out / written.file_name
-    with disk_errors("found.disk", f"write {file}"):
+    with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
         write_whole(file, write_card(written, (secret,)).encode())
     terminal = session.terminal
     terminal.show({"file": str(file), "name": written.name}, say(terminal.language, "card", file))
@@ -82,9 +87,17 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     genesis = founding.genesis.encode()
     if pinned.exists() and pinned.read_bytes() != genesis:
         raise Failure(
-            "Nothing was accepted: your keys are those of another chain.",
-            f"{pinned} is the document of another one.",
-            "use another folder for this co-operative: coop --home DIR",
+            Bilingual(
+                "Nothing was accepted: your keys are those of another chain.",
+                "没有接受：您的密钥属于另一本账。",
+            ),
+            Bilingual(
+                "{pinned} is the document of another one.", "{pinned} 是另一本账的创立文件。", pinned=pinned
+            ),
+            Bilingual(
+                "use another folder for this co-operative: coop --home DIR",
+                "请为本社另用一个文件夹：coop --home DIR",
+            ),
             "member.other_chain",
         )
     slip = accept(terminal, folder, checked, number, _load_secret)

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.messages.message import Bilingual
 
 LOOK_SECONDS: Final = 10.0
 """How long a gateway may take to say how it is."""
@@ -113,8 +114,17 @@ def check_chain(url: str, served: str, pinned: str) -> None:
     """
     if served != pinned:
         raise Failure(
-            "Not connected: this node serves another chain than yours.",
-            f"{url} has another genesis; a wrong node would look like this.",
-            "check the address; to change the chain on purpose: coop connect URL --replace",
+            Bilingual(
+                "Not connected: this node serves another chain than yours.", "未连接：这个节点属于另一本账。"
+            ),
+            Bilingual(
+                "{url} has another genesis; a wrong node would look like this.",
+                "{url} 的创世与这里的不同；连错节点就会是这样。",
+                url=url,
+            ),
+            Bilingual(
+                "check the address; to change the chain on purpose: coop connect URL --replace",
+                "请核对地址；如确要换一本账：coop connect URL --replace",
+            ),
             "member.other_chain",
         )

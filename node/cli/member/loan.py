@@ -29,6 +29,8 @@ from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, in_language
 from node.exports.schedule_form import Schedule, parse_rows, write_csv, write_icalendar
+from node.messages.common import NOTHING_SIGNED
+from node.messages.message import Bilingual
 from node.typed_input import read_amount, read_date, read_number
 from protocol.codec import Value
 from protocol.contracts.lending.records import ACTIVE, BACKDATE_METHOD, CHARGED_OFF, ID, LOAN, PRODUCT
@@ -353,9 +355,14 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
     day = max(read_date(date, today).toordinal() - _DAY_ZERO, 0)
     if dict(session.ask_versions()).get(ID, 1) == 1:
         raise Failure(
-            "Nothing was signed.",
-            "value dates come with version 2 of lending, which this co-op has not decided.",
-            "forgive what the delay has cost: coop loan waive",
+            NOTHING_SIGNED,
+            Bilingual(
+                "value dates come with version 2 of lending, which this co-op has not decided.",
+                "贷款规则第 2 版才能改起算日，本社还没有表决通过。",
+            ),
+            Bilingual(
+                "forgive what the delay has cost: coop loan waive", "请减免因此多算的部分：coop loan waive"
+            ),
             "cli.usage",
             Exit.USAGE,
         )
@@ -442,14 +449,18 @@ def risk(currency: str = "", /) -> None:
 
 
 def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
-    what, why, do = "Nothing is owed.", f"loan {loan} is paid.", "nothing to do"
+    what, why, do = (
+        Bilingual("Nothing is owed.", "没有欠款。"),
+        Bilingual("loan {loan} is paid.", "{loan} 号贷款已还清。", loan=loan),
+        Bilingual("nothing to do", "无需操作"),
+    )
     if not kept["start"]:
-        why = f"loan {loan} was not paid out."
+        why = Bilingual("loan {loan} was not paid out.", "{loan} 号贷款没有放款。", loan=loan)
     elif kept["status"] == CHARGED_OFF:
         what, why, do = (
-            "Nothing was signed.",
-            f"loan {loan} was charged off.",
-            "pay on it with: coop loan recover",
+            NOTHING_SIGNED,
+            Bilingual("loan {loan} was charged off.", "{loan} 号贷款已核销，仍须归还。", loan=loan),
+            Bilingual("pay on it with: coop loan recover", "请这样归还：coop loan recover"),
         )
     return Failure(what, why, do, "cli.nothing", Exit.USAGE)
 

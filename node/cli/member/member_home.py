@@ -20,6 +20,9 @@ from node.cli.member.receipts import Bundle
 from node.cli.terminal import Exit, Failure
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
+from node.messages.common import NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT, UNREADABLE_FILE
+from node.messages.message import Bilingual, join_messages
+from node.messages.translation import as_message
 from node.typed_input import (
     BadInput,
     decode_json,
@@ -93,9 +96,19 @@ class MemberHome:
         document = genesis.encode()
         if file.exists() and file.read_bytes() != document and not replace:
             raise Failure(
-                "Not connected: this node serves another chain than yours.",
-                f"{file} pins another genesis; a wrong node would look like this.",
-                "check the address; to change the chain on purpose: coop connect URL --replace",
+                Bilingual(
+                    "Not connected: this node serves another chain than yours.",
+                    "未连接：这个节点属于另一本账。",
+                ),
+                Bilingual(
+                    "{file} pins another genesis; a wrong node would look like this.",
+                    "{file} 固定的是另一创世；连错节点就会是这样。",
+                    file=file,
+                ),
+                Bilingual(
+                    "check the address; to change the chain on purpose: coop connect URL --replace",
+                    "请核对地址；如确要换一本账：coop connect URL --replace",
+                ),
                 "member.other_chain",
             )
         if file.exists() and file.read_bytes() != document:
@@ -108,7 +121,7 @@ class MemberHome:
         return (self.path / "genesis.bin").exists()
 
     def _write(self, file: Path, data: bytes) -> None:
-        with disk_errors("member.disk", "save the file"):
+        with disk_errors("member.disk", Bilingual("save the file", "保存文件")):
             file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(file, data)
 
@@ -134,7 +147,13 @@ class MemberHome:
         try:
             return _decode_chain(read_file(file, file.stat().st_size))
         except Rejected:
-            raise _damaged(file, "restore it from a backup, or: coop connect URL --replace") from None
+            raise _damaged(
+                file,
+                Bilingual(
+                    "restore it from a backup, or: coop connect URL --replace",
+                    "请从备份恢复，或输入：coop connect URL --replace",
+                ),
+            ) from None
 
     def epochs(self) -> EpochChain:
         """Return the epochs that were proved before, proved again.
@@ -149,9 +168,14 @@ class MemberHome:
             return EpochChain.restore(genesis, _load_json(file, Seen))
         except (BadInput, Rejected) as broken:
             raise Failure(
-                "What was proved of this chain before cannot be read.",
-                f"{file}: {broken}.",
-                "restore it from a backup, or remove it; without it a node could hide a fork from you",
+                Bilingual(
+                    "What was proved of this chain before cannot be read.", "之前对这本账的证明无法读取。"
+                ),
+                SENTENCE_ABOUT(subject=file, text=as_message(broken)),
+                Bilingual(
+                    "restore it from a backup, or remove it; without it a node could hide a fork from you",
+                    "请从备份恢复，或将其删除；没有它，就看不出服务器给您的是不是另一本账",
+                ),
                 "member.epochs_damaged",
             ) from None
 
@@ -198,7 +222,14 @@ class MemberHome:
         try:
             return parse_address(read_text_file(file).strip())[1]
         except Rejected:
-            raise _damaged(file, f"remove it, then: coop --as {name} key use ACCOUNT") from None
+            raise _damaged(
+                file,
+                Bilingual(
+                    "remove it, then: coop --as {name} key use ACCOUNT",
+                    "请删除这个文件，再输入：coop --as {name} key use 账号",
+                    name=name,
+                ),
+            ) from None
 
     def save_account(self, name: str, account: Address) -> None:
         """Remember for which account a key signs."""
@@ -226,23 +257,34 @@ class MemberHome:
                 names = {fold_name(known): known for known in (*contacts, *keys)}
                 close = [names[near] for near in get_close_matches(fold_name(who), sorted(names))]
                 raise Failure(
-                    f"There is nobody called {who[:40]} here.",
-                    f"the closest: {', '.join(close)}." if close else "no contact or key has that name.",
-                    f"type the address, or add it: coop contacts add {who[:40]} ADDRESS",
+                    Bilingual("There is nobody called {who} here.", "这里没有叫 {who} 的人。", who=who[:40]),
+                    Bilingual("the closest: {names}.", "相近的有：{names}。", names=join_messages(close))
+                    if close
+                    else Bilingual("no contact or key has that name.", "没有这个名字的联系人或密钥。"),
+                    Bilingual(
+                        "type the address, or add it: coop contacts add {who} ADDRESS",
+                        "请输入账号，或添加联系人：coop contacts add {who} ADDRESS",
+                        who=who[:40],
+                    ),
                     "member.no_contact",
                 ) from None
             raise Failure(
-                "The address is not valid.",
-                f"{rejected.detail}.",
-                "copy it again; a typing error is likely",
+                Bilingual("The address is not valid.", "账号无效。"),
+                SENTENCE(text=as_message(rejected.detail)),
+                Bilingual("copy it again; a typing error is likely", "请重新复制，可能输入有误"),
                 "E1130 auth.bad_address",
                 Exit.USAGE,
             ) from None
         if hrp != chain.hrp:
             raise Failure(
-                "The address is of another network.",
-                f"it begins with {hrp}1, addresses here begin with {chain.hrp}1.",
-                "ask for an address of this co-operative",
+                Bilingual("The address is of another network.", "这不是本社的账号。"),
+                Bilingual(
+                    "it begins with {hrp}1, addresses here begin with {chain}1.",
+                    "它以 {hrp}1 开头，这里的账号以 {chain}1 开头。",
+                    hrp=hrp,
+                    chain=chain.hrp,
+                ),
+                Bilingual("ask for an address of this co-operative", "请索取本社的账号"),
                 "E1130 auth.bad_address",
             )
         return address
@@ -277,9 +319,16 @@ class MemberHome:
             if is_public_key(key):
                 return PublicKey(key)
         raise Failure(
-            "Nothing was signed.",
-            f"{text[:70]!r} is no public key, and no key here has that name.",
-            "copy 0x and 66 signs from what its owner sees with: coop key show",
+            NOTHING_SIGNED,
+            Bilingual(
+                "{text!r} is no public key, and no key here has that name.",
+                "{text!r} 不是公钥，本机也没有这个名称的密钥。",
+                text=text[:70],
+            ),
+            Bilingual(
+                "copy 0x and 66 signs from what its owner sees with: coop key show",
+                "请抄全 0x 和后面的 66 个字符；本人可以这样查看：coop key show",
+            ),
             "cli.bad_key",
             Exit.USAGE,
         )
@@ -318,16 +367,23 @@ class MemberHome:
             return chosen
         if not names:
             raise Failure(
-                "There is no key here.",
-                f"{self.path / 'keys'} is empty.",
-                "make one: coop key new NAME, or coop key recover NAME",
+                Bilingual("There is no key here.", "这里没有密钥。"),
+                Bilingual("{path} is empty.", "{path} 是空的。", path=self.path / "keys"),
+                Bilingual(
+                    "make one: coop key new NAME, or coop key recover NAME",
+                    "请新建：coop key new NAME，或 coop key recover NAME",
+                ),
                 "member.no_key",
                 Exit.USAGE,
             )
         raise Failure(
-            "Which key should act?",
-            f"there are several: {', '.join(names)}.",
-            f"name one, as in: coop --as {names[0]} me",
+            Bilingual("Which key should act?", "用哪个密钥？"),
+            Bilingual("there are several: {names}.", "有多个：{names}。", names=join_messages(names)),
+            Bilingual(
+                "name one, as in: coop --as {names} me",
+                "请指定一个，例如：coop --as {names} me",
+                names=names[0],
+            ),
             "member.which_key",
             Exit.USAGE,
         )
@@ -372,20 +428,28 @@ def _decode_chain(document: bytes) -> Chain:
 
 def _load_json(file: Path, shape: type[T]) -> T:
     """Read a file that grows with use, so that no size of it is a wrong one."""
-    with disk_errors("member.disk", "read the file"):
+    with disk_errors("member.disk", Bilingual("read the file", "读取文件")):
         data = file.read_bytes()
     return decode_json(decode_text(data, str(file)), shape, str(file))
 
 
-def _damaged(file: Path, do: str) -> BadInput:
-    return BadInput("cli.bad_file", f"{file} cannot be read.", "its content is damaged.", do)
+def _damaged(file: Path, do: Bilingual) -> BadInput:
+    return BadInput(
+        "cli.bad_file",
+        UNREADABLE_FILE(path=file),
+        Bilingual("its content is damaged.", "文件内容已损坏。"),
+        do,
+    )
 
 
 def _not_connected(path: Path) -> Failure:
     return Failure(
-        "Not connected to a co-operative yet.",
-        f"{path} holds no chain.",
-        "connect to a node: coop connect http://127.0.0.1:9500",
+        Bilingual("Not connected to a co-operative yet.", "尚未连接合作社。"),
+        Bilingual("{path} holds no chain.", "{path} 中没有账本。", path=path),
+        Bilingual(
+            "connect to a node: coop connect http://127.0.0.1:9500",
+            "请连接节点：coop connect http://127.0.0.1:9500",
+        ),
         "member.not_connected",
         Exit.USAGE,
     )

@@ -9,6 +9,7 @@ from node.cli.member.submit import act, describe_receipt, open_actor
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.exports.memo_text import show_line, show_memo
+from node.messages.message import Bilingual
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
 from protocol.chain.receipt import Event, decode_receipt
@@ -49,9 +50,14 @@ def read(tx_id: str, /) -> None:
     found = [text for event in events if (text := _open(event, name)) is not None]
     if not found:
         raise Failure(
-            "There is no private memo for you.",
-            "none of the payments in it has one that this key opens.",
-            "use the key of payer, payee or auditor: coop --as NAME memo read",
+            Bilingual("There is no private memo for you.", "没有给您的私密附言。"),
+            Bilingual(
+                "none of the payments in it has one that this key opens.", "其中没有这把密钥能打开的附言。"
+            ),
+            Bilingual(
+                "use the key of payer, payee or auditor: coop --as NAME memo read",
+                "请用付款人、收款人或审计员的密钥：coop --as NAME memo read",
+            ),
             "memo.not_for_you",
         )
     session.terminal.show({"memos": found}, "\n".join(map(show_line, found)))
@@ -88,9 +94,16 @@ def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
     key = client.call("docs_viewKey", owner=text)["value"]
     if key is None:
         raise Failure(
-            "The memo cannot be sealed.",
-            f"{session.home.name_of(owner)} has published no view key.",
-            "ask for it: coop memo publish; or leave --private out",
+            Bilingual("The memo cannot be sealed.", "附言无法加密。"),
+            Bilingual(
+                "{who} has published no view key.",
+                "{who} 尚未公布查看密钥。",
+                who=session.home.name_of(owner),
+            ),
+            Bilingual(
+                "ask for it: coop memo publish; or leave --private out",
+                "请对方执行：coop memo publish；或去掉 --private",
+            ),
             "memo.no_view_key",
         )
     return PublicKey(bytes.fromhex(str(key)[2:]))

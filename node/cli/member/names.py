@@ -16,6 +16,8 @@ from node.cli.member.submit import act, open_actor, show_receipt
 from node.cli.rpc_client import WRONG_KEY
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError
+from node.messages.common import NOTHING_SIGNED
+from node.messages.message import Bilingual
 from node.rpc.values import to_hex
 from node.typed_input import find_name, read_name
 from node.wallet.derivation import BOARD_KEY_INDEX
@@ -75,10 +77,10 @@ def _read_typed_phrase() -> "Phrase":
 
     if not sys.stdin.isatty():
         return read_phrase(read_piped_phrase(sys.stdin.buffer))
-    typed = session.terminal.secret(say("recovery phrase: ", "请按顺序输入恢复词（不显示）: "))
+    typed = session.terminal.secret(Bilingual("recovery phrase: ", "请按顺序输入恢复词（不显示）: "))
     with suppress(OperationError):
         return read_phrase(typed)
-    while more := session.terminal.secret(say("more words, or Enter: ", "请接着输入，输完直接回车: ")):
+    while more := session.terminal.secret(Bilingual("more words, or Enter: ", "请接着输入，输完直接回车: ")):
         typed += f"\n{more}"
     return read_phrase(typed)
 
@@ -146,9 +148,9 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
     actor = open_actor()
     old = home.keyring.entry(actor.name).public_key
     if key == old or (name and home.account_of(name) != actor.address and not is_unused(actor.client, name)):
-        why = say("the key {name} is in use already.", "密钥 {name} 已经在用。", name=name)
-        do = say("make a new one: coop key new NAME", "请新建一把：coop key new 名称")
-        raise Failure("Nothing was signed.", why, do, "cli.bad_key", Exit.USAGE)
+        why = Bilingual("the key {name} is in use already.", "密钥 {name} 已经在用。", name=name)
+        do = Bilingual("make a new one: coop key new NAME", "请新建一把：coop key new 名称")
+        raise Failure(NOTHING_SIGNED, why, do, "cli.bad_key", Exit.USAGE)
     others = [leaf for leaf in list_leaves(actor) if not alone and leaf[1] not in (old, key)]
     said = say(
         "The key with the check number {check} will sign for your account, and {old} no longer.",
@@ -199,20 +201,24 @@ def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
     """
     home, name = session.home, read_name(name)
     if is_address(name) or name.lower().startswith("coop:"):
-        why = say("an address cannot be a name.", "不能用账号当名字。")
-        raise _not_saved(why, say("as in: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号"))
+        why = Bilingual("an address cannot be a name.", "不能用账号当名字。")
+        raise _not_saved(
+            why, Bilingual("as in: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号")
+        )
     text, contacts = home.write_address(address), home.contacts()
     known = find_name(name, [*contacts, *home.keyring.names()])
     if known is not None:
         name, before = known, contacts[known] if known in contacts else _address_text(known)
         if before != text:
-            why = say(
+            why = Bilingual(
                 "{name} has been {before} so far.", "{name} 原来是 {before}。", name=name, before=before
             )
             if not (replace or session.terminal.yes):
                 raise _not_saved(
                     why,
-                    say("choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换"),
+                    Bilingual(
+                        "choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换"
+                    ),
                 )
             session.terminal.note(why)
     home.save_contacts({**contacts, name: text})
@@ -241,8 +247,10 @@ def contacts_rm(name: str, /) -> None:
     session.terminal.show({"name": name, "removed": known is not None}, said)
 
 
-def _not_saved(why: str, do: str) -> Failure:
-    return Failure(say("The contact was not saved.", "没有保存联系人。"), why, do, "cli.bad_name", Exit.USAGE)
+def _not_saved(why: Bilingual, do: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("The contact was not saved.", "没有保存联系人。"), why, do, "cli.bad_name", Exit.USAGE
+    )
 
 
 def _describe_key(name: str) -> dict[str, Any]:

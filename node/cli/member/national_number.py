@@ -5,8 +5,9 @@ import sys
 from typing import Final
 
 from node.catalog import label_of
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session
 from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
 from node.wallet.vault import plain_number
 
 _RESIDENT: Final = r"[1-8][0-9]{5}(19|20)[0-9]{9}[0-9X]"
@@ -20,13 +21,15 @@ def ask_national_number() -> str:
         Failure: the two differ, or the number has a check digit that does not fit.
     """
     if sys.stdin.isatty():
-        number = plain_number(session.terminal.secret("national number: "))
-        if plain_number(session.terminal.secret("again: ")) != number:
-            raise _mistyped(say("the two numbers differ.", "两次输入的号码不一样。"))
+        number = plain_number(
+            session.terminal.secret(Bilingual("national number", "请输入身份证号（不显示，号码不离开本机）"))
+        )
+        if plain_number(session.terminal.secret(Bilingual("again", "再次输入"))) != number:
+            raise _mistyped(Bilingual("the two numbers differ.", "两次输入的号码不一样。"))
     else:
         number = plain_number(sys.stdin.readline())
     if re.fullmatch(_RESIDENT, number) and not _has_check_digit(number):
-        raise _mistyped(say("its last digit does not fit the others.", "最后一位和前面的数字对不上。"))
+        raise _mistyped(Bilingual("its last digit does not fit the others.", "最后一位和前面的数字对不上。"))
     return number
 
 
@@ -35,7 +38,11 @@ def _has_check_digit(number: str) -> bool:
     return sum("0123456789X".index(digit) << place for place, digit in enumerate(reversed(number))) % 11 == 1
 
 
-def _mistyped(why: str) -> Failure:
+def _mistyped(why: Bilingual) -> Failure:
     return Failure(
-        "No tag was made.", why, "type it as it stands on the paper", label_of("papers.number"), Exit.USAGE
+        Bilingual("No tag was made.", "没有生成查重码。"),
+        why,
+        Bilingual("type it as it stands on the paper", "请照证件上的写法输入"),
+        label_of("papers.number"),
+        Exit.USAGE,
     )

@@ -19,6 +19,9 @@ from node.cli.rpc_client import NOT_YOURS, RpcClient
 from node.cli.terminal import Failure, slug_of
 from node.errors import disk_errors
 from node.files import sync, write_whole
+from node.messages.common import SENTENCE, UNREADABLE_FILE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.typed_input import BadInput, read_json_file
 from protocol.addresses import format_tx_id
 from protocol.chain.transaction import SignedTransaction, Transaction, decode_signed
@@ -127,7 +130,7 @@ class Outbox:
         Raises:
             OperationError: member.disk.
         """
-        with disk_errors("member.disk", "save what was signed"):
+        with disk_errors("member.disk", Bilingual("save what was signed", "保存已签名的业务")):
             for folder in (self._folder.parent, self._folder):
                 if not folder.is_dir():
                     folder.mkdir(mode=0o700, exist_ok=True)
@@ -152,8 +155,13 @@ class Outbox:
         except (ValueError, Rejected) as broken:
             if not file.exists():
                 return None  # Another command has got its answer just now.
-            do = "see in coop statement whether it was done; then remove the file"
-            raise BadInput("cli.bad_file", f"{file} cannot be read.", f"{broken}.", do) from None
+            do = Bilingual(
+                "see in coop statement whether it was done; then remove the file",
+                "请先用 coop statement 查看是否已入账，再删除这个文件",
+            )
+            raise BadInput(
+                "cli.bad_file", UNREADABLE_FILE(path=file), SENTENCE(text=as_message(broken)), do
+            ) from None
         return Unanswered(signed, record)
 
 

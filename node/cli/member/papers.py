@@ -20,6 +20,9 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.errors import OperationError, disk_errors
 from node.files import write_new, write_over
+from node.messages.common import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.values import from_hex
 from node.typed_input import read_json_file
 from node.wallet.memo import derive_view_key
@@ -77,15 +80,28 @@ def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: boo
         content = file.read_bytes()
     except OSError as error:
         raise Failure(
-            "The papers were not kept.", f"{file}: {error.strerror}.", "check the path", "papers.file"
+            Bilingual("The papers were not kept.", "没有保存证件。"),
+            SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
+            Bilingual("check the path", "请检查路径"),
+            "papers.file",
         ) from None
     papers = Papers(found["member"], shape_name(file.name), _read_salt(salt), content)
     commitment = papers.compute_commitment()
     if "0x" + commitment.hex() != found["kycCommit"]:
         raise Failure(
-            "These are not the papers that the member committed to.",
-            f"salt and file make 0x{commitment.hex()[:16]}..., the chain has {found['kycCommit'][:18]}...",
-            "ask for the file as it was, and for the salt of that application",
+            Bilingual(
+                "These are not the papers that the member committed to.", "与社员申请时登记的证件不一致。"
+            ),
+            Bilingual(
+                "salt and file make 0x{commitment}..., the chain has {kyc_commit}...",
+                "随机码与文件得出 0x{commitment}...，账本上为 {kyc_commit}...",
+                commitment=commitment.hex()[:16],
+                kyc_commit=found["kycCommit"][:18],
+            ),
+            Bilingual(
+                "ask for the file as it was, and for the salt of that application",
+                "请索取原文件及这次申请的随机码",
+            ),
             "papers.other",
         )
     if not dry_run:
@@ -109,9 +125,9 @@ def show(member: str, file: Path, /) -> None:
             target.write(papers.content)
     except OSError as error:
         raise Failure(
-            "The papers were not written.",
-            f"{file}: {error.strerror}.",
-            "name a file that does not exist, in a folder that does",
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
+            NAME_A_NEW_FILE,
             "papers.file",
         ) from None
     shown = {"member": papers.member, "name": papers.name, "bytes": len(papers.content), "file": str(file)}
@@ -159,9 +175,9 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
     ]
     if not mine:
         raise Failure(
-            "There are no papers of this member here.",
-            "the vault has none, or they were erased already.",
-            "see: coop papers list",
+            Bilingual("There are no papers of this member here.", "这里没有这位社员的证件。"),
+            Bilingual("the vault has none, or they were erased already.", "证件库中没有，或已销毁。"),
+            Bilingual("see: coop papers list", "请看：coop papers list"),
             "papers.none",
         )
     documents = {one: _find_document(client, one) for one in mine}
@@ -194,14 +210,16 @@ def share(officer: str, file: Path, /) -> None:
     key = session.client().call("docs_viewKey", owner=home.write_address(home.find_address(officer)))
     if key["value"] is None:
         raise Failure(
-            "The papers were not written.",
-            f"{officer} has published no view key.",
-            "ask the officer to type: coop memo publish",
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual(
+                "{officer} has published no view key.", "{officer} 尚未公布查看密钥。", officer=officer
+            ),
+            Bilingual("ask the officer to type: coop memo publish", "请这位柜台人员执行：coop memo publish"),
             "papers.no_view_key",
         )
     vault = open_vault()
     records = [one for one in map(vault.open, vault.commitments()) if one.name == ENTRY_FILE]
-    with disk_errors("papers.file", "keep the papers"):
+    with disk_errors("papers.file", KEEP_THE_PAPERS):
         write_new(file, seal_copy(session.me()[1], records, PublicKey(from_hex(key["value"]))))
     session.terminal.show(
         {"entries": len(records), "file": str(file)},
@@ -218,11 +236,11 @@ def share(officer: str, file: Path, /) -> None:
 @papers_app.command
 def take(file: Path, /) -> None:
     """Take a registrar's copy of the register, in the place of the one before."""
-    with disk_errors("papers.file", "read the papers"):
+    with disk_errors("papers.file", Bilingual("read the papers", "读取证件")):
         copy = file.read_bytes()
     registrar, entries = _open_copy(copy)
     kept = _find_folder() / f"{registrar.hex()}.copy"
-    with disk_errors("papers.disk", "keep the papers"):
+    with disk_errors("papers.disk", KEEP_THE_PAPERS):
         kept.parent.mkdir(mode=0o700, exist_ok=True)
         (write_over if kept.exists() else write_new)(kept, copy)
     session.terminal.show(
@@ -252,7 +270,7 @@ def pepper(*, take: bool = False) -> None:
     """
     vault = open_vault()
     if take:
-        text = read_secret("pepper: ")
+        text = read_secret(Bilingual("pepper", "请输入查重密钥（不显示）"))
         try:
             vault.set_pepper(from_hex(text))
         except Rejected:
@@ -304,8 +322,15 @@ def _read_salt(text: str) -> bytes:
         return from_hex(text)
     except (ValueError, KeyError, Rejected):
         raise Failure(
-            "The salt cannot be read.",
-            f"{text[:60]!r} is neither 0x-hex nor a file of `coop apply`.",
-            "ask the member for the file papers-NAME.json, and name it as @FILE",
+            Bilingual("The salt cannot be read.", "无法读取随机码。"),
+            Bilingual(
+                "{text!r} is neither 0x-hex nor a file of `coop apply`.",
+                "{text!r} 既非 0x 十六进制，也非 `coop apply` 的文件。",
+                text=text[:60],
+            ),
+            Bilingual(
+                "ask the member for the file papers-NAME.json, and name it as @FILE",
+                "请向社员索取文件 papers-NAME.json，并以 @FILE 指定",
+            ),
             "papers.salt",
         ) from None

@@ -10,6 +10,9 @@ from node.cli.member.submit import Actor, find_gas_terms, open_actor, send_once,
 from node.cli.payments import GAS_LIMIT, Asset, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.rpc.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
 from protocol.addresses import format_tx_id
@@ -45,7 +48,11 @@ def pay(
         memo, currency = asked.memo or memo, asked.currency or currency
     if amount is None:
         raise Failure(
-            "Nothing was paid.", "no amount was given.", "as in: coop pay bo 25", "cli.usage", Exit.USAGE
+            Bilingual("Nothing was paid.", "没有付款。"),
+            Bilingual("no amount was given.", "没有给出金额。"),
+            Bilingual("as in: coop pay bo 25", "例如：coop pay bo 25"),
+            "cli.usage",
+            Exit.USAGE,
         )
     note, payee, actor = read_memo(memo), session.home.find_address(who), open_actor()
     _check_expiry(expires, actor)
@@ -118,14 +125,21 @@ def _read_request(text: str) -> PaymentUri:
         return parse_payment_uri(text)
     except BadPaymentUri as bad:
         raise Failure(
-            "The payment request is not usable.", f"{bad}.", "ask for another", "cli.bad_uri", Exit.USAGE
+            Bilingual("The payment request is not usable.", "付款请求不可用。"),
+            SENTENCE(text=as_message(bad)),
+            Bilingual("ask for another", "请另要一份"),
+            "cli.bad_uri",
+            Exit.USAGE,
         ) from None
 
 
 def _check_expiry(expires: int | None, actor: Actor) -> None:
     if expires is not None and expires < actor.words.now:
         raise Failure(
-            "The payment request has expired.", "its time is over.", "ask for another", "cli.bad_uri"
+            Bilingual("The payment request has expired.", "付款请求已过期。"),
+            Bilingual("its time is over.", "期限已过。"),
+            Bilingual("ask for another", "请另要一份"),
+            "cli.bad_uri",
         )
 
 

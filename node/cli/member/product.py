@@ -94,10 +94,10 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
     lines = []
     for key in found.keys:
         first, *more = wrap(show_value(table[key.name]) or say("none", "无"), VALUE_COLUMNS)
-        lines.append(f"  {key.name:<18} {pad(first, VALUE_COLUMNS)} {session.terminal.say(key.doc)}")
+        lines.append(f"  {key.name:<18} {pad(first, VALUE_COLUMNS)} {session.terminal.translate(key.doc)}")
         lines += [f"{'':<21}{line}" for line in more]
     title = " ".join(
-        filter(None, [session.terminal.say(found.title), str(existing.number or ""), existing.name])
+        filter(None, [session.terminal.translate(found.title), str(existing.number or ""), existing.name])
     )
     session.terminal.show(table, "\n".join(map(show_line, [title, *lines])))
 
@@ -105,7 +105,10 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
 def _print(form: Form, first: dict[str, Any], table: dict[str, Any]) -> None:
     section = next(name for name, known in SECTIONS.items() if known is form)
     text = format_table(
-        form, {**first, **table}, f"[{section}]" if form in SINGLE else f"[[{section}]]", session.terminal.say
+        form,
+        {**first, **table},
+        f"[{section}]" if form in SINGLE else f"[[{section}]]",
+        session.terminal.translate,
     )
     session.terminal.show({**first, **table}, text)
 

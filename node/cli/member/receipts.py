@@ -12,6 +12,8 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.store.job_proof import JobProof, verify_run
 from node.typed_input import BadInput, decode_json, decode_text
 from protocol import crypto
@@ -106,13 +108,36 @@ def decode_bundle(data: bytes) -> Bundle:
         Rejected: TOO_LARGE, MALFORMED.
     """
     if len(data) > BUNDLE_BYTES_MAX:
-        raise Rejected(Code.TOO_LARGE, f"{len(data)} bytes, limit {BUNDLE_BYTES_MAX}")
+        raise Rejected(
+            Code.TOO_LARGE,
+            Bilingual(
+                "{count} bytes, limit {most}",
+                "有 {count} 字节，上限为 {most}",
+                count=len(data),
+                most=BUNDLE_BYTES_MAX,
+            ),
+        )
     try:
         bundle = decode_json(decode_text(data, "receipt"), Bundle, "receipt")
     except BadInput as fault:
-        raise Rejected(Code.MALFORMED, f"not a receipt file of this program: {fault}") from None
+        raise Rejected(
+            Code.MALFORMED,
+            Bilingual(
+                "not a receipt file of this program: {fault}",
+                "这不是本程序的回执文件：{fault}",
+                fault=as_message(fault),
+            ),
+        ) from None
     if bundle.format != FORMAT:
-        raise Rejected(Code.MALFORMED, f"format {bundle.format[:32]!r}, this program reads {FORMAT}")
+        raise Rejected(
+            Code.MALFORMED,
+            Bilingual(
+                "format {format!r}, this program reads {other}",
+                "格式是 {format!r}，本程序读的是 {other}",
+                format=bundle.format[:32],
+                other=FORMAT,
+            ),
+        )
     return bundle
 
 
@@ -130,7 +155,12 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     """
     genesis_hash = read_hex(bundle.genesis_hash, 32)
     if genesis_hash != epochs.genesis_hash:
-        raise Rejected(Code.WRONG_CHAIN, "the receipt is of another chain than the one you are connected to")
+        raise Rejected(
+            Code.WRONG_CHAIN,
+            Bilingual(
+                "the receipt is of another chain than the one you are connected to", "这张回执属于另一本账"
+            ),
+        )
     epochs.follow(bundle.seals)
     final = read_proof(bundle.header, bundle.certificate)
     trust, header, certificate = epochs.check(final), final.header, final.certificate
@@ -143,9 +173,13 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     receipt = verify_receipt(trust, header, certificate, raw, proof)
     signed = decode_signed(read_hex(bundle.transaction, TX_SIGNED_BYTES_MAX), trust.genesis_hash)
     if signed.id != receipt.tx_id:
-        raise Rejected(Code.BAD_PROOF, "the receipt is of another transaction")
+        raise Rejected(
+            Code.BAD_PROOF, Bilingual("the receipt is of another transaction", "这张回执属于另一笔业务")
+        )
     if not all(crypto.verify_many(signed.signature_checks())):
-        raise Rejected(Code.BAD_SIG, "a signature of the transaction does not hold")
+        raise Rejected(
+            Code.BAD_SIG, Bilingual("a signature of the transaction does not hold", "这笔业务有一个签名无效")
+        )
     return Proven(signed, receipt, header, certificate, trust.record)
 
 

@@ -9,6 +9,8 @@ from node.cli.member.member_session import say, session
 from node.cli.member.submit import act, open_actor, show_receipt
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.messages.common import NOTHING_PROPOSED
+from node.messages.message import Bilingual
 from node.messages.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 
@@ -32,9 +34,9 @@ def propose(*, dry_run: bool = False) -> None:
     wanted = [one.contract for one in list_newer(actor.client.call) if not one.is_decided]
     if not wanted:
         raise Failure(
-            "Nothing was proposed.",
-            "all rules of this software run or are decided.",
-            "see: coop rules",
+            NOTHING_PROPOSED,
+            Bilingual("all rules of this software run or are decided.", "这个软件里的规则都已生效或已通过。"),
+            Bilingual("see: coop rules", "请看：coop rules"),
             "cli.nothing",
         )
     program = pin_program(tuple(map(make_upgrade, wanted)))
@@ -55,9 +57,15 @@ def _check_not_proposed(client: RpcClient, program: bytes) -> None:
             for number in [row["proposal"] for row in page["items"]]:
                 if client.call("voting_program", proposal=number)["value"] == "0x" + program.hex():
                     raise Failure(
-                        "Nothing was proposed.",
-                        f"proposal {number} asks for the same.",
-                        f"see: coop vote show {number}",
+                        NOTHING_PROPOSED,
+                        Bilingual(
+                            "proposal {number} asks for the same.",
+                            "提案 {number} 的内容与这项相同。",
+                            number=number,
+                        ),
+                        Bilingual(
+                            "see: coop vote show {number}", "请看：coop vote show {number}", number=number
+                        ),
                         "cli.nothing",
                     )
             after = page["next"]

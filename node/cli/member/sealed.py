@@ -24,6 +24,7 @@ from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError, disk_errors
 from node.exports.schedule_form import write_appointment
 from node.files import write_whole
+from node.messages.message import Bilingual
 from node.typed_input import fold_name, read_json_file, read_text_file
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.contracts.voting.records import ABSTAIN, NO, YES
@@ -50,7 +51,13 @@ def read_choice(text: str) -> str:
     for choice, chinese in CHOICES.items():
         if fold_name(text) in (choice, chinese, str(_NUMBERS[choice])):
             return choice
-    raise Failure("This is no ballot.", f"{text[:20]!r}.", "say yes, no or abstain", "cli.usage", Exit.USAGE)
+    raise Failure(
+        Bilingual("This is no ballot.", "看不出您投的是什么票。"),
+        Bilingual("{text!r}.", "{text!r}。", text=text[:20]),
+        Bilingual("say yes, no or abstain", "请写赞成、反对或弃权"),
+        "cli.usage",
+        Exit.USAGE,
+    )
 
 
 def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
@@ -74,7 +81,7 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
             "Open your ballot on {title}: coop vote open {n}", "请拆封{title}的票：coop vote open {n}", **told
         )
         appointment = write_appointment(f"{file.name}@{actor.genesis.name}", task, opens, closes, words.now)
-        with disk_errors("member.disk", "save the file"):
+        with disk_errors("member.disk", Bilingual("save the file", "保存文件")):
             write_whole(file, "".join(f"{' '.join(ballot)}\n" for ballot in ballots).encode())
             write_whole(calendar, appointment.encode())
             _reminder_of(file).parent.mkdir(exist_ok=True)
@@ -129,9 +136,13 @@ def _reveal(actor: Actor, proposal: int, *, dry_run: bool = False) -> dict[str, 
     """Open a ballot, and keep the receipt for whoever asks to open it later."""
     file = _ballot_file(actor, proposal)
     refused = Failure(
-        "Your ballot cannot be opened here.",
-        f"this machine has sealed none for proposal {proposal}.",
-        "open it where you sealed it",
+        Bilingual("Your ballot cannot be opened here.", "您的票不能在这里拆封。"),
+        Bilingual(
+            "this machine has sealed none for proposal {proposal}.",
+            "本机没有为提案 {proposal} 投过密封票。",
+            proposal=proposal,
+        ),
+        Bilingual("open it where you sealed it", "请在当时投票的那台设备上拆封"),
         "cli.nothing",
     )
     for choice, salt in reversed(_load_ballots(file)):  # The newest may never have reached the chain.

@@ -6,6 +6,7 @@ from node.cli.member.member_home import Connection
 from node.cli.member.member_session import session
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.messages.message import Bilingual, join_messages
 from node.rpc.page_files import load_page
 
 
@@ -23,15 +24,31 @@ def verify_page(*urls: str) -> None:
         with closing(RpcClient(url)) as client:
             other = next((path for path, content in page.files.items() if client.get(path) != content), None)
         if other is not None:
-            differences.append(f"{url} serves another {other}.")
+            differences.append(
+                Bilingual(
+                    "{url} serves another {other}.", "{url} 提供的 {other} 不一样。", url=url, other=other
+                )
+            )
     if differences:
         raise Failure(
-            "This is not the page of this release.",
-            "\n".join(differences),
-            "compare the versions with coop nodes; if they are equal, sign nothing there and tell the board",
+            Bilingual("This is not the page of this release.", "这不是本版本的页面。"),
+            join_messages(differences, "\n", "\n"),
+            Bilingual(
+                "compare the versions with coop nodes; if they are equal, sign nothing there and tell the "
+                "board",
+                "请用 coop nodes 比较版本。如果版本相同，不要在那里签名，并告诉理事会",
+            ),
             "page.differs",
         )
     lines = [
-        session.terminal.translate(f"{url} serves the page {page.digest} of this release.") for url in urls
+        session.terminal.translate(
+            Bilingual(
+                "{url} serves the page {digest} of this release.",
+                "{url} 提供的是本版本的页面 {digest}。",
+                url=url,
+                digest=page.digest,
+            )
+        )
+        for url in urls
     ]
     session.terminal.show({"page": page.digest, "gateways": urls}, "\n".join(lines))

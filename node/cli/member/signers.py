@@ -7,6 +7,7 @@ from node.cli.member.arguments import read_plain
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.rpc_client import FIND_KEY, WRONG_KEY, RpcClient
 from node.cli.terminal import Failure, slug_of
+from node.messages.message import Bilingual
 from node.rpc.values import to_hex
 from protocol import crypto
 from protocol.codec import Value
@@ -86,9 +87,9 @@ def not_opened(address: Address) -> Failure:
     """Return the refusal for somebody whose account does not exist yet."""
     text = session.home.write_address(address)
     return Failure(
-        say("The co-op has not opened your account yet.", "本社还没有为您开户。"),
-        say("a new key has no account. ", "新密钥还没有账户。") + say_how_to_use(),
-        say("give the registrar or a cashier this address: ", "请把这个账号交给登记员或出纳：") + text,
+        Bilingual("The co-op has not opened your account yet.", "本社还没有为您开户。"),
+        Bilingual("a new key has no account. ", "新密钥还没有账户。") + say_how_to_use(),
+        Bilingual("give the registrar or a cashier this address: ", "请把这个账号交给登记员或出纳：") + text,
         label_of_refusal("ledger.no_account"),
     )
 
@@ -97,13 +98,15 @@ def not_signer(name: str, address: Address) -> Failure:
     """Return the refusal for a key that is none of an account."""
     account = session.home.write_address(address)
     return Failure(
-        say("The key {name} does not sign for this account.", "密钥 {name} 不能为这个账户签名。", name=name),
-        say(
+        Bilingual(
+            "The key {name} does not sign for this account.", "密钥 {name} 不能为这个账户签名。", name=name
+        ),
+        Bilingual(
             "{account} has other keys: this one was replaced, or does not count yet.",
             "{account} 用的是别的密钥：这一把已被换掉，或还没有生效。",
             account=account,
         ),
-        say(
+        Bilingual(
             "wait until a recovery has ended, or name another key with --as: coop key show",
             "请等找回账户的等待期结束，或用 --as 换一把密钥：coop key show",
         ),

@@ -18,6 +18,7 @@ from node.cli.rpc_client import RpcClient
 from node.exports.model import Asset
 from node.exports.postings import Posting, asset_of, check_statement, read_record
 from node.exports.wording import SAVINGS_CLASSES
+from node.messages.message import Bilingual
 from protocol import codec
 from protocol.addresses import format_address
 from protocol.chain.block import Header
@@ -89,7 +90,12 @@ def _check_asset(proof: dict[str, Any] | None, account: bytes, epochs: EpochChai
     match value and codec.decode(value, STATE_VALUE_BYTES_MAX):
         case (_, str(symbol), _, int(decimals), *_):
             return Asset(symbol, decimals)
-    raise Rejected(Code.BAD_PROOF, "statement: the currency is not the one that the state proves")
+    raise Rejected(
+        Code.BAD_PROOF,
+        Bilingual(
+            "statement: the currency is not the one that the state proves", "对账单的币种或小数位与账本不符"
+        ),
+    )
 
 
 def fetch_remarks(
@@ -107,7 +113,10 @@ def fetch_remarks(
             return None
         receipt = _fetch_receipt(client, statement.receipt_ids[height, index], epochs)
         if (receipt.height, receipt.index) != (height, index):
-            raise Rejected(Code.BAD_PROOF, "statement: a memo is that of another payment")
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual("statement: a memo is that of another payment", "对账单的附言属于另一笔付款"),
+            )
         return receipt
 
     return list(add_remarks(postings, find_receipt))
@@ -132,7 +141,12 @@ def check_record_proof(
         Rejected: BAD_PROOF, MALFORMED.
     """
     if proof is None:
-        raise Rejected(Code.BAD_PROOF, "the node sent no proof; its software may be too old")
+        raise Rejected(
+            Code.BAD_PROOF,
+            Bilingual(
+                "the node sent no proof; its software may be too old", "服务器没有提供证明，它的软件可能太旧"
+            ),
+        )
     epochs.follow(msgspec.convert(proof["seals"], list[Seal]))
     final = read_proof(str(proof["header"]), str(proof["certificate"]))
     trust = epochs.check(final)

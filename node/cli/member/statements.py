@@ -27,6 +27,9 @@ from node.exports.memo_text import SEALED_PREFIX
 from node.exports.model import AccountExport, Asset, Days, Place
 from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
 from node.exports.wording import PAYMENT, describe, is_personal, name_party, tell_memo
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
@@ -112,7 +115,12 @@ def export_statement(
     try:
         text = write(export, place)
     except Rejected as rejected:
-        raise Failure("Nothing was exported.", f"{rejected.detail}.", "use csv", "export.form") from None
+        raise Failure(
+            Bilingual("Nothing was exported.", "没有导出。"),
+            SENTENCE(text=as_message(rejected.detail)),
+            Bilingual("use csv", "请用 csv"),
+            "export.form",
+        ) from None
     rows = len(export.postings)
     if out is None:
         session.terminal.show({"rows": rows, "text": text}, text)
@@ -181,7 +189,13 @@ def _prove(account: bytes, claimed: Place, days: Days) -> tuple[ProvenStatement,
     client, epochs = session.client(), session.home.epochs()
     statement = fetch_statement(client, account, claimed.hrp, epochs)
     if statement.asset != claimed.asset(asset_of(account)):
-        raise Rejected(Code.BAD_PROOF, "statement: the currency is not the one that the state proves")
+        raise Rejected(
+            Code.BAD_PROOF,
+            Bilingual(
+                "statement: the currency is not the one that the state proves",
+                "对账单的币种或小数位与账本不符",
+            ),
+        )
     session.home.save_epochs(epochs)
     place = replace(claimed, height=statement.header.height, time=statement.header.time_ms // 1_000)
     before, inside, _ = place.split(days, statement.postings)

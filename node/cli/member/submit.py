@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from node.catalog import fill
 from node.cli.chinese.sentences import join
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_call, describe_event, describe_sums
@@ -23,8 +22,10 @@ from node.cli.member.signers import is_signer, not_opened, not_signer, note_new_
 from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes
 from node.cli.payments import build_transaction, read_clock, read_time, send, sign_transaction
 from node.cli.rpc_client import WRONG_KEY, RpcClient
-from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
+from node.cli.terminal import Exit, Failure, failure_of_entry, failure_of_error, slug_of
 from node.errors import OperationError
+from node.messages.common import NOTHING_SIGNED
+from node.messages.message import Bilingual
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from protocol.addresses import format_address
 from protocol.chain.genesis import Genesis
@@ -159,7 +160,7 @@ def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value,
             outbox.remove(one.signed.id)
             continue
         is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
-        why = say("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
+        why = Bilingual("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
         why += say("is still open.", "还没有结果。") if is_open else say("was done.", "已经入账。")
         warning = say(
             "Warning: {why} This is a second one. For the first: ",
@@ -172,7 +173,7 @@ def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value,
 def sign(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
     """Ask, and sign; the life of the transaction begins once the member has answered."""
     say_fee(terms, gas, actor.words)
-    session.terminal.confirm("Sign and send?")
+    session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
     secret = session.load_key(actor.name)
     built = build_transaction(
         actor.genesis, actor.address, calls, now=read_clock(actor.client, actor.genesis)
@@ -194,7 +195,11 @@ def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], 
     outbox, one = Outbox(session.home), Unanswered(signed, record)
     outbox.save(one)
     session.has_sent = True
-    session.terminal.note(session.terminal.translate(f"sent      {one.ref}  waiting"))
+    session.terminal.note(
+        session.terminal.translate(
+            Bilingual("sent      {ref}  waiting", "已提交    {ref}  等待入账", ref=one.ref)
+        )
+    )
     try:
         receipt = send(actor.client, signed)
     except Failure as failure:
@@ -239,7 +244,7 @@ def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Prov
 
 def leave_open(failure: Failure, one: Unanswered) -> Failure:
     """Return a failure as one after which a transaction may still be done, with the one safe way on."""
-    do = say(
+    do = Bilingual(
         "do not sign it anew; this sends the very same one: ", "请不要再付一次。原样重发，只会办理一次："
     )
     do += f"coop tx resend {one.ref}"
@@ -278,9 +283,17 @@ def _find_granted_gas(actor: Actor, sponsor: Address) -> int:
         if row["grantor"] == format_address(sponsor, hrp) and int(row["gas"]):
             return max(TRIAL_GAS_MIN, int(row["gas"]) - int(row["gasUsed"]))
     raise Failure(
-        "Nothing was signed.",
-        f"{session.home.name_of(sponsor)} pays for no gas of {actor.name}.",
-        "ask for it: coop sponsor give NAME; or leave --sponsor out",
+        NOTHING_SIGNED,
+        Bilingual(
+            "{who} pays for no gas of {name}.",
+            "{who} 没有为 {name} 代付手续费。",
+            who=session.home.name_of(sponsor),
+            name=actor.name,
+        ),
+        Bilingual(
+            "ask for it: coop sponsor give NAME; or leave --sponsor out",
+            "请向其索取：coop sponsor give NAME；或去掉 --sponsor",
+        ),
         "gas.no_sponsor",
     )
 
@@ -336,7 +349,11 @@ def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
     returned = [value for value in receipt["results"] if value not in (True, None)]
     if returned and not lines:
         lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
-    done = f"Done in block {receipt['height']:,}; the receipt is proven and saved."
+    done = Bilingual(
+        "Done in block {height:,}; the receipt is proven and saved.",
+        "已入账（区块 {height:,}），回执已核对并保存。",
+        height=receipt["height"],
+    )
     return [*lines, session.terminal.translate(done)]
 
 
@@ -349,8 +366,7 @@ def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
         shown = {"limit": show_bound(reason.rule, room_left(reason.limit), words)}
         shown["actual"] = shown["asked"] = show_bound(reason.rule, reason.actual, words)
         params.update(shown)
-    text = fill(failure.entry, session.terminal.language, params)
-    return Failure(text.what, text.why, text.fix, f"E{failure.entry.number} {failure.entry.slug}")
+    return failure_of_entry(failure.entry, session.terminal.language, params)
 
 
 def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
@@ -376,15 +392,15 @@ def ask(client: RpcClient, method: str, **params: Any) -> Any:
     if value is None:
         shown = ", ".join(f"{name} {given}" for name, given in params.items())
         raise Failure(
-            "There is nothing of that number or name.",
-            say(
+            Bilingual("There is nothing of that number or name.", "没有这个编号或名称。"),
+            Bilingual(
                 "{method}: {shown}.",
                 "没有找到 {values}（{method}）。",
                 method=method,
                 shown=shown,
                 values="、".join(map(str, params.values())),
             ),
-            "check it",
+            Bilingual("check it", "请核对"),
             "cli.nothing",
         )
     return value
@@ -425,8 +441,17 @@ def check_list_length(method: str, rows: list[Any]) -> None:
     """
     if len(rows) > LIST_ROWS_MAX:
         raise Failure(
-            "The list is too long to be shown whole.",
-            f"{method}: more than {LIST_ROWS_MAX:,} rows, the limit.",
-            f"ask for it page by page: coop query {method.replace('_', ' ', 1)}",
+            Bilingual("The list is too long to be shown whole.", "列表过长，无法全部显示。"),
+            Bilingual(
+                "{method}: more than {most:,} rows, the limit.",
+                "{method}：超过上限 {most:,} 行。",
+                method=method,
+                most=LIST_ROWS_MAX,
+            ),
+            Bilingual(
+                "ask for it page by page: coop query {method}",
+                "请逐页查询：coop query {method}",
+                method=method.replace("_", " ", 1),
+            ),
             "cli.list_too_long",
         )

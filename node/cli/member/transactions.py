@@ -3,7 +3,7 @@
 import os
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 from cyclopts import App
 
@@ -16,11 +16,15 @@ from node.cli.member.submit import describe_calls, leave_open, open_words, settl
 from node.cli.payments import send
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NOTHING_SENT
+from node.messages.message import Bilingual
 from node.rpc.values import from_hex
 from node.typed_input import straighten
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.types import Address, TxId
+
+NOTHING_WAITS: Final = Bilingual("Nothing waits for an answer.", "没有等待结果的业务。")
 
 tx_app = App(name="tx", help="Transactions.")
 
@@ -55,7 +59,7 @@ def tx_list() -> None:
 
     def text() -> str:
         if not waiting:
-            return _say_nothing_waits()
+            return session.terminal.translate(NOTHING_WAITS)
         words = _open_words()
         return "\n".join(f"{one.ref}\n{_describe(one.signed, words)}" for one in waiting)
 
@@ -78,7 +82,9 @@ def tx_resend(receipt: str = "", /) -> None:
     else:
         signed = _load_answered(session.home.receipt_file(tx_id) if tx_id else receipt, account)
         if not receipt:
-            session.terminal.note(_say_nothing_waits() + say(" The newest receipt:", "最近一张回执："))
+            session.terminal.note(
+                session.terminal.translate(NOTHING_WAITS) + say(" The newest receipt:", "最近一张回执：")
+            )
         found = _fetch_receipt(session.client(), signed)
     done = say(
         "{ref} was done once, in block {height:,}", "{ref} 已入账（账页 {height:,}），只办理了一次", **found
@@ -107,9 +113,9 @@ def _resend(one: Unanswered) -> dict[str, Any]:
     if standing is Standing.EXPIRED:
         Outbox(session.home).remove(one.signed.id)
         raise Failure(
-            say("It was not done, and never will be.", "这笔业务没有办理，以后也不会办理。"),
-            say("{ref} has expired in no block.", "{ref} 等待超时，没有入账。", ref=one.ref),
-            say("type the command again, if you still want it", "如果还要办理，请重新输入命令"),
+            Bilingual("It was not done, and never will be.", "这笔业务没有办理，以后也不会办理。"),
+            Bilingual("{ref} has expired in no block.", "{ref} 等待超时，没有入账。", ref=one.ref),
+            Bilingual("type the command again, if you still want it", "如果还要办理，请重新输入命令"),
             label_of_refusal("tx.expired"),
         )
     settle(words, one, receipt)
@@ -144,9 +150,11 @@ def _load_answered(named: Path | str, account: Address | None) -> SignedTransact
             if account is None or account in signed.tx.actors:
                 return signed
     raise Failure(
-        "Nothing was sent.",
-        f"{str(named)[-80:]!r} is no file." if named else _say_nothing_waits(),
-        f"look into {session.home.path / 'receipts'}",
+        NOTHING_SENT,
+        Bilingual("{named!r} is no file.", "{named!r} 不是文件。", named=str(named)[-80:])
+        if named
+        else NOTHING_WAITS,
+        Bilingual("look into {path}", "请查看 {path}", path=session.home.path / "receipts"),
         "cli.no_receipt",
         Exit.USAGE,
     )
@@ -157,10 +165,6 @@ def _read_id(text: str) -> TxId | None:
     if re.fullmatch(r"(0x)?[0-9a-f]{64}", plain):
         return TxId(bytes.fromhex(plain[-64:]))
     return parse_tx_id(plain) if re.fullmatch(r"tx1[0-9a-z]{20,}", plain) else None
-
-
-def _say_nothing_waits() -> str:
-    return say("Nothing waits for an answer.", "没有等待结果的业务。")
 
 
 def _open_words() -> Words:

@@ -17,6 +17,7 @@ from node.cli.member.receipts import Proven, load_bundle
 from node.cli.member.served_page import verify_page
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import TxId
@@ -106,9 +107,17 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
         proven, path = prove(client, _read_id(receipt), raw, epochs, accept_raft=accept_raft)
     else:
         raise Failure(
-            "There is no such receipt.",
-            f"{receipt[:80]!r} is neither a file nor the id of a transaction.",
-            f"look into {home.path / 'receipts'}, or give the id: coop verify receipt tx1...",
+            Bilingual("There is no such receipt.", "没有这份回执。"),
+            Bilingual(
+                "{receipt!r} is neither a file nor the id of a transaction.",
+                "{receipt!r} 既非文件，也非交易号。",
+                receipt=receipt[:80],
+            ),
+            Bilingual(
+                "look into {path}, or give the id: coop verify receipt tx1...",
+                "请查看 {path}，或给出交易号：coop verify receipt tx1...",
+                path=home.path / "receipts",
+            ),
             "cli.no_receipt",
             Exit.USAGE,
         )
@@ -215,5 +224,9 @@ def _read_id(text: str) -> TxId:
         return TxId(bytes.fromhex(text[2:]))
     except ValueError:
         raise Failure(
-            "This is no transaction id.", f"{text[:80]!r}.", "it begins with tx1", "cli.usage", Exit.USAGE
+            Bilingual("This is no transaction id.", "这不是交易号。"),
+            Bilingual("{text!r}.", "{text!r}。", text=text[:80]),
+            Bilingual("it begins with tx1", "交易号以 tx1 开头"),
+            "cli.usage",
+            Exit.USAGE,
         ) from None

@@ -29,6 +29,8 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection
 from node.exports.memo_text import show_line
 from node.files import write_whole
+from node.messages.common import NAME_ONE, NONE, NOTHING_PROPOSED
+from node.messages.message import Bilingual, join_messages
 from node.typed_input import digest_file, find_name, read_number
 from protocol import codec
 from protocol.codec import Value
@@ -95,9 +97,12 @@ def propose(
         raw = make_program(decisions, NO_ACTOR)
     elif not kind or not title:
         raise Failure(
-            "Nothing was proposed.",
-            "it has no type, or no title.",
-            "as in: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE",
+            NOTHING_PROPOSED,
+            Bilingual("it has no type, or no title.", "缺少类型或标题。"),
+            Bilingual(
+                "as in: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE",
+                "例如：coop propose TYPE TITLE PROGRAM；或按名称：coop propose --file FILE",
+            ),
             "cli.usage",
             Exit.USAGE,
         )
@@ -171,9 +176,14 @@ def _put_forward(
     for field, value in zip(method.arguments, arguments, strict=True):
         if not field.kind.holds(value):
             raise Failure(
-                "Nothing was proposed.",
-                f"what stands for {field.name} is not {explain_kind(field.kind)}.",
-                "see the command with --help",
+                NOTHING_PROPOSED,
+                Bilingual(
+                    "what stands for {name} is not {kind}.",
+                    "{name} 一项应为：{kind}。",
+                    name=field.name,
+                    kind=explain_kind(field.kind),
+                ),
+                Bilingual("see the command with --help", "请以 --help 查看这个命令"),
                 "cli.usage",
                 Exit.USAGE,
             )
@@ -329,7 +339,9 @@ def _prove_tally(found: dict[str, Any], words: Words) -> str:
     row = (SCHEMA, 0, 0, 0, 0, 0, 0) if value is None else codec.decode(value, len(value))
     names = ("yes", "no", "abstain", "carriedYes", "carriedNo", "carriedAbstain")
     if not isinstance(row, tuple) or row[1:] != tuple([answer[name] for name in names]):
-        wrong = Rejected(Code.BAD_PROOF, "the figures are not those of the record")
+        wrong = Rejected(
+            Code.BAD_PROOF, Bilingual("the figures are not those of the record", "数字与账本的记录不符")
+        )
         raise failure_of_rejection(wrong, session.terminal.language)
     return say(
         "  proven for block {height:,}: {tally}; signed by {signers}",
@@ -377,9 +389,13 @@ def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
     paper = [numbers.get(_number_of(actor, who)) for who in candidates]
     if not paper or None in paper:
         raise Failure(
-            "This is no paper of the election.",
-            "a paper names members who stand for it.",
-            f"see: coop query voting candidates {election}",
+            Bilingual("This is no paper of the election.", "这不是这次选举的选票。"),
+            Bilingual("a paper names members who stand for it.", "选票应写明参选的社员。"),
+            Bilingual(
+                "see: coop query voting candidates {election}",
+                "请看：coop query voting candidates {election}",
+                election=election,
+            ),
             "cli.nothing",
         )
     said = _say_paper(election, candidates)
@@ -418,9 +434,9 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
     wanted = [(find_name(name, options) or "", amount) for name, _, amount in parts]
     if not wanted or any(name not in options for name, _ in wanted):
         raise Failure(
-            "This spreads no credits.",
-            f"options are {', '.join(options) or 'none'}.",
-            "say OPTION=CREDITS for each that you want",
+            Bilingual("This spreads no credits.", "这没有分配任何点数。"),
+            Bilingual("options are {names}.", "选项有：{names}。", names=join_messages(options) or NONE),
+            Bilingual("say OPTION=CREDITS for each that you want", "请为每个想选的选项写 选项=点数"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -493,7 +509,10 @@ def _type_of(words: Words, kind: str) -> int:
     types = {row["name"]: int(row["type"]) for row in words.client.call("voting_policies")["value"]}
     if name := find_name(kind, types):
         return types[name]
-    names = ", ".join(types)
+    names = join_messages(types)
     raise Failure(
-        "There is no such type of proposal.", f"there are: {names}.", "name one of them", "cli.nothing"
+        Bilingual("There is no such type of proposal.", "没有这类提案。"),
+        Bilingual("there are: {names}.", "现有：{names}。", names=names),
+        NAME_ONE,
+        "cli.nothing",
     )

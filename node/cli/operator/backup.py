@@ -12,6 +12,7 @@ from node.cli.operator.target_node import read_passphrase
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.backup.create import OnHeight
@@ -50,7 +51,7 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         store.close()
     settings = config.home / CONFIG_FILE
     if settings.exists():
-        with disk_errors("backup.disk", "write the settings into the backup"):
+        with disk_errors("backup.disk", Bilingual("write the settings into the backup", "把设置写入备份")):
             write_whole(backup.path / SETTINGS, settings.read_bytes())
     if passphrase is not None:
         save_keys(backup, config, read_passphrase(config), passphrase)
@@ -129,7 +130,13 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         raise _no_keys(config)
     own = find_own(config)
     if own.is_there:
-        session.terminal.confirm(f"Put the backup in the place of the database of height {own.height:,}?")
+        session.terminal.confirm(
+            Bilingual(
+                "Put the backup in the place of the database of height {height:,}?",
+                "用备份替换高度为 {height:,} 的数据库吗？",
+                height=own.height,
+            )
+        )
     for name, path in ((GENESIS, config.genesis_path), (SETTINGS, config.home / CONFIG_FILE)):
         if not path.exists() and (backup.path / name).exists():
             write_whole(path, (backup.path / name).read_bytes())
@@ -171,9 +178,17 @@ def _load_founding(config: Config, backup: "BackupFolder") -> "Genesis":
     own = load_genesis(config.genesis_path)
     if load_genesis(place) != own:
         raise Failure(
-            "This is the backup of another co-op.",
-            f"{place} is not {config.genesis_path}.",
-            "name another backup, or the folder of another node: --home",
+            Bilingual("This is the backup of another co-op.", "这是另一家合作社的备份。"),
+            Bilingual(
+                "{place} is not {genesis_path}.",
+                "{place} 与 {genesis_path} 不同。",
+                place=place,
+                genesis_path=config.genesis_path,
+            ),
+            Bilingual(
+                "name another backup, or the folder of another node: --home",
+                "请指定另一份备份，或另一节点的文件夹：--home",
+            ),
             "backup.other",
         )
     return own
@@ -193,17 +208,26 @@ def _progress(what: str) -> "OnHeight":
 
 def _has_gap(height: int, newest: int) -> Failure:
     return Failure(
-        "The backup is not whole.",
-        f"it has blocks up to {height:,}, then some are missing before {newest:,}.",
-        "let a node add them: coopd backup run",
+        Bilingual("The backup is not whole.", "备份不完整。"),
+        Bilingual(
+            "it has blocks up to {height:,}, then some are missing before {newest:,}.",
+            "有到 {height:,} 为止的区块，之后到 {newest:,} 之前有缺少。",
+            height=height,
+            newest=newest,
+        ),
+        Bilingual("let a node add them: coopd backup run", "请让节点补上：coopd backup run"),
         "backup.damaged",
     )
 
 
 def _no_keys(config: Config) -> Failure:
     return Failure(
-        "Nothing was restored: this node has no keys.",
-        f"{config.keys_path} holds none.",
-        "put their copies there, take those of the backup: --keys-passphrase, or make new ones: coopd init",
+        Bilingual("Nothing was restored: this node has no keys.", "没有恢复：本节点没有密钥。"),
+        Bilingual("{keys_path} holds none.", "{keys_path} 中没有。", keys_path=config.keys_path),
+        Bilingual(
+            "put their copies there, take those of the backup: --keys-passphrase, or make new ones: coopd "
+            "init",
+            "请把密钥副本放入该处，或用 --keys-passphrase 取备份中的密钥，或新建：coopd init",
+        ),
         "backup.keys",
     )

@@ -20,6 +20,9 @@ from typing import Final, NamedTuple
 from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
 from node.errors import OperationError
+from node.messages.common import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 
 DIAL_SECONDS: Final = 3.0
 MEMORY_BYTES_MIN: Final = 900 << 20
@@ -57,12 +60,19 @@ def check_machine(home: Path | None) -> list[Finding]:
         return [
             refuse(
                 "settings",
-                "There is no node here.",
-                f"{config.home / CONFIG_FILE} is missing.",
-                "name its folder with --home, or make one: coopd init",
+                Bilingual("There is no node here.", "这里没有节点。"),
+                MISSING_FILE(path=config.home / CONFIG_FILE),
+                Bilingual(
+                    "name its folder with --home, or make one: coopd init",
+                    "请用 --home 指定文件夹，或新建一个：coopd init",
+                ),
             )
         ]
-    findings = [fine("settings", f"{config.home / CONFIG_FILE} can be read.")]
+    findings = [
+        fine(
+            "settings", Bilingual("{path} can be read.", "可以读取 {path}。", path=config.home / CONFIG_FILE)
+        )
+    ]
     looks: tuple[Callable[[Config], Iterator[Finding]], ...] = (
         check_program,
         check_keys,
@@ -90,15 +100,23 @@ def check_program(config: Config) -> Iterator[Finding]:
     except ImportError as failure:
         yield refuse(
             "program",
-            "The node cannot be loaded.",
-            f"{failure}.",
-            "install coopd again, with all that it needs",
+            Bilingual("The node cannot be loaded.", "无法载入节点程序。"),
+            SENTENCE(text=as_message(failure)),
+            Bilingual("install coopd again, with all that it needs", "请重新安装 coopd 及其全部依赖"),
         )
         return
     from node.plugins.loading import install_plugins
 
     install_plugins(config.plugins)
-    yield fine("program", f"The program is coopd {VERSION} on Python {platform.python_version()}.")
+    yield fine(
+        "program",
+        Bilingual(
+            "The program is coopd {version} on Python {platform}.",
+            "程序为 coopd {version}，Python {platform}。",
+            version=VERSION,
+            platform=platform.python_version(),
+        ),
+    )
 
 
 def check_keys(config: Config) -> Iterator[Finding]:
@@ -112,21 +130,33 @@ def check_keys(config: Config) -> Iterator[Finding]:
         if mode & 0o077:
             yield warn(
                 "keys",
-                "Others can read the passphrase.",
-                f"{config.passphrase_file} has mode {mode:o}.",
-                f"chmod 600 {config.passphrase_file}",
+                Bilingual("Others can read the passphrase.", "别人可以读到口令。"),
+                Bilingual(
+                    "{passphrase_file} has mode {mode:o}.",
+                    "{passphrase_file} 的权限为 {mode:o}。",
+                    passphrase_file=config.passphrase_file,
+                    mode=mode,
+                ),
+                Bilingual(
+                    "chmod 600 {passphrase_file}",
+                    "请执行 chmod 600 {passphrase_file}",
+                    passphrase_file=config.passphrase_file,
+                ),
             )
     for name in (NODE_KEY, CONSENSUS_KEY):
         ring.load(name, passphrase)
     if not ring.entry(NODE_KEY).encrypted:
         yield warn(
             "keys",
-            "The keys lie open.",
-            "whoever reads this disk or a copy of it can sign as this node.",
-            "seal them: coopd keys seal",
+            Bilingual("The keys lie open.", "密钥没有加密。"),
+            Bilingual(
+                "whoever reads this disk or a copy of it can sign as this node.",
+                "谁读到这块磁盘或它的副本，谁就能以本节点的名义签名。",
+            ),
+            Bilingual("seal them: coopd keys seal", "请加密：coopd keys seal"),
         )
     else:
-        yield fine("keys", "The keys are sealed and can be opened.")
+        yield fine("keys", Bilingual("The keys are sealed and can be opened.", "密钥已加密，并且可以打开。"))
 
 
 def check_record(config: Config) -> Iterator[Finding]:
@@ -136,14 +166,27 @@ def check_record(config: Config) -> Iterator[Finding]:
     if not config.guard_path.exists():
         yield warn(
             "record",
-            "This node will not sign.",
-            f"{config.guard_path}, its signing record, is missing.",
-            "give it a new key: coopd validator rotate",
+            Bilingual("This node will not sign.", "本节点将不签名。"),
+            Bilingual(
+                "{guard_path}, its signing record, is missing.",
+                "缺少它的签名记录 {guard_path}。",
+                guard_path=config.guard_path,
+            ),
+            Bilingual("give it a new key: coopd validator rotate", "请为它换新密钥：coopd validator rotate"),
         )
         return
     _, height = load_newest_height(config.guard_path, *SignKind)
-    signed = f"The consensus key has signed up to block {height:,}."
-    yield fine("record", signed if height else "The consensus key has signed nothing yet.")
+    signed = Bilingual(
+        "The consensus key has signed up to block {height:,}.",
+        "共识密钥已签名到区块 {height:,}。",
+        height=height,
+    )
+    yield fine(
+        "record",
+        signed
+        if height
+        else Bilingual("The consensus key has signed nothing yet.", "共识密钥还没有签过名。"),
+    )
 
 
 def check_chain(config: Config) -> Iterator[Finding]:
@@ -158,16 +201,27 @@ def check_chain(config: Config) -> Iterator[Finding]:
     if genesis.time_ms > time.time() * 1_000:
         yield refuse(
             "chain",
-            "The clock is wrong.",
-            f"it is earlier here than the founding of {genesis.name}.",
-            "set the clock: timedatectl set-ntp true",
+            Bilingual("The clock is wrong.", "时钟不对。"),
+            Bilingual(
+                "it is earlier here than the founding of {name}.",
+                "这里的时间早于 {name} 的创立时间。",
+                name=genesis.name,
+            ),
+            Bilingual("set the clock: timedatectl set-ntp true", "请校准时钟：timedatectl set-ntp true"),
         )
     if me is not None and me.consensus_key != key:
         yield warn(
             "chain",
-            "This node has another consensus key than at the founding.",
-            f"{me.operator} had another one.",
-            "right after a rotation; else put the former key back",
+            Bilingual(
+                "This node has another consensus key than at the founding.", "本节点的共识密钥与创立时不同。"
+            ),
+            Bilingual(
+                "{operator} had another one.", "创立时 {operator} 用的是另一把。", operator=me.operator
+            ),
+            Bilingual(
+                "right after a rotation; else put the former key back",
+                "换过密钥就没有问题；否则请放回原来的密钥",
+            ),
         )
     unknown = [
         one.operator for one in founders.values() if one.node_key not in {p.node_key for p in config.peers}
@@ -175,14 +229,37 @@ def check_chain(config: Config) -> Iterator[Finding]:
     if unknown:
         yield warn(
             "chain",
-            "Some founders cannot be reached.",
-            f"no [[peers]] has the key of: {', '.join(unknown)}.",
-            f"write their addresses into {config.home / CONFIG_FILE}",
+            Bilingual("Some founders cannot be reached.", "有些创始节点无法联系。"),
+            Bilingual(
+                "no [[peers]] has the key of: {names}.",
+                "[[peers]] 中没有这些节点的密钥：{names}。",
+                names=", ".join(unknown),
+            ),
+            Bilingual(
+                "write their addresses into {path}",
+                "请把它们的地址写进 {path}",
+                path=config.home / CONFIG_FILE,
+            ),
         )
     if me is None:
-        yield fine("chain", f"The chain is {genesis.name}; this node was no validator at its founding.")
+        yield fine(
+            "chain",
+            Bilingual(
+                "The chain is {name}; this node was no validator at its founding.",
+                "这本账是 {name}；创立时本节点不是验证者。",
+                name=genesis.name,
+            ),
+        )
     else:
-        yield fine("chain", f"The chain is {genesis.name}; this node is {me.operator}, one of its founders.")
+        yield fine(
+            "chain",
+            Bilingual(
+                "The chain is {name}; this node is {operator}, one of its founders.",
+                "这本账是 {name}；本节点是 {operator}，创始节点之一。",
+                name=genesis.name,
+                operator=me.operator,
+            ),
+        )
 
 
 def check_gateway(config: Config) -> Iterator[Finding]:
@@ -191,13 +268,21 @@ def check_gateway(config: Config) -> Iterator[Finding]:
         from node.rpc.gateway import open_door
 
         open_door(config)
-        yield fine("gateway", "The gateway's token can be read by its owner alone.")
+        yield fine(
+            "gateway",
+            Bilingual("The gateway's token can be read by its owner alone.", "网关令牌只有所有者可以读取。"),
+        )
 
 
 def check_ports(config: Config) -> Iterator[Finding]:
     """Look whether the ports are free, unless this very node has them."""
     if _is_running(config):
-        yield fine("ports", "The node runs already, so its ports were not tried.")
+        yield fine(
+            "ports",
+            Bilingual(
+                "The node runs already, so its ports were not tried.", "节点已在运行，因此没有测试端口。"
+            ),
+        )
         return
     wanted = [(config.listen_host, config.listen_port, "listen_port")]
     if config.gateway_with_node:
@@ -213,18 +298,38 @@ def check_ports(config: Config) -> Iterator[Finding]:
             taken += 1
             yield refuse(
                 "ports",
-                f"Port {port} cannot be used.",
-                f"{host}: {failure.strerror}.",
-                f"see who has it: ss -ltnp sport = :{port}, or choose another one: {name} in {CONFIG_FILE}",
+                Bilingual("Port {port} cannot be used.", "端口 {port} 不能使用。", port=port),
+                SENTENCE_ABOUT(subject=host, text=as_message(failure.strerror)),
+                Bilingual(
+                    "see who has it: ss -ltnp sport = :{port}, or choose another one: {name} in "
+                    "{config_file}",
+                    "查看谁在使用：ss -ltnp sport = :{port}，或换一个端口：{name}（在 {config_file} 中）",
+                    port=port,
+                    name=name,
+                    config_file=CONFIG_FILE,
+                ),
             )
     if not taken:
-        yield fine("ports", f"Free: {', '.join(str(port) for _, port, _ in wanted)}.")
+        yield fine(
+            "ports",
+            Bilingual(
+                "Free: {names}.", "可用：{names}。", names=", ".join((str(port) for _, port, _ in wanted))
+            ),
+        )
     if is_loopback(config.listen_host) and any(not is_loopback(peer.host) for peer in config.peers):
         yield warn(
             "ports",
-            "Other nodes cannot connect to this one.",
-            f"listen_host is {config.listen_host}.",
-            f'write listen_host = "0.0.0.0" into {config.home / CONFIG_FILE}',
+            Bilingual("Other nodes cannot connect to this one.", "其他节点无法连接本节点。"),
+            Bilingual(
+                "listen_host is {listen_host}.",
+                "listen_host 为 {listen_host}。",
+                listen_host=config.listen_host,
+            ),
+            Bilingual(
+                'write listen_host = "0.0.0.0" into {path}',
+                '请把 listen_host = "0.0.0.0" 写进 {path}',
+                path=config.home / CONFIG_FILE,
+            ),
         )
 
 
@@ -238,13 +343,22 @@ def check_peers(config: Config) -> Iterator[Finding]:
         if why:
             yield warn(
                 "peers",
-                f"{peer.operator} does not answer at {peer.host} port {peer.port}.",
-                f"{why}.",
-                "ask its operator whether the node runs and its firewall lets this machine in",
+                Bilingual(
+                    "{operator} does not answer at {host} port {port}.",
+                    "{operator} 在 {host} 端口 {port} 没有应答。",
+                    operator=peer.operator,
+                    host=peer.host,
+                    port=peer.port,
+                ),
+                SENTENCE(text=why),
+                Bilingual(
+                    "ask its operator whether the node runs and its firewall lets this machine in",
+                    "请问它的运营方：节点是否在运行，防火墙是否放行本机",
+                ),
             )
     reached = [peer.operator for peer, why in answers if not why]
     if reached:
-        yield fine("peers", f"Reached: {', '.join(reached)}.")
+        yield fine("peers", Bilingual("Reached: {names}.", "可以联系：{names}。", names=", ".join(reached)))
 
 
 def check_clock(config: Config) -> Iterator[Finding]:
@@ -252,12 +366,15 @@ def check_clock(config: Config) -> Iterator[Finding]:
     if ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(256)) == _TIME_ERROR:
         yield warn(
             "clock",
-            "Nothing keeps the clock of this machine right.",
-            "no time service has set it.",
-            "timedatectl set-ntp true, or install chrony",
+            Bilingual("Nothing keeps the clock of this machine right.", "没有服务校准本机的时钟。"),
+            Bilingual("no time service has set it.", "没有时间服务设定过时钟。"),
+            Bilingual(
+                "timedatectl set-ntp true, or install chrony",
+                "请运行 timedatectl set-ntp true，或安装 chrony",
+            ),
         )
     else:
-        yield fine("clock", "A time service keeps the clock right.")
+        yield fine("clock", Bilingual("A time service keeps the clock right.", "时间服务在校准时钟。"))
 
 
 def check_disk(config: Config) -> Iterator[Finding]:
@@ -269,26 +386,55 @@ def check_disk(config: Config) -> Iterator[Finding]:
     if mount.kind in REMOTE:
         yield refuse(
             "disk",
-            "The data folder lies on another machine.",
-            f"{mount.path} is a file system of the kind {mount.kind}: a database can be damaged there.",
-            "move the folder to a disk of this machine",
+            Bilingual("The data folder lies on another machine.", "数据文件夹在另一台机器上。"),
+            Bilingual(
+                "{path} is a file system of the kind {kind}: a database can be damaged there.",
+                "{path} 的文件系统是 {kind}：数据库在那里可能损坏。",
+                path=mount.path,
+                kind=mount.kind,
+            ),
+            Bilingual("move the folder to a disk of this machine", "请把文件夹移到本机的磁盘"),
         )
     if mount.kind in PASSING:
         yield warn(
             "disk",
-            "The data folder may not outlive a restart.",
-            f"{mount.path} is a file system of the kind {mount.kind}.",
-            "move the folder to a disk, or a volume of the container",
+            Bilingual("The data folder may not outlive a restart.", "重启后数据文件夹可能消失。"),
+            Bilingual(
+                "{path} is a file system of the kind {kind}.",
+                "{path} 的文件系统是 {kind}。",
+                path=mount.path,
+                kind=mount.kind,
+            ),
+            Bilingual(
+                "move the folder to a disk, or a volume of the container",
+                "请把文件夹移到磁盘，或容器的数据卷",
+            ),
         )
     if free < DISK_FREE_BYTES_WARNED:
         yield (refuse if free < DISK_FREE_BYTES_MIN else warn)(
             "disk",
-            "The disk is almost full.",
-            f"{free >> 20:,} MiB are free; below {DISK_FREE_BYTES_MIN >> 20} MiB the node writes nothing.",
-            "free space, or move the folder to a larger disk",
+            Bilingual("The disk is almost full.", "磁盘快满了。"),
+            Bilingual(
+                "{free:,} MiB are free; below {least} MiB the node writes nothing.",
+                "剩余 {free:,} MiB；少于 {least} MiB 时节点停止写入。",
+                free=free >> 20,
+                least=DISK_FREE_BYTES_MIN >> 20,
+            ),
+            Bilingual(
+                "free space, or move the folder to a larger disk", "请腾出空间，或把文件夹移到更大的磁盘"
+            ),
         )
     else:
-        yield fine("disk", f"{free >> 30:,} GiB are free on {mount.path} ({mount.kind}).")
+        yield fine(
+            "disk",
+            Bilingual(
+                "{free:,} GiB are free on {path} ({kind}).",
+                "剩余 {free:,} GiB，位于 {path}（{kind}）。",
+                free=free >> 30,
+                path=mount.path,
+                kind=mount.kind,
+            ),
+        )
 
 
 def check_limits(config: Config) -> Iterator[Finding]:
@@ -298,18 +444,39 @@ def check_limits(config: Config) -> Iterator[Finding]:
     if memory < MEMORY_BYTES_MIN:
         yield warn(
             "limits",
-            "There is little memory.",
-            f"this machine has {memory >> 20:,} MiB; a node wants 1 GiB.",
-            "choose a larger machine, or add swap",
+            Bilingual("There is little memory.", "内存偏小。"),
+            Bilingual(
+                "this machine has {memory:,} MiB; a node wants 1 GiB.",
+                "本机有 {memory:,} MiB；节点需要 1 GiB。",
+                memory=memory >> 20,
+            ),
+            Bilingual("choose a larger machine, or add swap", "请换更大的机器，或增加交换空间"),
         )
     if files != resource.RLIM_INFINITY and files < OPEN_FILES_MIN:
         yield warn(
             "limits",
-            "Too few files may be open.",
-            f"the limit is {files:,}; a node wants {OPEN_FILES_MIN:,}.",
-            f"ulimit -n {OPEN_FILES_MIN}; the unit of `coopd service` sets it",
+            Bilingual("Too few files may be open.", "可以同时打开的文件太少。"),
+            Bilingual(
+                "the limit is {files:,}; a node wants {least:,}.",
+                "上限为 {files:,}；节点需要 {least:,}。",
+                files=files,
+                least=OPEN_FILES_MIN,
+            ),
+            Bilingual(
+                "ulimit -n {least}; the unit of `coopd service` sets it",
+                "ulimit -n {least}；`coopd service` 的单元会设好",
+                least=OPEN_FILES_MIN,
+            ),
         )
-    yield fine("limits", f"{memory >> 20:,} MiB of memory, {files:,} open files.")
+    yield fine(
+        "limits",
+        Bilingual(
+            "{memory:,} MiB of memory, {files:,} open files.",
+            "内存 {memory:,} MiB，可打开文件 {files:,} 个。",
+            memory=memory >> 20,
+            files=files,
+        ),
+    )
 
 
 def find_mount(path: Path, mountinfo: str) -> Mount:
@@ -346,7 +513,11 @@ def _dial(peer: Peer) -> str:
     try:
         socket.create_connection((peer.host, peer.port), DIAL_SECONDS).close()
     except TimeoutError:
-        return f"no answer within {DIAL_SECONDS:.0f} s"
+        return Bilingual(
+            "no answer within {dial_seconds:.0f} s",
+            "{dial_seconds:.0f} 秒内没有应答",
+            dial_seconds=DIAL_SECONDS,
+        )
     except OSError as failure:
         return failure.strerror or type(failure).__name__
     return ""

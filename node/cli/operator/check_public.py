@@ -18,6 +18,8 @@ from node.cli.operator.finding import Finding, fine, refuse, warn
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
 from node.config import is_loopback, load
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
 
 TIMEOUT_SECONDS: Final = 10.0
 CERTIFICATE_DAYS_MIN: Final = 14
@@ -57,18 +59,21 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
         return [
             refuse(
                 "tls",
-                "The certificate is not valid.",
-                f"{failure.verify_message}.",
-                "renew it, or let the proxy send the whole chain of certificates",
+                Bilingual("The certificate is not valid.", "证书无效。"),
+                SENTENCE(text=failure.verify_message),
+                Bilingual(
+                    "renew it, or let the proxy send the whole chain of certificates",
+                    "请更新证书，或让代理发送完整的证书链",
+                ),
             )
         ]
     except (OSError, http.client.HTTPException) as failure:
         return [
             refuse(
                 "address",
-                f"{address.url} does not answer.",
-                f"{getattr(failure, 'strerror', None) or str(failure) or type(failure).__name__}.",
-                "check the name, the proxy and the firewall",
+                Bilingual("{url} does not answer.", "{url} 没有应答。", url=address.url),
+                SENTENCE(text=getattr(failure, "strerror", None) or str(failure) or type(failure).__name__),
+                Bilingual("check the name, the proxy and the firewall", "请检查域名、代理和防火墙"),
             )
         ]
 
@@ -81,9 +86,14 @@ def _read_address(url: str) -> Address:
     except ValueError:
         pass  # a port that is none
     raise Failure(
-        "Nothing was checked: this is no public address.",
-        f"{url[:80]!r} is not of the form https://NAME.",
-        "as in: coopd check --public https://books.example.coop",
+        Bilingual("Nothing was checked: this is no public address.", "没有检查：这不是公开网址。"),
+        Bilingual(
+            "{url!r} is not of the form https://NAME.", "{url!r} 不是 https://NAME 的形式。", url=url[:80]
+        ),
+        Bilingual(
+            "as in: coopd check --public https://books.example.coop",
+            "例如：coopd check --public https://books.example.coop",
+        ),
         "cli.usage",
         Exit.USAGE,
     )
@@ -92,13 +102,22 @@ def _read_address(url: str) -> Address:
 def _check_encryption(address: Address) -> Iterator[Finding]:
     if not address.is_secure:
         if is_loopback(address.host):
-            yield fine("tls", "Not encrypted, and not needed on this machine.")
+            yield fine(
+                "tls",
+                Bilingual("Not encrypted, and not needed on this machine.", "没有加密；在本机上不需要。"),
+            )
             return
         yield refuse(
             "tls",
-            "The connection is not encrypted.",
-            "whoever is on the way reads it, and no phone signs there.",
-            "put a proxy with a certificate in front: coopd proxy",
+            Bilingual("The connection is not encrypted.", "连接没有加密。"),
+            Bilingual(
+                "whoever is on the way reads it, and no phone signs there.",
+                "途中的人可以读到内容，手机也不能在这里签名。",
+            ),
+            Bilingual(
+                "put a proxy with a certificate in front: coopd proxy",
+                "请在前面放一个有证书的代理：coopd proxy",
+            ),
         )
         return
     with closing(address.open()) as connection:
@@ -111,12 +130,17 @@ def _check_encryption(address: Address) -> Iterator[Finding]:
 def judge_certificate(days: int) -> Finding:
     """Say what it means that a certificate is valid for so many more days."""
     if days >= CERTIFICATE_DAYS_MIN:
-        return fine("tls", f"The certificate is valid for {days} more days.")
+        return fine(
+            "tls",
+            Bilingual(
+                "The certificate is valid for {days} more days.", "证书还有 {days} 天有效。", days=days
+            ),
+        )
     return warn(
         "tls",
-        "The certificate ends soon.",
-        f"it is valid for {days} more days.",
-        "renew it, and look why that did not happen by itself",
+        Bilingual("The certificate ends soon.", "证书快到期了。"),
+        Bilingual("it is valid for {days} more days.", "还有 {days} 天有效。", days=days),
+        Bilingual("renew it, and look why that did not happen by itself", "请更新，并查明为什么没有自动更新"),
     )
 
 
@@ -126,9 +150,12 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
     if isinstance(info, Failure):
         yield refuse(
             "books",
-            "This is no gateway that strangers can use.",
+            Bilingual("This is no gateway that strangers can use.", "外人不能使用这个网关。"),
             info.why,
-            "set gateway_open = true and gateway_names in coopd.toml",
+            Bilingual(
+                "set gateway_open = true and gateway_names in coopd.toml",
+                "请在 coopd.toml 中设置 gateway_open = true 和 gateway_names",
+            ),
         )
         return
     genesis = load(home).genesis_path
@@ -138,9 +165,13 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
         if load_genesis(genesis).compute_hash().hex() != str(info["genesisHash"]).removeprefix("0x"):
             yield refuse(
                 "books",
-                "Another chain is behind this address.",
-                f"it is {info['networkName']}, and not that of this node.",
-                "let the proxy lead to this node's gateway",
+                Bilingual("Another chain is behind this address.", "这个网址后面是另一本账。"),
+                Bilingual(
+                    "it is {network_name}, and not that of this node.",
+                    "它是 {network_name}，不是本节点的账本。",
+                    network_name=info["networkName"],
+                ),
+                Bilingual("let the proxy lead to this node's gateway", "请让代理指向本节点的网关"),
             )
             return
     rows = _call(address, "members_members", after=0)
@@ -149,15 +180,31 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
         row["name"] == "books_public" and int(row["value"]) for row in public["value"]
     )
     if isinstance(rows, Failure):
-        yield fine("books", f"{info['networkName']}: a stranger sees totals, and no rows of members.")
+        yield fine(
+            "books",
+            Bilingual(
+                "{network_name}: a stranger sees totals, and no rows of members.",
+                "{network_name}：外人只看到总数，看不到社员的明细。",
+                network_name=info["networkName"],
+            ),
+        )
     elif decided:
-        yield fine("books", "Everybody reads everything, as the members decided (books_public).")
+        yield fine(
+            "books",
+            Bilingual(
+                "Everybody reads everything, as the members decided (books_public).",
+                "按社员的决定（books_public），人人可以读全部账目。",
+            ),
+        )
     else:
         yield refuse(
             "books",
-            "A stranger reads the rows of all members.",
-            "the gateway takes this connection for a trusted one.",
-            "let no proxy add the node's token; a chain of development trusts its whole machine",
+            Bilingual("A stranger reads the rows of all members.", "外人可以读到全体社员的明细。"),
+            Bilingual("the gateway takes this connection for a trusted one.", "网关把这个连接当作可信连接。"),
+            Bilingual(
+                "let no proxy add the node's token; a chain of development trusts its whole machine",
+                "代理不要附加节点令牌；开发用的账本信任整台机器",
+            ),
         )
 
 
@@ -169,12 +216,14 @@ def _check_metrics(address: Address) -> Iterator[Finding]:
     if is_open:
         yield refuse(
             "metrics",
-            "A stranger reads the numbers of this node.",
-            "/metrics answers without a token.",
-            "close it in the proxy, as `coopd proxy` does",
+            Bilingual("A stranger reads the numbers of this node.", "外人可以读到本节点的运行数据。"),
+            Bilingual("/metrics answers without a token.", "/metrics 不要令牌也应答。"),
+            Bilingual(
+                "close it in the proxy, as `coopd proxy` does", "请在代理中关闭它，像 `coopd proxy` 那样"
+            ),
         )
     else:
-        yield fine("metrics", "The numbers of the node are not public.")
+        yield fine("metrics", Bilingual("The numbers of the node are not public.", "节点的运行数据不公开。"))
 
 
 def _check_events(address: Address) -> Iterator[Finding]:
@@ -185,13 +234,16 @@ def _check_events(address: Address) -> Iterator[Finding]:
         connection.request("GET", "/ws", headers={**headers, "Sec-WebSocket-Key": key})
         status = connection.getresponse().status
     if status == http.client.SWITCHING_PROTOCOLS:
-        yield fine("events", "WebSockets get through.")
+        yield fine("events", Bilingual("WebSockets get through.", "WebSocket 可以通过。"))
     else:
         yield refuse(
             "events",
-            "WebSockets do not get through.",
-            f"/ws answers with status {status}.",
-            "let the proxy pass Upgrade and Connection on, as `coopd proxy` does",
+            Bilingual("WebSockets do not get through.", "WebSocket 不能通过。"),
+            Bilingual("/ws answers with status {status}.", "/ws 的应答状态为 {status}。", status=status),
+            Bilingual(
+                "let the proxy pass Upgrade and Connection on, as `coopd proxy` does",
+                "请让代理转发 Upgrade 和 Connection，像 `coopd proxy` 那样",
+            ),
         )
 
 

@@ -22,6 +22,8 @@ from node.cli.operator.next_epoch import (
 )
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
+from node.messages.common import SIGN_AS_COUNCIL
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
@@ -124,7 +126,7 @@ def decide(
         session.terminal.note(
             "Raft bears no liar. Programs of members refuse what it certifies until their owners accept it."
         )
-    session.terminal.confirm("Sign as the council and send?")
+    session.terminal.confirm(SIGN_AS_COUNCIL)
     keys = sorted(bytes.fromhex(one["consensusKey"][2:]) for one in chosen)
     is_return = _is_return(answer, engine)
     method = "return_to_raft" if is_return else "propose"
@@ -191,9 +193,12 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     pending = answer["pending"]
     if pending is None:
         raise Failure(
-            "Nothing was cancelled: no change is decided.",
-            "rule: only a decided change can be cancelled, and only before its seal.",
-            "see: coopd consensus status",
+            Bilingual("Nothing was cancelled: no change is decided.", "没有取消：没有已决定的变更。"),
+            Bilingual(
+                "rule: only a decided change can be cancelled, and only before its seal.",
+                "规则：只有已决定且未交接的变更可取消。",
+            ),
+            Bilingual("see: coopd consensus status", "请看：coopd consensus status"),
             "registry.no_change",
         )
     council = load_council(board or place.board)
@@ -201,7 +206,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
         f"Cancel the change to {pending['protocol'].upper()} at the seal {pending['sealHeight']:,}, "
         f"{say_left(pending)}"
     )
-    session.terminal.confirm("Sign as the council and send?")
+    session.terminal.confirm(SIGN_AS_COUNCIL)
     method = "cancel_return" if _is_return(answer, pending["protocol"]) else "cancel"
     receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, method, ())
     session.terminal.show(
@@ -269,9 +274,14 @@ def _time_after(answer: dict[str, Any], delay: str) -> int:
     number, unit = delay[:-1], DELAY_UNITS.get(delay[-1:])
     if unit is None or not number.isdecimal():
         raise Failure(
-            "Nothing was decided: the delay cannot be read.",
-            f"a delay is a number and one of {', '.join(DELAY_UNITS)}; it was {delay[:20]}.",
-            "write it like 90s, 10m, 2h or 7d",
+            Bilingual("Nothing was decided: the delay cannot be read.", "未作决定：无法识别延迟。"),
+            Bilingual(
+                "a delay is a number and one of {names}; it was {delay}.",
+                "延迟由数字和 {names} 之一组成；输入的是 {delay}。",
+                names=", ".join(DELAY_UNITS),
+                delay=delay[:20],
+            ),
+            Bilingual("write it like 90s, 10m, 2h or 7d", "请写成 90s, 10m, 2h 或 7d"),
             "cli.usage",
             Exit.USAGE,
         )

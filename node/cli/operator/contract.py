@@ -10,6 +10,7 @@ from cyclopts import App, Parameter
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
 from protocol.vm.contract import Contract
 
 contract_app = App(name="contract", help="Newer rules of this software, and contracts that plugins bring.")
@@ -93,7 +94,14 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     if version:
         fingerprint, package = _find(place.configs[0].plugins, number, version)
     council = load_council(board or place.board)
-    session.terminal.confirm(f"Decide contract {number} in version {version}: sign as the council and send?")
+    session.terminal.confirm(
+        Bilingual(
+            "Decide contract {number} in version {version}: sign as the council and send?",
+            "合约 {number} 将改用第 {version} 版。以理事会的名义签名并提交吗？",
+            number=number,
+            version=version,
+        )
+    )
     arguments = (number, version, fingerprint, package, from_height)
     receipt = send_as_council(place.client(), place.genesis, council, registry.CONTRACT, "upgrade", arguments)
     first = int(receipt["results"][0])
@@ -119,7 +127,11 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     place = find_place()
     council = load_council(board or place.board)
     session.terminal.confirm(
-        f"Cancel the decided version of contract {number}: sign as the council and send?"
+        Bilingual(
+            "Cancel the decided version of contract {number}: sign as the council and send?",
+            "将取消合约 {number} 的改版。以理事会的名义签名并提交吗？",
+            number=number,
+        )
     )
     arguments = (number,)
     client, genesis = place.client(), place.genesis
@@ -185,9 +197,21 @@ def _find(plugins: tuple[str, ...], number: int, version: int) -> tuple[bytes, s
         if (contract.id, contract.version) == (number, version):
             return contract.compute_fingerprint(), package
     raise Failure(
-        f"Contract {number} in version {version} is not here.",
-        f"the setting plugins names: {', '.join(plugins) or 'nothing'}.",
-        "install its package, and name it in the settings; see: coopd contract ls",
+        Bilingual(
+            "Contract {number} in version {version} is not here.",
+            "这里没有合约 {number} 的版本 {version}。",
+            number=number,
+            version=version,
+        ),
+        Bilingual(
+            "the setting plugins names: {names}.",
+            "设置 plugins 中有：{names}。",
+            names=", ".join(plugins) or Bilingual("nothing", "无"),
+        ),
+        Bilingual(
+            "install its package, and name it in the settings; see: coopd contract ls",
+            "请安装其软件包，并写入设置；参见：coopd contract ls",
+        ),
         "plugin.missing",
         Exit.USAGE,
     )

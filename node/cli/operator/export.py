@@ -13,6 +13,7 @@ from node.exports import beancount_form, csv_form
 from node.exports.model import Asset, Place, speak
 from node.exports.postings import Posting, format_day, owner_of, read_record
 from node.exports.remarks import add_remarks
+from node.messages.message import Bilingual
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
 from node.store.state import StateView
 from node.store.store import Store
@@ -116,9 +117,20 @@ def _take_back(balances: dict[bytes, int], moves: list[Posting]) -> dict[bytes, 
 
 def _days_missing(first_day: str) -> Failure:
     return Failure(
-        "Nothing was exported: this node does not have the first days.",
-        f"it began with a snapshot, and its books are complete from {first_day} on.",
-        f"export it on a node that has all blocks, or begin there: --from-day {first_day}",
+        Bilingual(
+            "Nothing was exported: this node does not have the first days.",
+            "没有导出：本节点没有最初几天的账目。",
+        ),
+        Bilingual(
+            "it began with a snapshot, and its books are complete from {first_day} on.",
+            "它从快照开始，账目自 {first_day} 起完整。",
+            first_day=first_day,
+        ),
+        Bilingual(
+            "export it on a node that has all blocks, or begin there: --from-day {first_day}",
+            "请在有全部区块的节点上导出，或从该日开始：--from-day {first_day}",
+            first_day=first_day,
+        ),
         "export.incomplete",
     )
 

@@ -4,7 +4,8 @@ from enum import Enum
 from typing import Any, NamedTuple
 
 from node.errors import OperationError
-from node.messages.zh_shell import say_in_chinese
+from node.messages.message import Bilingual
+from node.messages.translation import translate
 
 
 class Level(Enum):
@@ -25,7 +26,7 @@ class Finding(NamedTuple):
 
     level: Level
     about: str
-    what: str
+    what: Bilingual
     why: str = ""
     do: str = ""
 
@@ -35,7 +36,7 @@ class Finding(NamedTuple):
 
     def to_text(self, language: str) -> str:
         """Write the finding for people: one line, and two more when something is wrong."""
-        what, why, do = (say_in_chinese(line) if language == "zh" else line for line in self[2:])
+        what, why, do = (translate(line, language) for line in self[2:])
         levels = {Level.FINE: "正常", Level.WARNING: "注意", Level.REFUSED: "不行"}
         name = levels[self.level] if language == "zh" else self.level.value
         labels = ("原因：", "办法：") if language == "zh" else ("Why: ", "Do:  ")
@@ -45,17 +46,17 @@ class Finding(NamedTuple):
         return "\n".join(lines)
 
 
-def fine(about: str, what: str) -> Finding:
+def fine(about: str, what: Bilingual) -> Finding:
     """Return that something is as it should be."""
     return Finding(Level.FINE, about, what)
 
 
-def warn(about: str, what: str, why: str, do: str) -> Finding:
+def warn(about: str, what: Bilingual, why: Bilingual, do: Bilingual) -> Finding:
     """Return that a node runs, and its operator should know something."""
     return Finding(Level.WARNING, about, what, why, do)
 
 
-def refuse(about: str, what: str, why: str, do: str) -> Finding:
+def refuse(about: str, what: Bilingual, why: Bilingual, do: Bilingual) -> Finding:
     """Return that a node cannot run like this, or must not."""
     return Finding(Level.REFUSED, about, what, why, do)
 

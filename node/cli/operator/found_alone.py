@@ -22,6 +22,7 @@ from node.founding.problems import FoundingRefused
 from node.founding.single_founder import Sitting, prepare, write_folder
 from node.founding.summary import describe_founding
 from node.founding.words import say
+from node.messages.message import Bilingual
 from node.typed_input import read_passphrase_text
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
@@ -64,11 +65,11 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool) -
     try:
         sitting = prepare(answers, who, config, node_keys, phrase, trial=trial)
     except FoundingRefused as refused:
-        raise failure_of_founding(refused, terminal.language) from None
+        raise failure_of_founding(refused) from None
     summary = "\n  ".join(describe_founding(sitting.founding, terminal.language))
     terminal.note(f"\n{summary}\n")
     if not terminal.yes:
-        terminal.confirm(say(terminal.language, "found_it"))
+        terminal.confirm(Bilingual("Found it like this?", "就这样创立吗？"))
         _show_phrase(phrase)
     if again:
         _put_aside(config.home)
@@ -98,11 +99,29 @@ def _check_free(config: Config, *, again: bool) -> None:
     if again and not is_running:
         return
     if is_running:
-        why, do = f"{config.home} has one, and its node runs.", "stop the node first"
+        why, do = (
+            Bilingual(
+                "{home} has one, and its node runs.", "{home} 中已有账本，节点正在运行。", home=config.home
+            ),
+            Bilingual("stop the node first", "请先停止节点"),
+        )
     else:
-        why = f"{config.home} has one with {_count_blocks(config):,} blocks."
-        do = "go on with it: coopd run; or put it aside: coopd found --again"
-    raise Failure("Nothing was founded: there is a chain already.", why, do, "found.exists")
+        why = Bilingual(
+            "{home} has one with {config:,} blocks.",
+            "{home} 中的账本已有 {config:,} 个区块。",
+            home=config.home,
+            config=_count_blocks(config),
+        )
+        do = Bilingual(
+            "go on with it: coopd run; or put it aside: coopd found --again",
+            "继续使用请执行 coopd run；要另行创立请执行：coopd found --again",
+        )
+    raise Failure(
+        Bilingual("Nothing was founded: there is a chain already.", "没有创立：这里已经有账本。"),
+        why,
+        do,
+        "found.exists",
+    )
 
 
 def _count_blocks(config: Config) -> int:
@@ -134,9 +153,12 @@ def _read_passphrase(file: Path | None) -> str:
         return read_passphrase_text(file)
     if terminal.yes or not sys.stdin.isatty():
         raise Failure(
-            "Nothing was founded: your keys need a passphrase.",
-            "nobody is there to type it, and it is never read from the command line.",
-            "add --passphrase-file FILE",
+            Bilingual("Nothing was founded: your keys need a passphrase.", "没有创立：您的密钥需要密码。"),
+            Bilingual(
+                "nobody is there to type it, and it is never read from the command line.",
+                "无人可以输入；密码不会从命令行读取。",
+            ),
+            Bilingual("add --passphrase-file FILE", "请加上 --passphrase-file 文件"),
             "cli.usage",
             Exit.USAGE,
         )

@@ -15,6 +15,8 @@ from node.founding.cards import is_name
 from node.founding.locale_defaults import find_zone, guess_currency, guess_zone, list_offsets, usual_decimals
 from node.founding.plan_writer import find_usual
 from node.founding.words import say
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.terms.context import KINDS, Coop, Currency
 from node.terms.notation import Money, Unreadable
 from protocol.params import ASSET_DECIMALS_MAX
@@ -70,7 +72,7 @@ def ask_who(given: str | None) -> str:
 
 def _read_name(text: str) -> str:
     if not text:
-        raise Unclear("a name")
+        raise Unclear(Bilingual("a name", "一个名称"))
     return text
 
 
@@ -79,28 +81,35 @@ def _read_kind(text: str) -> str:
     if plain in KINDS:
         return plain
     if plain not in [str(number) for number in range(1, len(KINDS) + 1)]:
-        raise Unclear(f"1 to {len(KINDS)}, or {', '.join(KINDS)}")
+        raise Unclear(
+            Bilingual(
+                "1 to {count}, or {names}",
+                "1 至 {count}，或 {names}",
+                count=len(KINDS),
+                names=", ".join(KINDS),
+            )
+        )
     return KINDS[int(plain) - 1]
 
 
 def _read_symbol(text: str) -> str:
     symbol = unicodedata.normalize("NFKC", text).upper()
     if not re.fullmatch("[A-Z]{3}", symbol):
-        raise Unclear("three letters, such as KES")
+        raise Unclear(Bilingual("three letters, such as KES", "三个字母，例如 CNY"))
     return symbol
 
 
 def _read_decimals(text: str) -> int:
     plain = unicodedata.normalize("NFKC", text)
     if plain not in [str(number) for number in range(ASSET_DECIMALS_MAX + 1)]:
-        raise Unclear(f"0 to {ASSET_DECIMALS_MAX}")
+        raise Unclear(Bilingual("0 to {most}", "0 至 {most}", most=ASSET_DECIMALS_MAX))
     return int(plain)
 
 
 def _read_zone(text: str) -> ZoneInfo:
     zone = find_zone(text.strip().replace(" ", "_"))
     if zone is None:
-        raise Unclear("a zone such as Africa/Nairobi")
+        raise Unclear(Bilingual("a zone such as Africa/Nairobi", "一个时区，例如 Asia/Shanghai"))
     return zone
 
 
@@ -108,7 +117,7 @@ def _read_offset(text: str) -> timedelta:
     found = _OFFSET.fullmatch(unicodedata.normalize("NFKC", text))
     ahead = None if found is None else timedelta(hours=int(found[2]), minutes=int(found[3] or 0))
     if found is None or ahead is None or ahead > timedelta(hours=14):
-        raise Unclear("hours, such as 1 or -3:30")
+        raise Unclear(Bilingual("hours, such as 1 or -3:30", "小时数，例如 1 或 -3:30"))
     return -ahead if found[1] == "-" else ahead
 
 
@@ -126,9 +135,9 @@ def _price_reader(symbol: str, decimals: int) -> Callable[[str], str]:
         try:
             (price,) = Money().read(text, coop)
         except Unreadable as wanted:
-            raise Unclear(str(wanted)) from None
+            raise Unclear(as_message(wanted)) from None
         if not price:
-            raise Unclear("more than 0")
+            raise Unclear(Bilingual("more than 0", "大于 0"))
         return str(Money().write((price,), coop))
 
     return read
@@ -137,7 +146,7 @@ def _price_reader(symbol: str, decimals: int) -> Callable[[str], str]:
 def _read_who(text: str) -> str:
     plain = unicodedata.normalize("NFKC", text).lower()
     if not is_name(plain):
-        raise Unclear("one word of a-z, 0-9, - and _")
+        raise Unclear(Bilingual("one word of a-z, 0-9, - and _", "一个词，只用 a-z、0-9、- 和 _"))
     return plain
 
 

@@ -22,7 +22,9 @@ from node.founding.plan_writer import find_lost, write_founding
 from node.founding.problems import Fault, FoundingRefused
 from node.founding.summary import describe_founding
 from node.founding.words import say
-from node.terms.form import BadTerms
+from node.messages.common import NOTHING_WRITTEN
+from node.messages.message import Bilingual
+from node.terms.form import BadTerms, describe_problems
 from node.terms.toml_file import read_toml_file
 from node.typed_input import read_text_file
 from node.wallet.keyring import Keyring
@@ -56,7 +58,7 @@ def begin(
             "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
         }
         text, done = _fill_up(known), "written"
-    with disk_errors("found.disk", f"write {file}"):
+    with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
         (folder / CARDS_FOLDER).mkdir(parents=True, exist_ok=True)
         write_whole(file, text.encode())
     lines = [say(terminal.language, done, file), say(terminal.language, "next_new", folder)]
@@ -78,20 +80,33 @@ def _fill_up(known: dict[str, Any]) -> str:
     try:
         text = write_founding(known)
     except BadTerms as bad:
-        why = "\n".join(map(str, bad.problems))
-        raise Failure("Nothing was written.", why, "correct it", "found.value") from None
+        why = describe_problems(bad.problems)
+        raise Failure(NOTHING_WRITTEN, why, Bilingual("correct it", "请更正"), "found.value") from None
     except KeyError as missing:
         raise Failure(
-            "Nothing was written.",
-            f"{FOUNDING_FILE} says nothing of {missing.args[0]}.",
-            "write kind, and under [currency] symbol and decimals",
+            NOTHING_WRITTEN,
+            Bilingual(
+                "{file} says nothing of {args}.",
+                "{file} 中没有写 {args}。",
+                file=FOUNDING_FILE,
+                args=missing.args[0],
+            ),
+            Bilingual(
+                "write kind, and under [currency] symbol and decimals",
+                "请写明 kind，并在 [currency] 下写明 symbol 和 decimals",
+            ),
             "found.key",
         ) from None
     if lost := find_lost(known, tomllib.loads(text)):
         raise Failure(
-            "Nothing was written.",
-            f"{FOUNDING_FILE} has keys that are not known: {', '.join(lost)}.",
-            "correct or remove them",
+            NOTHING_WRITTEN,
+            Bilingual(
+                "{file} has keys that are not known: {names}.",
+                "{file} 中有不认识的项：{names}。",
+                file=FOUNDING_FILE,
+                names=", ".join(lost),
+            ),
+            Bilingual("correct or remove them", "请更正或删除"),
             "found.key",
         )
     return text
@@ -105,17 +120,26 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     """
     if not (config.home / CONFIG_FILE).exists():
         raise Failure(
-            "No card was written: this node has no keys yet.",
-            f"{config.home} is not set up.",
-            "make it first: coopd init --name north",
+            Bilingual("No card was written: this node has no keys yet.", "没有制作卡片：本节点还没有密钥。"),
+            Bilingual("{home} is not set up.", "{home} 还没有设置。", home=config.home),
+            Bilingual("make it first: coopd init --name north", "请先执行：coopd init --name north"),
             "found.no_node",
             Exit.USAGE,
         )
     if not is_name(name) or not is_host(host) or not 1 <= port <= 65_535:
         raise Failure(
-            "No card was written.",
-            f"{name!r} at {host!r}, port {port}: a name is one word of a-z, 0-9, - and _.",
-            "as in: coopd found card --name north --host north.example --port 9400",
+            Bilingual("No card was written.", "没有制作卡片。"),
+            Bilingual(
+                "{name!r} at {host!r}, port {port}: a name is one word of a-z, 0-9, - and _.",
+                "{name!r}（{host!r}，端口 {port}）：名字是一个词，只用 a-z、0-9、- 和 _。",
+                name=name,
+                host=host,
+                port=port,
+            ),
+            Bilingual(
+                "as in: coopd found card --name north --host north.example --port 9400",
+                "例如：coopd found card --name north --host north.example --port 9400",
+            ),
             "found.card",
             Exit.USAGE,
         )
@@ -124,7 +148,7 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     made = datetime.now(UTC).date().isoformat()
     card = Card(name, OPERATOR, node.public_key, made, consensus.public_key, host, port)
     file = out / card.file_name
-    with disk_errors("found.disk", f"write {file}"):
+    with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
         write_whole(file, write_card(card, (node, consensus)).encode())
     terminal = session.terminal
     terminal.show({"file": str(file), "name": name}, say(terminal.language, "card", file))
@@ -141,10 +165,12 @@ def make_document(folder: Path, *, dry_run: bool) -> None:
         founding = make_founding(folder, time.time_ns() // 1_000_000)
         refuse_demo_keys(founding)
     except FoundingRefused as refused:
-        raise failure_of_founding(refused, terminal.language) from None
+        raise failure_of_founding(refused) from None
     if not dry_run:
         summary = [*describe_founding(founding, terminal.language), founding.number]
-        with disk_errors("found.disk", f"write {GENESIS_FILE}"):
+        with disk_errors(
+            "found.disk", Bilingual("write {genesis_file}", "写入 {genesis_file}", genesis_file=GENESIS_FILE)
+        ):
             write_whole(folder / SUMMARY_FILE, ("\n".join(summary) + "\n").encode())
             write_whole(folder / GENESIS_FILE, founding.genesis.encode())
     following = say(terminal.language, "next_dry" if dry_run else "next_make", folder)
@@ -163,7 +189,9 @@ def refuse_demo_keys(founding: Founding) -> None:
     known = {demo_key(name).public_key for name in (*NAMES, *STAFF)}
     faults = [
         Fault(
-            "found.demo_key", f"{CARDS_FOLDER}/{card.file_name}", "it has a public demo key: anybody can sign"
+            "found.demo_key",
+            f"{CARDS_FOLDER}/{card.file_name}",
+            Bilingual("it has a public demo key: anybody can sign", "这是公开的演示密钥：谁都可以用它签名"),
         )
         for card in founding.people.cards.values()
         if card.key in known
@@ -192,14 +220,21 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
     genesis = checked.founding.genesis.encode()
     if config.genesis_path.exists() and config.genesis_path.read_bytes() != genesis:
         raise Failure(
-            "Nothing was accepted: this node has another chain.",
-            f"{config.genesis_path} is the document of another one.",
-            "take part with a new folder and a new card: coopd --home DIR init",
+            Bilingual("Nothing was accepted: this node has another chain.", "没有接受：本节点已有另一本账。"),
+            Bilingual(
+                "{genesis_path} is the document of another one.",
+                "{genesis_path} 是另一本账的创立文件。",
+                genesis_path=config.genesis_path,
+            ),
+            Bilingual(
+                "take part with a new folder and a new card: coopd --home DIR init",
+                "请用新的文件夹和新的卡片参加：coopd --home DIR init",
+            ),
             "found.exists",
         )
     slip = accept(terminal, folder, checked, number, lambda _: own_secrets(config)[NODE_KEY])
     settings = render(_add_peers(config, checked))
-    with disk_errors("found.disk", "write the settings"):
+    with disk_errors("found.disk", Bilingual("write the settings", "写入设置")):
         write_whole(config.home / CONFIG_FILE, settings.encode())
         write_whole(config.genesis_path, genesis)
     value = {"slip": str(slip), "number": checked.founding.number, "home": str(config.home)}

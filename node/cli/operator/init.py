@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
+from node.messages.message import Bilingual
 from node.typed_input import read_file
 from protocol.chain.genesis import GENESIS_BYTES_MAX
 
@@ -26,9 +27,9 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
     config = load(session.home)
     if (config.home / CONFIG_FILE).exists():
         raise Failure(
-            "Nothing was made: the folder is set up already.",
-            f"{config.home / CONFIG_FILE} exists.",
-            "start the node: coopd run",
+            Bilingual("Nothing was made: the folder is set up already.", "没有新建：文件夹已设置。"),
+            Bilingual("{path} exists.", "{path} 已存在。", path=config.home / CONFIG_FILE),
+            Bilingual("start the node: coopd run", "请启动节点：coopd run"),
             "init.exists",
         )
     document = None if genesis is None else read_file(genesis, GENESIS_BYTES_MAX)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from node.cli.session import session
 from node.config import CONFIG_FILE, NODE_KEY, Config, load
 from node.errors import OperationError
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.wallet.keyring import Keyring
@@ -72,7 +73,12 @@ def keys_unseal() -> None:
 
     config = load(session.home)
     old = read_passphrase(config)
-    session.terminal.confirm("Write the keys so that whoever reads their files can sign?")
+    session.terminal.confirm(
+        Bilingual(
+            "Write the keys so that whoever reads their files can sign?",
+            "密钥将以明文保存，能读文件的人都能签名。继续吗？",
+        )
+    )
     names = _rewrite(config, (old,), None)
     session.terminal.show({"unsealed": names}, f"Unsealed: {', '.join(names)}")
 

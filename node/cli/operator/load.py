@@ -7,6 +7,8 @@ from cyclopts import App
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NOTHING_SENT
+from node.messages.message import Bilingual
 
 load_app = App(name="load", help="Measure a cluster under load.")
 
@@ -33,9 +35,20 @@ def run(
 
     if not (0 < seconds < math.inf and tps >= 0 and 1 <= batch <= outstanding):
         raise Failure(
-            "Nothing was sent.",
-            f"it was asked for {seconds} s, {tps} a second, batches of {batch}, {outstanding} outstanding.",
-            "choose more than 0 seconds, batches of 1 or more, and at least one batch outstanding",
+            NOTHING_SENT,
+            Bilingual(
+                "it was asked for {seconds} s, {tps} a second, batches of {batch}, {outstanding} "
+                "outstanding.",
+                "要求的是 {seconds} 秒，每秒 {tps} 笔，每批 {batch} 笔，最多 {outstanding} 笔等待入账。",
+                seconds=seconds,
+                tps=tps,
+                batch=batch,
+                outstanding=outstanding,
+            ),
+            Bilingual(
+                "choose more than 0 seconds, batches of 1 or more, and at least one batch outstanding",
+                "请选大于 0 的秒数，每批至少 1 笔，等待入账的笔数不少于一批",
+            ),
             "cli.usage",
             Exit.USAGE,
         )

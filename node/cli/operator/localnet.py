@@ -16,6 +16,8 @@ from cyclopts import App, Parameter
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import DEFAULT_HOME
+from node.messages.common import NO_CLUSTER_MADE, NONE
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.ipc.messages import Status
@@ -26,8 +28,7 @@ localnet_app = App(name="localnet", help="A demo co-operative of several nodes o
 LISTEN_SECONDS = 30.0
 """How long `up` waits for validators that listen for their own keys before they sign."""
 RAFT_NODES = 3
-NOT_MOVED = "The clocks were not moved."
-NOT_MADE = "No cluster was made."
+NOT_MOVED = Bilingual("The clocks were not moved.", "时钟没有移动。")
 
 
 def localnet_home() -> Path:
@@ -71,9 +72,12 @@ def up(
 
     if raft and bft:
         raise Failure(
-            NOT_MADE,
-            "a chain begins on one engine; --raft and --bft were given.",
-            "leave one of them out",
+            NO_CLUSTER_MADE,
+            Bilingual(
+                "a chain begins on one engine; --raft and --bft were given.",
+                "一本账只从一种引擎开始；同时给出了 --raft 与 --bft。",
+            ),
+            Bilingual("leave one of them out", "请去掉其一"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -91,9 +95,14 @@ def up(
         net = LocalNet.open(home)
     if net.processes and not is_new:
         raise Failure(
-            "The cluster runs already.",
-            f"{len(net.processes)} of its processes are alive.",
-            "see it: coopd localnet status, or end it: coopd localnet down",
+            Bilingual("The cluster runs already.", "集群已在运行。"),
+            Bilingual(
+                "{count} of its processes are alive.", "有 {count} 个进程在运行。", count=len(net.processes)
+            ),
+            Bilingual(
+                "see it: coopd localnet status, or end it: coopd localnet down",
+                "查看：coopd localnet status，或结束：coopd localnet down",
+            ),
             "localnet.running",
         )
     try:
@@ -199,8 +208,15 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     if target_ms < now_ms:
         raise Failure(
             NOT_MOVED,
-            f"it is {format_time(now_ms // 1_000, offset)} there already, and time does not go back.",
-            "name a later time, or begin anew: coopd localnet clean",
+            Bilingual(
+                "it is {now_ms} there already, and time does not go back.",
+                "那里已是 {now_ms}，时间不能倒退。",
+                now_ms=format_time(now_ms // 1000, offset),
+            ),
+            Bilingual(
+                "name a later time, or begin anew: coopd localnet clean",
+                "请给更晚的时间，或重新开始：coopd localnet clean",
+            ),
             "cli.usage",
             Exit.USAGE,
         )
@@ -220,7 +236,7 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     )
 
 
-def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: str = NOT_MOVED) -> int:
+def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilingual = NOT_MOVED) -> int:
     """Read a span of time from now on, or a date of the co-op's calendar; returns Unix milliseconds.
 
     Args:
@@ -240,8 +256,12 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: str =
     except BadInput:
         raise Failure(
             refusal,
-            f"{text[:40]!r} is neither a span of time nor a date.",
-            "as in: 30d, or 2046-01-31T09:00",
+            Bilingual(
+                "{text!r} is neither a span of time nor a date.",
+                "{text!r} 既非时长，也非日期。",
+                text=text[:40],
+            ),
+            Bilingual("as in: 30d, or 2046-01-31T09:00", "例如：30d，或 2046-01-31T09:00"),
             "cli.usage",
             Exit.USAGE,
         ) from None
@@ -260,12 +280,16 @@ def _read_founding_ms(text: str) -> int:
     if not text:
         return 0
     now_ms = time.time_ns() // 1_000_000
-    founded_ms = read_time_ms(text, now_ms, UTC_OFFSET_SECONDS, NOT_MADE)
+    founded_ms = read_time_ms(text, now_ms, UTC_OFFSET_SECONDS, NO_CLUSTER_MADE)
     if founded_ms < now_ms:
         raise Failure(
-            NOT_MADE,
-            f"it is {format_time(now_ms // 1_000, UTC_OFFSET_SECONDS)} there already.",
-            "name a later time, or leave out --founded",
+            NO_CLUSTER_MADE,
+            Bilingual(
+                "it is {now_ms} there already.",
+                "那里已是 {now_ms}。",
+                now_ms=format_time(now_ms // 1000, UTC_OFFSET_SECONDS),
+            ),
+            Bilingual("name a later time, or leave out --founded", "请给更晚的时间，或去掉 --founded"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -389,9 +413,17 @@ def _not_started(net: "LocalNet") -> Failure:
         lines = log.read_text(errors="replace").splitlines() if log.exists() else []
         said = next((line.strip(" |") for line in reversed(lines) if "Error" in line), said)
     return Failure(
-        "The cluster did not start.",
-        f"no block came; the last error in the logs is: {said[:300] or 'none'}.",
-        f"look into {net.home}/n1/node.log, then: coopd localnet clean",
+        Bilingual("The cluster did not start.", "集群没有启动。"),
+        Bilingual(
+            "no block came; the last error in the logs is: {said}.",
+            "没有区块；日志中最后的错误：{said}。",
+            said=said[:300] or NONE,
+        ),
+        Bilingual(
+            "look into {home}/n1/node.log, then: coopd localnet clean",
+            "请查看 {home}/n1/node.log，然后：coopd localnet clean",
+            home=net.home,
+        ),
         "localnet.no_block",
     )
 

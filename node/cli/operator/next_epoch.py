@@ -7,6 +7,8 @@ refusal names operators and numbers before anything is signed. The chain checks 
 from typing import Any, Final
 
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NOBODY
+from node.messages.message import Bilingual
 from protocol.params import BFT_VALIDATORS_MIN
 
 ENGINES: Final = {"raft": 1, "bft": 2}
@@ -46,7 +48,9 @@ def list_chosen(
     for name in remove:
         if now.pop(name, None) is None:
             raise _no_such(
-                name, "certifies now", sorted(one["operator"] for one in answer["epoch"]["validators"])
+                name,
+                Bilingual("certifies now", "本届在任"),
+                sorted(one["operator"] for one in answer["epoch"]["validators"]),
             )
     chosen = list(now.values()) + [_find_ready(answer, name) for name in add]
     _check_once(chosen)
@@ -59,21 +63,45 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
     if pending is not None:
         found.append(
             Failure(
-                "Nothing was decided: another change is decided already.",
-                f"rule: one change at a time; that to {pending['protocol'].upper()} seals at block "
-                f"{pending['sealHeight']:,}, {say_left(pending)}.",
-                "wait for it, or cancel it: coopd consensus migrate cancel",
+                Bilingual(
+                    "Nothing was decided: another change is decided already.", "未作决定：已有另一变更。"
+                ),
+                Bilingual(
+                    "rule: one change at a time; that to {protocol} seals at block {seal_height:,}, "
+                    "{pending}.",
+                    "规则：一次一个变更；改为 {protocol} 者在区块 {seal_height:,} 交接，{pending}。",
+                    protocol=pending["protocol"].upper(),
+                    seal_height=pending["sealHeight"],
+                    pending=say_left(pending),
+                ),
+                Bilingual(
+                    "wait for it, or cancel it: coopd consensus migrate cancel",
+                    "请等待，或取消：coopd consensus migrate cancel",
+                ),
                 "registry.change_pending",
             )
         )
     low = BFT_VALIDATORS_MIN if engine == "bft" else 1
-    names = ", ".join(one["operator"] for one in chosen) or "nobody"
+    names = ", ".join(one["operator"] for one in chosen) or NOBODY
     if len(chosen) < low:
         found.append(
             Failure(
-                f"Nothing was decided: {engine.upper()} needs more validators.",
-                f"rule: at least {low}; this change has {len(chosen)}: {names}.",
-                "add operators that are ready: --add NAME. Who is: coopd consensus migrate status",
+                Bilingual(
+                    "Nothing was decided: {engine} needs more validators.",
+                    "未作决定：{engine} 需要更多验证者。",
+                    engine=engine.upper(),
+                ),
+                Bilingual(
+                    "rule: at least {low}; this change has {count}: {names}.",
+                    "规则：至少 {low}；这项变更有 {count}：{names}。",
+                    low=low,
+                    count=len(chosen),
+                    names=names,
+                ),
+                Bilingual(
+                    "add operators that are ready: --add NAME. Who is: coopd consensus migrate status",
+                    "请加入已就绪者：--add NAME。查看：coopd consensus migrate status",
+                ),
                 "registry.too_few",
             )
         )
@@ -84,20 +112,49 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
             when = "never said so" if said is None else f"said so at block {said['height']:,}"
             found.append(
                 Failure(
-                    f"Nothing was decided: {one['operator']} is not ready.",
-                    f"rule: every validator says so at most {answer['readyBlocks']:,} blocks before; "
-                    f"{one['operator']} {when}, the chain is at {answer['height']:,}.",
-                    f"on the node of {one['operator']}: coopd validator ready",
+                    Bilingual(
+                        "Nothing was decided: {operator} is not ready.",
+                        "未作决定：{operator} 未就绪。",
+                        operator=one["operator"],
+                    ),
+                    Bilingual(
+                        "rule: every validator says so at most {ready_blocks:,} blocks before; {operator} "
+                        "{when}, the chain is at {height:,}.",
+                        "规则：每个验证者须在 {ready_blocks:,} 个区块内声明；{operator} {when}，账本在 "
+                        "{height:,}。",
+                        ready_blocks=answer["readyBlocks"],
+                        operator=one["operator"],
+                        when=when,
+                        height=answer["height"],
+                    ),
+                    Bilingual(
+                        "on the node of {operator}: coopd validator ready",
+                        "请在 {operator} 的节点执行：coopd validator ready",
+                        operator=one["operator"],
+                    ),
                     "registry.not_ready",
                 )
             )
         elif engine not in said["engines"]:
             found.append(
                 Failure(
-                    f"Nothing was decided: the software of {one['operator']} lacks the engine.",
-                    f"rule: every validator knows {engine.upper()}; {said['software']} knows "
-                    f"{', '.join(said['engines'])}.",
-                    f"upgrade the node of {one['operator']}, then there: coopd validator ready",
+                    Bilingual(
+                        "Nothing was decided: the software of {operator} lacks the engine.",
+                        "未作决定：{operator} 的软件没有这个引擎。",
+                        operator=one["operator"],
+                    ),
+                    Bilingual(
+                        "rule: every validator knows {engine}; {software} knows {names}.",
+                        "规则：每个验证者须支持 {engine}；{software} 支持 {names}。",
+                        engine=engine.upper(),
+                        software=said["software"],
+                        names=", ".join(said["engines"]),
+                    ),
+                    Bilingual(
+                        "upgrade the node of {operator}, then there: coopd validator ready",
+                        "请升级 {operator} 的节点，然后在其上：coopd validator ready",
+                        operator=one["operator"],
+                    ),
                     "registry.engine_unsupported",
                 )
             )
@@ -114,10 +171,24 @@ def list_suspended(evidence: dict[str, Any], chosen: list[dict[str, Any]]) -> li
         if deed is not None:
             found.append(
                 Failure(
-                    f"Nothing was decided: {one['operator']} is suspended.",
-                    f"rule: nobody against whom evidence stands; {deed['operator']} is convicted of a "
-                    f"{deed['kind'].replace('_', ' ')} at block {deed['height']:,}.",
-                    f"see: coopd validator evidence; lift it: coopd validator lift {deed['operator']}",
+                    Bilingual(
+                        "Nothing was decided: {operator} is suspended.",
+                        "未作决定：{operator} 已被停权。",
+                        operator=one["operator"],
+                    ),
+                    Bilingual(
+                        "rule: nobody against whom evidence stands; {operator} is convicted of a {kind} at "
+                        "block {height:,}.",
+                        "规则：有违规记录的不能参加；{operator} 在区块 {height:,} 被认定 {kind}。",
+                        operator=deed["operator"],
+                        kind=deed["kind"].replace("_", " "),
+                        height=deed["height"],
+                    ),
+                    Bilingual(
+                        "see: coopd validator evidence; lift it: coopd validator lift {operator}",
+                        "请看：coopd validator evidence；解除：coopd validator lift {operator}",
+                        operator=deed["operator"],
+                    ),
                     "registry.suspended",
                 )
             )
@@ -135,9 +206,15 @@ def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:
         return []
     return [
         Failure(
-            "Nothing was decided: this is for members to decide.",
-            "rule: what members have taken over, the council decides no more.",
-            'propose it to the members: coop propose TYPE TITLE "$(coopd consensus migrate program ...)"',
+            Bilingual("Nothing was decided: this is for members to decide.", "未作决定：这件事由社员决定。"),
+            Bilingual(
+                "rule: what members have taken over, the council decides no more.",
+                "规则：社员已收回的事项，理事会不再决定。",
+            ),
+            Bilingual(
+                'propose it to the members: coop propose TYPE TITLE "$(coopd consensus migrate program ...)"',
+                '请向社员提案：coop propose TYPE TITLE "$(coopd consensus migrate program ...)"',
+            ),
             "registry.for_members",
         )
     ]
@@ -160,14 +237,25 @@ def _find_ready(answer: dict[str, Any], name: str) -> dict[str, Any]:
     if len(found) > 1:
         keys = ", ".join(one["consensusKey"][2:18] for one in found)
         raise Failure(
-            f"Which {name} is meant?",
-            f"{len(found)} are ready under that name, with the keys {keys}...",
-            f"name the key: --add {found[0]['consensusKey'][2:18]}",
+            Bilingual("Which {name} is meant?", "指的是哪个 {name}？", name=name),
+            Bilingual(
+                "{count} are ready under that name, with the keys {keys}...",
+                "有 {count} 个以这个名字就绪，密钥为 {keys}...",
+                count=len(found),
+                keys=keys,
+            ),
+            Bilingual(
+                "name the key: --add {consensus_key}",
+                "请指定密钥：--add {consensus_key}",
+                consensus_key=found[0]["consensusKey"][2:18],
+            ),
             "registry.which",
             Exit.USAGE,
         )
     if not found:
-        raise _no_such(name, "is ready", sorted(one["operator"] for one in answer["ready"]))
+        raise _no_such(
+            name, Bilingual("is ready", "已就绪"), sorted(one["operator"] for one in answer["ready"])
+        )
     return dict(found[0])
 
 
@@ -176,17 +264,36 @@ def _check_once(chosen: list[dict[str, Any]]) -> None:
     twice = next((name for name in names if names.count(name) > 1), None)
     if twice is not None:
         raise Failure(
-            "Nothing was decided: an operator would certify twice.",
-            f"rule: one operator, one vote; {twice} certifies already.",
-            f"leave out --add {twice}, or take its old key out: --remove {twice}",
+            Bilingual(
+                "Nothing was decided: an operator would certify twice.",
+                "未作决定：一家运营方将签名确认两次。",
+            ),
+            Bilingual(
+                "rule: one operator, one vote; {twice} certifies already.",
+                "规则：一家运营方一票；{twice} 已经在任。",
+                twice=twice,
+            ),
+            Bilingual(
+                "leave out --add {twice}, or take its old key out: --remove {twice}",
+                "请去掉 --add {twice}，或移除其旧密钥：--remove {twice}",
+                twice=twice,
+            ),
             "registry.twice",
         )
 
 
-def _no_such(name: str, what: str, names: list[str]) -> Failure:
+def _no_such(name: str, what: Bilingual, names: list[str]) -> Failure:
     return Failure(
-        f"Nothing was decided: no operator {name[:70]} {what}.",
-        f"who {what}: {', '.join(names) or 'nobody'}.",
-        "name one of them, or on its node first: coopd validator ready",
+        Bilingual(
+            "Nothing was decided: no operator {name} {what}.",
+            "未作决定：没有{what}的运营方 {name}。",
+            name=name[:70],
+            what=what,
+        ),
+        Bilingual("who {what}: {names}.", "{what}者：{names}。", what=what, names=", ".join(names) or NOBODY),
+        Bilingual(
+            "name one of them, or on its node first: coopd validator ready",
+            "请从中指定一个，或先在其节点执行：coopd validator ready",
+        ),
         "registry.no_operator",
     )

@@ -10,6 +10,8 @@ from cyclopts import App
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
+from node.messages.common import NAME_ONE, SIGN_AS_COUNCIL
+from node.messages.message import Bilingual, join_messages
 
 params_app = App(name="params", help="Parameters of the chain: values, bounds, and changes.")
 
@@ -51,7 +53,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     row = find_row(_ask(), name)
     council = load_council(board or place.board)
     session.terminal.note(f"Change {name} from {row['value']} to {value} {row['unit']}")
-    session.terminal.confirm("Sign as the council and send?")
+    session.terminal.confirm(SIGN_AS_COUNCIL)
     arguments = (name, value, from_height)
     receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, "set_parameter", arguments)
     first = int(receipt["results"][0])
@@ -79,9 +81,9 @@ def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
         if row["name"] == name:
             return row
     raise Failure(
-        f"There is no parameter {name[:70]}.",
-        f"there are: {', '.join(row['name'] for row in rows)}.",
-        "name one of them",
+        Bilingual("There is no parameter {name}.", "没有参数 {name}。", name=name[:70]),
+        Bilingual("there are: {names}.", "现有：{names}。", names=join_messages(row["name"] for row in rows)),
+        NAME_ONE,
         "registry.no_parameter",
         Exit.USAGE,
     )

@@ -11,6 +11,7 @@ from typing import Final, Literal
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import CONFIG_FILE, Config, load
+from node.messages.message import Bilingual
 
 _LABEL: Final = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _HOST: Final = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.ASCII)
@@ -117,9 +118,12 @@ def proxy(
     """
     if (certificate is None) != (certificate_key is None):
         raise Failure(
-            "No configuration was made.",
-            "a certificate and its key belong together.",
-            "give both: --certificate FILE --certificate-key FILE",
+            Bilingual("No configuration was made.", "没有生成配置。"),
+            Bilingual("a certificate and its key belong together.", "证书和它的密钥须一起给出。"),
+            Bilingual(
+                "give both: --certificate FILE --certificate-key FILE",
+                "请两个都给：--certificate FILE --certificate-key FILE",
+            ),
             "cli.usage",
             Exit.USAGE,
         )
@@ -143,9 +147,12 @@ def read_host_name(text: str) -> str:
         host = ""
     if len(host) > HOST_BYTES_MAX or not _HOST.fullmatch(host):
         raise Failure(
-            "No configuration was made.",
-            f"{text[:80]!r} is not a host name.",
-            "give the name alone, as in: --name books.example.coop",
+            Bilingual("No configuration was made.", "没有生成配置。"),
+            Bilingual("{text!r} is not a host name.", "{text!r} 不是主机名。", text=text[:80]),
+            Bilingual(
+                "give the name alone, as in: --name books.example.coop",
+                "请只写主机名，例如：--name books.example.coop",
+            ),
             "cli.usage",
             Exit.USAGE,
         )

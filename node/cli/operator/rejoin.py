@@ -14,6 +14,8 @@ from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import NODE_KEY, Config, load
 from node.errors import OperationError
+from node.messages.common import NOBODY
+from node.messages.message import Bilingual
 from protocol.errors import Rejected
 from protocol.types import Height
 
@@ -133,8 +135,13 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
     if own.is_there:
         kept = former_path(config.store_path)
         session.terminal.confirm(
-            f"Fetch the chain anew from the peers? The database of this node, of height {own.height:,}, is "
-            f"kept in {kept} until the new one has passed it."
+            Bilingual(
+                "Fetch the chain anew from the peers? The database of this node, of height {height:,}, is "
+                "kept in {kept} until the new one has passed it.",
+                "将从其他节点重新获取账本。现有数据库（高度 {height:,}）保留在 {kept}，直到新库超过它。",
+                height=own.height,
+                kept=kept,
+            )
         )
     with locked(config.store_path):
         set_aside(config.store_path, Former(own.height, wants_all_blocks))
@@ -161,17 +168,37 @@ def _nobody_is_as_far(own: Own, answers: "tuple[PeerAnswer, ...]") -> Failure:
         for answer in answers
     )
     return Failure(
-        "Nothing was touched: no peer is as far as this node.",
-        f"this node has height {own.height:,}; asked were: {said or 'nobody'}.",
-        "let the others start first, or take the books from a backup: coopd backup restore",
+        Bilingual(
+            "Nothing was touched: no peer is as far as this node.",
+            "没有任何改动：没有其他节点达到本节点的高度。",
+        ),
+        Bilingual(
+            "this node has height {height:,}; asked were: {said}.",
+            "本节点高度为 {height:,}；已询问：{said}。",
+            height=own.height,
+            said=said or NOBODY,
+        ),
+        Bilingual(
+            "let the others start first, or take the books from a backup: coopd backup restore",
+            "请先让其他节点启动，或从备份恢复账目：coopd backup restore",
+        ),
         "rejoin.alone",
     )
 
 
 def _history_would_be_lost(lowest: int) -> Failure:
     return Failure(
-        "Nothing was touched: statements would become shorter.",
-        f"this node may have all blocks, its peers have none below {lowest:,}.",
-        "take the books from a backup: coopd backup restore, or accept it: coopd rejoin --from-snapshot",
+        Bilingual(
+            "Nothing was touched: statements would become shorter.", "没有任何改动：否则对账单会变短。"
+        ),
+        Bilingual(
+            "this node may have all blocks, its peers have none below {lowest:,}.",
+            "本节点可能有全部区块，其他节点没有 {lowest:,} 以下的区块。",
+            lowest=lowest,
+        ),
+        Bilingual(
+            "take the books from a backup: coopd backup restore, or accept it: coopd rejoin --from-snapshot",
+            "请从备份恢复账目：coopd backup restore，或接受变短：coopd rejoin --from-snapshot",
+        ),
         "rejoin.shorter",
     )

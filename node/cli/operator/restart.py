@@ -16,6 +16,9 @@ from cyclopts import App, Parameter
 from node.cli.session import session
 from node.errors import OperationError
 from node.files import write_whole
+from node.messages.common import SENTENCE
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 
 if TYPE_CHECKING:
     from node.config import Config
@@ -53,11 +56,18 @@ def propose(
         head = store.head()
         header, certificate = store.header(head.height), store.certificate(head.height)
         if header is None or certificate is None:
-            raise _refused("the chain has no certified block yet: found it again.")
+            raise _refused(
+                Bilingual(
+                    "the chain has no certified block yet: found it again.",
+                    "这本账尚无已签名确认的区块：请重新创立。",
+                )
+            )
         previous = store.epoch_at(head.height)
         record = read_epoch(make_record(header, previous, EngineKind[engine.upper()], keep).to_value())
         if {validator.operator for validator in record.validators} != set(keep):
-            raise _refused("an operator that is to stay does not certify now.")
+            raise _refused(
+                Bilingual("an operator that is to stay does not certify now.", "要保留的运营方不在本届之列。")
+            )
         check_restart(header, previous, record)
         promises = find_promises(config, store)
     finally:
@@ -86,17 +96,35 @@ def sign(file: Path, /, *, board: Path) -> None:
     if council.address != restart.council or not council.names:
         raise OperationError(
             "restart.no_key",
-            "Nothing was signed: no key here is of the council that the restart names.",
-            f"{len(council.names)} keys of {council.size} are in {board / 'keys'}.",
-            "name the folder of the council's keys: --board DIR",
+            Bilingual(
+                "Nothing was signed: no key here is of the council that the restart names.",
+                "没有签名：这里没有这次重启所指理事会的密钥。",
+            ),
+            Bilingual(
+                "{count} keys of {size} are in {path}.",
+                "{size} 个密钥中有 {count} 个在 {path}。",
+                count=len(council.names),
+                size=council.size,
+                path=board / "keys",
+            ),
+            Bilingual(
+                "name the folder of the council's keys: --board DIR", "请指定理事会密钥的文件夹：--board DIR"
+            ),
         )
     session.terminal.note("\n".join(_lines(_describe(restart))))
-    session.terminal.confirm("Has the co-operative decided so? Sign it?")
+    session.terminal.confirm(
+        Bilingual("Has the co-operative decided so? Sign it?", "请确认本社已这样决定。签名吗？")
+    )
     signed = dict(restart.signatures)
     for name in council.names:
         sealed = council.ring.entry(name).encrypted
         secret = council.ring.load(
-            name, session.terminal.secret(f"passphrase of {name}: ") if sealed else None
+            name,
+            session.terminal.secret(
+                Bilingual("passphrase of {name}", "请输入密钥 {name} 的密码（不显示）", name=name)
+            )
+            if sealed
+            else None,
         )
         signed[secret.public_key] = crypto.sign(secret, restart.compute_digest())
     restart = replace(restart, signatures=tuple(sorted(signed.items())))
@@ -123,7 +151,9 @@ def apply(file: Path, /, *, accept: str) -> None:
 
     restart = _read(file)
     if accept.removeprefix("0x") != restart.record.compute_hash().hex():
-        raise _refused("it has another hash than the one that you accept.")
+        raise _refused(
+            Bilingual("it has another hash than the one that you accept.", "其哈希值与您接受的不同。")
+        )
     store = open_store(_config())
     try:
         check_fits(restart, store)
@@ -151,11 +181,16 @@ def check_fits(restart: "Restart", store: "Store") -> None:
 
     head, header = store.head(), restart.header
     if header.genesis_hash != store.genesis().compute_hash():
-        raise _refused("it is of another chain.")
+        raise _refused(Bilingual("it is of another chain.", "它属于另一本账。"))
     newest = head.height, head.block_id, head.state_root
     if newest != (header.height, header.compute_id(), header.state_root):
         raise _refused(
-            f"it stands on block {header.height:,}; the newest here is {head.height:,}, or another."
+            Bilingual(
+                "it stands on block {height:,}; the newest here is {head:,}, or another.",
+                "它基于区块 {height:,}；这里最新为 {head:,}，或另一块。",
+                height=header.height,
+                head=head.height,
+            )
         )
     try:
         check_restart(header, store.epoch_at(head.height + 1), restart.record)
@@ -166,9 +201,9 @@ def check_fits(restart: "Restart", store: "Store") -> None:
             # What the state holds goes before: it counts as of the last block, changed keys included.
             auth.check_actors(state, (restart.council,), keys, ((0, restart.policy),))
             if not auth.holds_role(state, restart.council, COUNCIL):
-                raise _refused("who signed it is not the council.")
+                raise _refused(Bilingual("who signed it is not the council.", "签名者不是理事会。"))
     except Rejected as refusal:
-        raise _refused(f"{refusal.detail}.") from refusal
+        raise _refused(SENTENCE(text=as_message(refusal.detail))) from refusal
 
 
 def _config() -> "Config":
@@ -232,19 +267,24 @@ def _read(file: Path) -> "Restart":
     except (OSError, Rejected) as failure:
         raise OperationError(
             "restart.unreadable",
-            f"{file} is no restart.",
-            f"{failure}.",
-            "ask for the file again; its hash was published",
+            Bilingual("{file} is no restart.", "{file} 不是重启文件。", file=file),
+            SENTENCE(text=as_message(failure)),
+            Bilingual("ask for the file again; its hash was published", "请重新索取文件；其哈希值已公布"),
         ) from failure
     return restart
 
 
-def _refused(why: str) -> OperationError:
+def _refused(why: Bilingual) -> OperationError:
     return OperationError(
         "restart.refused",
-        "Not done: this restart does not fit the chain here.",
+        Bilingual(
+            "Not done: this restart does not fit the chain here.", "未执行：这次重启与这里的账本不符。"
+        ),
         why,
-        "compare the newest block of every node that is left; propose above the highest",
+        Bilingual(
+            "compare the newest block of every node that is left; propose above the highest",
+            "请比较所余各节点的最新区块；在最高者之上提出",
+        ),
     )
 
 

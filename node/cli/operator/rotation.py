@@ -17,6 +17,7 @@ from node.cli.operator.next_epoch import list_chosen, list_obstacles, list_suspe
 from node.cli.operator.validator import say_ready
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
@@ -60,9 +61,18 @@ def validator_rotate(
     rotating = [config for config in chosen if _node_key(config) in names]
     if unknown or not rotating:
         raise Failure(
-            f"No key was made: {(unknown or outside)[0]} does not certify.",
-            "rule: a validator of the epoch that runs can be given a fresh key.",
-            "to take part in a next epoch: coopd validator ready",
+            Bilingual(
+                "No key was made: {unknown} does not certify.",
+                "没有生成密钥：{unknown} 不在本届之列。",
+                unknown=(unknown or outside)[0],
+            ),
+            Bilingual(
+                "rule: a validator of the epoch that runs can be given a fresh key.",
+                "规则：只有本届的验证者可换新密钥。",
+            ),
+            Bilingual(
+                "to take part in a next epoch: coopd validator ready", "如要参加下一届：coopd validator ready"
+            ),
             "registry.no_operator",
             Exit.USAGE,
         )

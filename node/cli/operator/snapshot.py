@@ -9,6 +9,7 @@ from cyclopts import App
 from node.cli.session import session
 from node.config import load
 from node.errors import OperationError
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.sync.snapshot_files import SnapshotFolder
@@ -100,9 +101,17 @@ def _open(height: int | None, source: Path | None, block: str) -> "tuple[Snapsho
     if block and block.removeprefix("0x") != block_id:
         raise OperationError(
             "snapshot.other",
-            "This is not the snapshot that you trust.",
-            f"height {verified.manifest.height:,} has block {block_id} here.",
-            "take another copy, and ask other operators for the id of that block",
+            Bilingual("This is not the snapshot that you trust.", "这不是您信任的快照。"),
+            Bilingual(
+                "height {height:,} has block {block_id} here.",
+                "这里高度 {height:,} 的区块是 {block_id}。",
+                height=verified.manifest.height,
+                block_id=block_id,
+            ),
+            Bilingual(
+                "take another copy, and ask other operators for the id of that block",
+                "请另取一份，并向其他运营方询问这个区块的标识",
+            ),
         )
     if not block:
         session.terminal.note(

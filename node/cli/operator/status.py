@@ -7,7 +7,8 @@ from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import load
 from node.errors import OperationError
-from node.messages.zh_shell import say_in_chinese
+from node.messages.message import Bilingual
+from node.messages.translation import translate
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:
@@ -70,9 +71,15 @@ def ask_network() -> "Network":
         answer = ask(load(session.home).socket_path, AskNetwork())
     except (OperationError, Rejected):
         raise Failure(
-            "The node does not tell about the others.",
-            "it is of an older release than this command, or just ends.",
-            "start the node again, so that it runs the program that is installed",
+            Bilingual("The node does not tell about the others.", "本节点没有告知其他节点的情况。"),
+            Bilingual(
+                "it is of an older release than this command, or just ends.",
+                "它的版本比本命令旧，或正在停止。",
+            ),
+            Bilingual(
+                "start the node again, so that it runs the program that is installed",
+                "请重启节点，使其运行已安装的程序",
+            ),
             "cli.older_node",
             Exit.UNREACHABLE,
         ) from None
@@ -82,7 +89,7 @@ def ask_network() -> "Network":
 
 def list_warnings(status: "Status", language: str) -> list[str]:
     """Return the warnings of a node in a language, `zh` or any other for English."""
-    return [say_in_chinese(text) if language == "zh" else text for text in status.warnings]
+    return [translate(text, language) for text in status.warnings]
 
 
 def node_json(node: "NodeState") -> dict[str, Any]:

@@ -21,6 +21,7 @@ from node.config import (
     load,
     read_token,
 )
+from node.messages.message import Bilingual
 from node.wallet.home import FOUNDER_FOLDER
 from protocol.chain.genesis import Genesis, decode_genesis
 
@@ -89,7 +90,10 @@ class _OwnGateway(RpcClient):
             return super().call(method, **params)
         except Failure as failure:
             if slug_of(failure) == "rpc.unreachable":
-                failure.do = "start the node: coopd run, or systemctl start coopd; if it runs: coopd health"
+                failure.do = Bilingual(
+                    "start the node: coopd run, or systemctl start coopd; if it runs: coopd health",
+                    "请启动节点：coopd run, or systemctl start coopd; if it runs：coopd health",
+                )
             raise
 
 
@@ -112,9 +116,17 @@ def find_place() -> Place:
         net = LocalNet.open(cluster)
         return Place(tuple(load(Path(n.home), environ={}) for n in net.state.nodes), net.board_home)
     raise Failure(
-        "There is no node here.",
-        f"neither {home} nor {cluster} holds one.",
-        "name its folder with --home, or make one: coopd init, or coopd localnet up",
+        Bilingual("There is no node here.", "这里没有节点。"),
+        Bilingual(
+            "neither {home} nor {cluster} holds one.",
+            "{home} 与 {cluster} 中都没有。",
+            home=home,
+            cluster=cluster,
+        ),
+        Bilingual(
+            "name its folder with --home, or make one: coopd init, or coopd localnet up",
+            "请用 --home 指定文件夹，或新建：coopd init，或 coopd localnet up",
+        ),
         "cli.no_node",
         Exit.USAGE,
     )
@@ -145,4 +157,10 @@ def read_passphrase(config: Config) -> str | None:
     kept = read_kept_passphrase(config)
     if kept is not None:
         return kept
-    return session.terminal.secret(f"passphrase of the keys of {config.operator}: ")
+    return session.terminal.secret(
+        Bilingual(
+            "passphrase of the keys of {operator}",
+            "请输入 {operator} 的密钥口令（不显示）",
+            operator=config.operator,
+        )
+    )

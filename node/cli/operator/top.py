@@ -15,7 +15,7 @@ from node.cli.operator.status import ask_network, ask_status, list_warnings, nod
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.errors import OperationError
-from node.messages.zh_shell import say_in_chinese
+from node.messages.translation import translate
 
 if TYPE_CHECKING:
     from rich.console import RenderableType
@@ -218,7 +218,7 @@ def _watch(console: Any, picture: Picture) -> None:
                 picture, trouble = take_picture(), Text()
             except (OperationError, Failure) as failure:
                 # The node may be starting anew: the last picture stays.
-                said = say_in_chinese(failure.what) if language == "zh" else failure.what
+                said = translate(failure.what, language)
                 trouble = Text(f"! {said}", "bold")
 
 

@@ -12,6 +12,8 @@ from node.cli.operator.next_epoch import ENGINES
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
+from node.messages.common import NAME_ONE, NOBODY
+from node.messages.message import Bilingual
 
 if TYPE_CHECKING:
     from node.cli.rpc_client import RpcClient
@@ -37,9 +39,13 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
     unknown = sorted(set(node) - {config.operator for config in configs})
     if unknown:
         raise Failure(
-            f"There is no node {unknown[0]} here.",
-            f"the nodes are: {', '.join(config.operator for config in configs)}.",
-            "name one of them",
+            Bilingual("There is no node {unknown} here.", "这里没有节点 {unknown}。", unknown=unknown[0]),
+            Bilingual(
+                "the nodes are: {names}.",
+                "节点有：{names}。",
+                names=", ".join(config.operator for config in configs),
+            ),
+            NAME_ONE,
             "localnet.no_node",
             Exit.USAGE,
         )
@@ -59,7 +65,9 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
         first = refused[0][1]
         failure = first if isinstance(first, Failure) else failure_of_error(first)
         if said:  # "nothing was changed" would be wrong
-            failure.what = f"Not ready: {', '.join(name for name, _ in refused)}."
+            failure.what = Bilingual(
+                "Not ready: {names}.", "未就绪：{names}。", names=", ".join((name for name, _ in refused))
+            )
             failure.label = slug_of(failure)
         raise failure
 
@@ -90,14 +98,28 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     answer = client.call("chain_getEvidence")
     if operator not in answer["suspended"]:
         raise Failure(
-            f"Nothing was lifted: nothing stands against {operator[:70]}.",
-            f"suspended are: {', '.join(answer['suspended']) or 'nobody'}.",
-            "see: coopd validator evidence",
+            Bilingual(
+                "Nothing was lifted: nothing stands against {operator}.",
+                "没有解除：{operator} 没有被停权。",
+                operator=operator[:70],
+            ),
+            Bilingual(
+                "suspended are: {names}.",
+                "被停权的有：{names}。",
+                names=", ".join(answer["suspended"]) or NOBODY,
+            ),
+            Bilingual("see: coopd validator evidence", "请看：coopd validator evidence"),
             "registry.not_suspended",
         )
     council = load_council(board or place.board)
     session.terminal.note("\n".join(evidence_lines(answer)))
-    session.terminal.confirm(f"Let {operator} be in the next epochs again: sign as the council and send?")
+    session.terminal.confirm(
+        Bilingual(
+            "Let {operator} be in the next epochs again: sign as the council and send?",
+            "将解除 {operator} 的停权。以理事会的名义签名并提交吗？",
+            operator=operator,
+        )
+    )
     receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, "lift", (operator,))
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "operator": operator},
@@ -146,10 +168,20 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     status = client.call("node_getStatus")
     if status["targetHeight"] - status["height"] > LAG_BLOCKS_MAX:
         raise Failure(
-            f"{config.operator} did not say that it is ready: it lags.",
-            f"rule: who is ready is at most {LAG_BLOCKS_MAX} blocks behind; it has block "
-            f"{status['height']:,} of {status['targetHeight']:,}.",
-            "wait until it has caught up: coopd status",
+            Bilingual(
+                "{operator} did not say that it is ready: it lags.",
+                "{operator} 未声明就绪：它落后了。",
+                operator=config.operator,
+            ),
+            Bilingual(
+                "rule: who is ready is at most {most} blocks behind; it has block {height:,} of "
+                "{target_height:,}.",
+                "规则：就绪者最多落后 {most} 个区块；它在 {height:,}，账本在 {target_height:,}。",
+                most=LAG_BLOCKS_MAX,
+                height=status["height"],
+                target_height=status["targetHeight"],
+            ),
+            Bilingual("wait until it has caught up: coopd status", "请等它追上：coopd status"),
             "registry.not_synced",
         )
     ring = Keyring(config.keys_path)
@@ -181,9 +213,16 @@ def _choose_key(config: "Config", keys: "OwnKeys", client: "RpcClient") -> "OwnK
     signing = [key for key in usable if "0x" + key.public_key.hex() in running]
     if not usable:
         raise Failure(
-            f"{config.operator} did not say that it is ready: it has no consensus key that may sign.",
-            "rule: a key whose signing record is lost signs nothing any more.",
-            "give it a fresh one: coopd validator rotate",
+            Bilingual(
+                "{operator} did not say that it is ready: it has no consensus key that may sign.",
+                "{operator} 未声明就绪：没有可签名的共识密钥。",
+                operator=config.operator,
+            ),
+            Bilingual(
+                "rule: a key whose signing record is lost signs nothing any more.",
+                "规则：签名记录丢失的密钥不得再签名。",
+            ),
+            Bilingual("give it a fresh one: coopd validator rotate", "请换新密钥：coopd validator rotate"),
             "sign_state.missing",
         )
     return (signing or usable)[-1]

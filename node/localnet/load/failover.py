@@ -23,6 +23,8 @@ from node.localnet.load.http_client import Connection
 from node.localnet.load.run import need_members
 from node.localnet.load.transfers import Transfers
 from node.localnet.time_travel import compute_now_ms, tell_clock
+from node.messages.common import SEE_LOCALNET_STATUS
+from node.messages.message import Bilingual
 
 TRICKLE_TPS: Final = 50
 ROUND_TIMEOUT_SECONDS: Final = 20.0
@@ -92,9 +94,18 @@ async def _measure(net: LocalNet, leader: LocalNode, how: str, calls: Any, turns
         except TimeoutError:
             raise OperationError(
                 "load.stalled",
-                f"The chain stood still after {leader.name}: {how}.",
-                f"no block in {ROUND_TIMEOUT_SECONDS:.0f} s.",
-                "see: coopd localnet status",
+                Bilingual(
+                    "The chain stood still after {name}: {how}.",
+                    "{name} 之后账本停住了：{how}。",
+                    name=leader.name,
+                    how=how,
+                ),
+                Bilingual(
+                    "no block in {seconds:.0f} s.",
+                    "{seconds:.0f} 秒内没有区块。",
+                    seconds=ROUND_TIMEOUT_SECONDS,
+                ),
+                SEE_LOCALNET_STATUS,
             ) from None
         finally:
             trickle.cancel()
@@ -157,8 +168,8 @@ def _leader(net: LocalNet) -> tuple[LocalNode, int]:
     if not net.wait(look):
         raise OperationError(
             "load.stalled",
-            "Nobody leads.",
-            "no single leader, or no proposer, in time.",
-            "see: coopd localnet status",
+            Bilingual("Nobody leads.", "没有领导者。"),
+            Bilingual("no single leader, or no proposer, in time.", "未及时有唯一的领导者或提议者。"),
+            SEE_LOCALNET_STATUS,
         )
     return found[0], turns

@@ -23,6 +23,9 @@ from node.localnet.load.http_client import Connection
 from node.localnet.load.transfers import Transfers
 from node.localnet.processes import Started, cpu_seconds, resident_bytes
 from node.localnet.time_travel import compute_now_ms
+from node.messages.common import NOTHING_SENT, SENTENCE_ABOUT
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from protocol.contracts.parameters import QUOTA
 
 FASTEST_TPS: Final = 10_000
@@ -143,9 +146,17 @@ def need_members(net: LocalNet) -> int:
     if members < 2:
         raise OperationError(
             "load.no_members",
-            "Nothing was sent: this cluster has no members for load tests.",
-            "transfers need many payers, each with a free quota.",
-            "coopd localnet clean, then: coopd localnet up --load-members 2000",
+            Bilingual(
+                "Nothing was sent: this cluster has no members for load tests.",
+                "没有发送：这个集群没有供压测的社员。",
+            ),
+            Bilingual(
+                "transfers need many payers, each with a free quota.", "转账需要许多付款人，各有免费额度。"
+            ),
+            Bilingual(
+                "coopd localnet clean, then: coopd localnet up --load-members 2000",
+                "请执行 coopd localnet clean，然后：coopd localnet up --load-members 2000",
+            ),
         )
     return members
 
@@ -179,7 +190,10 @@ class _Load:
             socket = await websockets.connect(url, compression=None, max_size=1 << 24)
         except OSError as failure:
             raise OperationError(
-                "load.no_gateway", "Nothing was sent.", f"{url}: {failure}.", "start it: coopd localnet up"
+                "load.no_gateway",
+                NOTHING_SENT,
+                SENTENCE_ABOUT(subject=url, text=as_message(failure)),
+                Bilingual("start it: coopd localnet up", "请启动：coopd localnet up"),
             ) from failure
         async with socket:
             await socket.send(

@@ -3,6 +3,7 @@
 from typing import Any
 
 from node.ipc.messages import Prove, Proved
+from node.messages.message import Bilingual
 from node.rpc.dispatch import Method, NoParams
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import (
@@ -119,7 +120,14 @@ async def get_header(call: Call, params: HeaderParams) -> HeaderForm:
 async def get_blocks(call: Call, params: RangeParams) -> list[HeaderForm]:
     """Return headers, ascending."""
     if params.last < params.first or params.last - params.first >= HEADERS_MAX:
-        raise RpcFailure("rpc.bad_params", detail=f"1 to {HEADERS_MAX} heights, ascending - at `$.last`")
+        raise RpcFailure(
+            "rpc.bad_params",
+            detail=Bilingual(
+                "1 to {headers_max} heights, ascending - at `$.last`",
+                "须是从小到大的 1 到 {headers_max} 个高度（位置 `$.last`）",
+                headers_max=HEADERS_MAX,
+            ),
+        )
     heights = range(params.first, params.last + 1)
     return await call.work.collect(header_form(find_header(call, height)) for height in heights)
 
@@ -144,7 +152,14 @@ async def get_proof(call: Call, params: ProofParams) -> ProofForm:
     """Prove what a state key holds at the head, or that it holds nothing."""
     key = from_hex(params.key, "key")
     if len(key) > STATE_KEY_BYTES_MAX:
-        raise RpcFailure("rpc.bad_params", detail=f"at most {STATE_KEY_BYTES_MAX} bytes - at `$.key`")
+        raise RpcFailure(
+            "rpc.bad_params",
+            detail=Bilingual(
+                "at most {most} bytes - at `$.key`",
+                "最多 {most} 字节（位置 `$.key`）",
+                most=STATE_KEY_BYTES_MAX,
+            ),
+        )
     proved = await call.service.ask(Prove(key))
     assert isinstance(proved, Proved)
     with call.sound() as chain:

@@ -4,6 +4,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.messages.message import Bilingual
 from node.rpc.dispatch import Method, Scope
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
@@ -113,7 +114,14 @@ async def offer(call: Call, params: ClaimParams) -> Offered:
     for text in params.txs:
         raw = from_hex(text, "txs")
         if len(raw) > CLAIM_BYTES_MAX:
-            raise RpcFailure("rpc.bad_params", detail=f"{CLAIM_BYTES_MAX} bytes at most - at `$.txs`")
+            raise RpcFailure(
+                "rpc.bad_params",
+                detail=Bilingual(
+                    "{most} bytes at most - at `$.txs`",
+                    "最多 {most} 字节（位置 `$.txs`）",
+                    most=CLAIM_BYTES_MAX,
+                ),
+            )
         signed = decode_signed(raw, call.facts.genesis_hash)
         found = read_claim(signed)
         if found is None:

@@ -8,6 +8,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.messages.message import Bilingual
 from node.messages.rule_changes import explain_upgrade
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
@@ -200,7 +201,12 @@ async def list_proposals(call: Call, params: GovListParams) -> ProposalPage:
     """List proposals in a state."""
     numbers = {name: number for number, name in STATES.items()}
     if params.state not in numbers:
-        raise RpcFailure("rpc.bad_params", detail=f"one of {', '.join(numbers)} - at `$.state`")
+        raise RpcFailure(
+            "rpc.bad_params",
+            detail=Bilingual(
+                "one of {names} - at `$.state`", "{names} 之一（位置 `$.state`）", names=", ".join(numbers)
+            ),
+        )
     height = call.state_height_of(params.at)
     after = (params.after,) if params.after else ()
     with call.state(height) as state:

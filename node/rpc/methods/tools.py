@@ -4,6 +4,8 @@ from typing import Annotated, Any
 
 import msgspec
 
+from node.messages.message import Bilingual
+from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
@@ -65,7 +67,10 @@ async def parse_uri(call: Call, params: UriParams) -> PaymentForm:
     try:
         found = parse_payment_uri(params.uri)
     except BadPaymentUri as bad:
-        raise RpcFailure("rpc.bad_params", detail=f"{bad} - at `$.uri`") from None
+        raise RpcFailure(
+            "rpc.bad_params",
+            detail=Bilingual("{bad} - at `$.uri`", "{bad}（位置 `$.uri`）", bad=as_message(bad)),
+        ) from None
     return PaymentForm(
         found.address, found.amount, found.currency, found.memo, found.reference, found.expires
     )

@@ -10,6 +10,7 @@ from typing import Annotated, Any
 import msgspec
 
 from node.ipc.messages import Verdict
+from node.messages.message import Bilingual
 from node.rpc.dispatch import Later, Method, Scope
 from node.rpc.events import read_cursor
 from node.rpc.failure import RpcFailure
@@ -312,11 +313,22 @@ def read_id(text: str) -> TxId:
     if text.startswith("tx1"):
         return parse_tx_id(text)
     if len(text) != 66 or not text.lower().startswith("0x"):
-        raise RpcFailure("rpc.bad_params", detail="an id is tx1... or 0x and 64 digits - at `$.id`")
+        raise RpcFailure(
+            "rpc.bad_params",
+            detail=Bilingual(
+                "an id is tx1... or 0x and 64 digits - at `$.id`",
+                "业务编号以 tx1 开头，或是 0x 加 64 位（位置 `$.id`）",
+            ),
+        )
     try:
         return TxId(from_hex(text, "id"))
     except Rejected:
-        raise RpcFailure("rpc.bad_params", detail="an id is hexadecimal after 0x - at `$.id`") from None
+        raise RpcFailure(
+            "rpc.bad_params",
+            detail=Bilingual(
+                "an id is hexadecimal after 0x - at `$.id`", "0x 后面须是十六进制（位置 `$.id`）"
+            ),
+        ) from None
 
 
 def find_committed(call: Call, tx_id: TxId) -> TxState | None:

@@ -19,6 +19,8 @@ from node.cli.terminal import (
     run_command,
 )
 from node.errors import OperationError
+from node.messages.common import NAME_ONE, NOTHING_SIGNED
+from node.messages.message import Bilingual, join_messages
 from node.rpc.failure import RpcFailure, error_object
 from protocol.errors import Code, Rejected
 
@@ -46,7 +48,11 @@ def test_three_lines_of_a_refusal_in_both_languages() -> None:
 
 
 def test_several_reasons_stand_below_each_other_each_in_its_language() -> None:
-    failure = Failure("Nothing was paid.", "loan 1 is paid.\nno amount was given.", "try again", "cli.usage")
+    reasons = (
+        Bilingual("loan 1 is paid.", "1 号贷款已还清。"),
+        Bilingual("no amount was given.", "没有给出金额。"),
+    )
+    failure = Failure(NOTHING_SIGNED, join_messages(reasons, "\n", "\n"), NAME_ONE, "cli.usage")
     english, chinese = (render_failure(failure, language).splitlines()[1:3] for language in ("en", "zh"))
     assert english == ["  Why: loan 1 is paid.", "       no amount was given."]
     assert chinese == ["  原因：1 号贷款已还清。", "       没有给出金额。"]

@@ -13,7 +13,7 @@ from node.founding.genesis import choose_tree_bits, make_founding
 from node.founding.plan_writer import write_founding
 from node.founding.problems import FoundingRefused
 from node.founding.sections import MEMBERS_MAX
-from node.messages.zh_shell import say_in_chinese
+from node.messages.translation import translate
 from node.terms.context import KINDS
 from protocol.builtins import NEWEST
 from protocol.chain.genesis import list_pinned_versions
@@ -35,7 +35,7 @@ def refuse(folder: Path) -> list[tuple[str, str, str]]:
     for fault in refused.value.faults:
         if fault.slug.startswith("terms."):
             continue  # tests/node/terms
-        assert re.search(r"[\u4e00-\u9fff]", say_in_chinese(fault.why)), fault.why
+        assert re.search(r"[\u4e00-\u9fff]", translate(fault.why, "zh")), fault.why
     return [(fault.slug, fault.place, fault.why) for fault in refused.value.faults]
 
 

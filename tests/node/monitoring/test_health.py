@@ -10,14 +10,14 @@ import trio
 from node.backup.last_backup import LastBackup, save_last_backup
 from node.config import CONSENSUS_KEY
 from node.ipc import metric_samples
-from node.messages.zh_shell import say_in_chinese
+from node.messages.translation import translate
 from node.monitoring import health
 from node.monitoring.health import BACKUP_AGE_SECONDS_MAX, DISK_FREE_BYTES_WARNED, KINDS
 from node.monitoring.metrics import DAEMON_METRICS
 from node.store.environment import DISK_FREE_BYTES_MIN
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
-from tests.node.messages.test_zh_shell import COMMAND, ENGLISH
+from tests.node.messages.test_message import COMMAND, ENGLISH
 from tests.node.test_daemon import ADA, ASSET, ASSETS, CASHIER, Cluster, address_of, call, cluster
 
 
@@ -29,7 +29,7 @@ class Seen:
         self.is_ready = status.ready
         self.text = "; ".join(status.warnings)
         for warning in status.warnings:
-            assert not ENGLISH.search(COMMAND.sub("", say_in_chinese(warning))), f"no Chinese for: {warning}"
+            assert not ENGLISH.search(COMMAND.sub("", translate(warning, "zh"))), f"no Chinese for: {warning}"
         self.samples = {(s.name, *[value for _, value in s.labels]): s.micro / 1e6 for s in status.samples}
         self.kinds = {kind for kind in KINDS if self.samples["warnings", kind]}
         self.names = {(s.name, *[name for name, _ in s.labels]) for s in status.samples}

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from node.messages.zh_shell import say_in_chinese
+from node.messages.translation import translate
 from node.rpc.access import LOCAL_NAMES, Denied, Door, Trust, judge
 
 TOKEN = "s3cret-token"
@@ -70,7 +70,7 @@ def test_the_table(door: Door, headers: dict[str, str], client: str, verdict: Tr
     found = judge(door, {**JSON, **headers}, headers.get("authorization"), client, needs_json=True)
     assert (found.status if isinstance(found, Denied) else found) == verdict
     if isinstance(found, Denied):
-        assert all(re.search(r"[\u4e00-\u9fff]", say_in_chinese(text)) for text in (found.why, found.do))
+        assert all(re.search(r"[\u4e00-\u9fff]", translate(text, "zh")) for text in (found.why, found.do))
 
 
 def test_only_bodies_need_a_type() -> None:

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from node.messages.zh_terms import TERMS_WORDS
+from node.messages.message import Bilingual
 from node.terms.all_forms import FORMS, LOAN
 from node.terms.context import Coop, Currency
 from node.terms.form import BadTerms, Form, read_terms, write_terms
@@ -66,8 +66,8 @@ def test_all_problems_are_named_at_once_with_their_lines() -> None:
 
 
 def test_every_title_and_comment_has_its_chinese() -> None:
-    words = {text for form in FORMS.values() for text in (form.title, *[key.doc for key in form.keys])}
-    assert sorted(words - set(TERMS_WORDS)) == []
+    words = [text for form in FORMS.values() for text in (form.title, *[key.doc for key in form.keys])]
+    assert [text for text in words if not isinstance(text, Bilingual)] == []
 
 
 def test_a_number_without_a_name_is_written_as_it_is_and_never_as_nothing() -> None:

@@ -32,7 +32,10 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_ac
 from protocol.contracts.policies import address_of_key
 from protocol.merkle.tree import StateTree
 from protocol.transition import apply_genesis, check_admissions
+from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import MemoryState, View
+from tests.protocol import calls
+from tests.protocol.calls import assets
 
 BLOCKS = 9
 TRANSFERS = 1_000
@@ -50,9 +53,11 @@ class Node:
         self.me = KEYS[0].public_key
         record = EpochRecord(0, EngineKind.RAFT, 1, (Validator("n1", self.me, self.me),))
         founding = (
-            *[(2, 1, 255, (payer,)) for payer in PAYERS],
-            (16, 1, 255, ("CNY", "renminbi", 2, 2, 10**17)),
-            (16, 3, 255, (PAYERS[0], 1, 10**16, 10**16, 10**16)),
+            *[calls.auth.open(payer, actor=NO_ACTOR) for payer in PAYERS],
+            assets.create("CNY", "renminbi", decimals=2, kind=2, cap=10**17),
+            assets.set_cashier(
+                PAYERS[0], asset=1, float_limit=10**16, daily_limit=10**16, four_eyes_limit=10**16
+            ),
         )
         self.genesis = Genesis(
             "bench-1", 1_750_000_000_000, record, choose_tree_bits(accounts), 0, True, (((), founding),)

@@ -23,7 +23,8 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.contracts.ledger.contract import CONTRACT as LEDGER_CONTRACT
 from protocol.transition import check_admission, execute_block
 from protocol.vm.program import parse_program
-from tests.protocol.ledger_world import ASSETS, COOP, Person, World, person
+from tests.protocol.calls import assets
+from tests.protocol.ledger_world import COOP, Person, World, person
 
 ROUNDS = 15
 GC_THRESHOLDS = (50_000, 20, 100)
@@ -100,7 +101,7 @@ def main() -> None:
             f"  execute + receipt + pack {execute:.1f} us: {1_000_000 / execute:,.0f} programs a second "
             f"(goal 30,000); with decode {decode + execute:.1f} us (goal 10, < 33)"
         )
-    call = (ASSETS, 7, 0, (people[0].address, people[1].address, COOP, 5, None))
+    call = assets.transfer(people[0].address, people[1].address, COOP, amount=5, memo=None)
     fails = tuple(
         world.tx(
             call, call, call, (0, 0, 0, 1, 2, 7), actors=(people[0],), lane=0, sequence=n + 1, gas=20_000

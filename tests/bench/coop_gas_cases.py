@@ -11,29 +11,17 @@ from protocol.contracts.ledger.accounts import FROZEN_IN, MEMBER_FREE
 from protocol.contracts.treasury.records import TREASURER
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.types import Address
-from tests.bench.bank_gas_cases import CREDIT, credit_cases, found_credit, found_security, security_cases
-from tests.bench.gas_cases import Case
+from tests.bench.bank_gas_cases import credit_cases, found_credit, found_security, security_cases
+from tests.bench.gas_cases import Case, by, gov, index_by_method
 from tests.bench.lending_gas_cases import found_lending, lending_cases
-from tests.protocol.contracts.coop_world import (
-    BOARD1,
-    BOARD2,
-    DAY,
-    HASH,
-    MEMBERS,
-    REGISTRAR,
-    SHARES,
-    TREASURY,
-    attest,
-    tag_of,
-)
+from tests.protocol.calls import auth, ledger, members, savings, shares, treasury, voting
+from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, REGISTRAR, attest, tag_of
+from tests.protocol.contracts.savings_world import product
 from tests.protocol.contracts.test_elections import Assembly, election, held, rank, stand
-from tests.protocol.contracts.test_lending import LENDING
-from tests.protocol.contracts.test_savings import SAVINGS, call, product
-from tests.protocol.contracts.test_security import SECURITY
 from tests.protocol.contracts.test_shares import create
-from tests.protocol.contracts.test_voting import PEOPLE, SECRET, VOTING, propose, set_policy, vote
-from tests.protocol.contracts.test_voting import make_auditor as program
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, CAROL, COOP, LEDGER, NONE, STRANGER, Person, person
+from tests.protocol.contracts.voting_world import PEOPLE, SECRET, propose, set_policy, vote
+from tests.protocol.contracts.voting_world import make_auditor as program
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, STRANGER, person
 
 DAN, EVE = PEOPLE[3:]
 FAY, GIL, HAL, IDA, JIM = (person(name) for name in ("fay", "gil", "hal", "ida", "jim"))
@@ -42,15 +30,6 @@ YEAR: Final = 2026
 ORDINARY, SPONSORED, SEALED, HEARD = 2, 3, 4, 5
 ELECTION, PASSED, OPEN, DRAFT, BALLOT, OFFICE = 1, 2, 3, 4, 5, 6
 """Proposals of the hall, in the order in which they are made."""
-Cases = dict[int, Case]
-
-
-def by(who: Person, *calls: Value, after: int = 0) -> Case:
-    return Case(calls, (who.address,), None, after)
-
-
-def gov(*calls: Value) -> Case:
-    return Case(calls, (), "gov")
 
 
 def make_coop_world(hall: Assembly | None = None) -> Assembly:
@@ -71,63 +50,83 @@ def _found_members(hall: Assembly) -> None:
     """Fay has applied, Gil could be admitted, Hal is reported dead, Ida is suspended, Jim will be heard."""
     for who in (HAL, IDA, JIM):
         hall.numbers[who] = hall.join(who)
-    hall.gov((MEMBERS, 1, NONE, (COOP, 10, 0, 1, 0, False)))
+    hall.gov(members.set_rules(COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=0, by_itself=False))
     for who in (FAY, GIL):
-        (number,) = hall.do(REGISTRAR, (MEMBERS, 2, 0, (1, who.address, HASH, None)))
+        (number,) = hall.do(REGISTRAR, members.apply(kind=1, account=who, kyc_commit=HASH, referrer=None))
         hall.ok(hall.cash_in(who, 1_000))
         if who is GIL:
             hall.do(REGISTRAR, attest(number, tag_of(who)))
-            hall.do(who, (MEMBERS, 5, 0, (who.address,)))
+            hall.do(who, members.pay_fee(who))
         hall.numbers[who] = int(str(number))
-    hall.do(REGISTRAR, (MEMBERS, 15, 0, (hall.numbers[HAL], HASH)))
-    hall.do(BOARD1, (MEMBERS, 8, 0, (hall.numbers[IDA], HASH)), (MEMBERS, 11, 0, (hall.numbers[JIM], HASH)))
-    hall.gov((MEMBERS, 18, NONE, ("slow", "board", "board", 1_000, 0, 5, False)))
+    hall.do(REGISTRAR, members.report_death(hall.numbers[HAL], HASH))
+    hall.do(
+        BOARD1, members.suspend(hall.numbers[IDA], HASH), members.announce_expulsion(hall.numbers[JIM], HASH)
+    )
+    hall.gov(
+        members.define_role(
+            "slow",
+            "board",
+            "board",
+            delay_seconds=1_000,
+            term_seconds_max=0,
+            holders_max=5,
+            members_only=False,
+        )
+    )
 
 
 def _found_shares(hall: Assembly) -> None:
     """Alice can buy, Bob waits to redeem, Carol is owed what could not be credited, Fay has paid in."""
     hall.gov(create(minimum=0))
     for who in (ALICE, BOB, CAROL, FAY):
-        hall.do(who, (SHARES, 3, 0, (who.address, 1, 4)))
+        hall.do(who, shares.buy(who, class_=1, shares=4))
     free: Value = (0, CAROL.address, MEMBER_FREE, COOP, 0)
-    hall.gov((LEDGER, 6, NONE, (free, FROZEN_IN)))
-    hall.do(CAROL, (SHARES, 8, 0, (CAROL.address, 1, 2)))
-    hall.do(BOARD1, (SHARES, 10, 0, (1, 5)))
-    hall.gov((LEDGER, 7, NONE, (free, FROZEN_IN)))
-    hall.do(BOB, (SHARES, 8, 0, (BOB.address, 1, 2)))
+    hall.gov(ledger.freeze(free, FROZEN_IN))
+    hall.do(CAROL, shares.request(CAROL, class_=1, shares=2))
+    hall.do(BOARD1, shares.redeem(class_=1, items=5))
+    hall.gov(ledger.unfreeze(free, FROZEN_IN))
+    hall.do(BOB, shares.request(BOB, class_=1, shares=2))
 
 
 def _found_treasury(hall: Assembly) -> None:
     """Two funds, a line, payment 1 requested and 2 approved with a delay, a stream."""
     for who in (T1, T2, T3):
-        hall.gov((AUTH, 1, NONE, (who.address,)), (AUTH, 4, NONE, (who.address, TREASURER)))
+        hall.gov(auth.open(who), auth.grant_role(who, TREASURER))
     hall.do(
         BOARD1,
-        (TREASURY, 1, 0, ("House", "Repairs", COOP, False)),
-        (TREASURY, 1, 0, ("School", "", COOP, False)),
+        treasury.create_fund("House", "Repairs", COOP, restricted=False),
+        treasury.create_fund("School", purpose="", asset=COOP, restricted=False),
     )
-    hall.do(EVE, (TREASURY, 3, 0, (EVE.address, 1, 900)))
-    hall.do(BOARD1, (TREASURY, 5, 0, (1, "Roof", 800, YEAR, False, "", False)))
-    hall.gov((TREASURY, 7, NONE, (COOP, 100, 300, 2 * DAY)))
+    hall.do(EVE, treasury.contribute(EVE, fund=1, amount=900))
+    hall.do(
+        BOARD1,
+        treasury.allot(fund=1, name="Roof", amount=800, year=YEAR, carry=False, owner="", deficit=False),
+    )
+    hall.gov(treasury.set_tiers(COOP, first=100, second=300, delay_seconds=2 * DAY))
     for amount in (50, 400):
-        hall.do(DAN, (TREASURY, 8, 0, (1, BOB.address, amount, HASH)))
+        hall.do(DAN, treasury.request(line=1, payee=BOB, amount=amount, document=HASH))
     for who in (T1, T2, T3):
-        hall.do(who, (TREASURY, 9, 0, (2,)))
+        hall.do(who, treasury.approve(payment=2))
     start = int(hall.time) + 5
-    hall.do(BOARD1, (TREASURY, 12, 0, (1, BOB.address, 1, 100, start, start + 10_000)))
+    hall.do(
+        BOARD1,
+        treasury.open_stream(
+            line=1, payee=BOB, rate_numerator=1, rate_denominator=100, from_time=start, until=start + 10_000
+        ),
+    )
 
 
 def _found_votes(hall: Assembly) -> None:
     """An election that is over, and a proposal in each state that a method takes."""
     assert held(hall, 2, dict.fromkeys(PEOPLE, (1, 2))) == ELECTION
-    hall.do(CAROL, (MEMBERS, 21, 0, (CAROL.address, "auditor")))
+    hall.do(CAROL, members.revoke_role(CAROL, "auditor"))
     hall.gov(
         set_policy(ORDINARY, veto_role="board"),
         set_policy(SPONSORED, sponsors=1),
         set_policy(SEALED, sealed=True, quiet=200),
         set_policy(HEARD, notice=50, discussion=100),
     )
-    hall.gov((VOTING, 20, NONE, (ORDINARY, 5_000)))
+    hall.gov(voting.set_retention(ORDINARY, retention_bp=5_000))
     assert hall.propose(BOB, program(), ORDINARY) == PASSED
     hall.vote(PASSED, *[(who, 1) for who in PEOPLE[1:]], (ALICE, 2))
     hall.run(seconds=1_000)
@@ -136,8 +135,8 @@ def _found_votes(hall: Assembly) -> None:
     assert hall.propose(DAN, program(DAN), SPONSORED) == DRAFT
     assert hall.propose(CAROL, program(CAROL), SEALED) == BALLOT
     sealed = compute_commitment(hall.rules.genesis_hash, BALLOT, hall.numbers[BOB], 1, SECRET)
-    hall.do(BOB, (VOTING, 6, 0, (BOB.address, BALLOT, sealed)))
-    hall.do(BOB, (VOTING, 11, 0, (BOB.address, ORDINARY, CAROL.address)))
+    hall.do(BOB, voting.commit(BOB, BALLOT, sealed))
+    hall.do(BOB, voting.delegate(BOB, ORDINARY, CAROL))
     assert hall.call(2) == OFFICE
     for who in PEOPLE[1:]:
         hall.do(who, stand(who, OFFICE))
@@ -151,159 +150,182 @@ def _found_savings(hall: Assembly) -> None:
         product(kind=3, term_days=30, break_bp=5_000),
     )
     for number in (1, 2, 3):
-        hall.do(CAROL, call(3, CAROL, number, 100))
+        hall.do(CAROL, savings.open(CAROL, number, amount=100))
 
 
-def _savings_cases() -> Cases:
-    return {
-        1: gov(product()),
-        2: gov((SAVINGS, 2, NONE, (1, (0, 5, 6, 7)))),
-        3: by(CAROL, call(3, CAROL, 1, 10)),
-        4: by(CAROL, call(4, CAROL, 1, 10), after=DAY),
-        5: by(CAROL, call(5, CAROL, 1, 10), after=DAY),
-        6: by(CAROL, call(6, CAROL, 2, 10)),
-        7: by(CAROL, call(7, CAROL, 3), after=DAY),
-        8: by(CAROL, call(8, CAROL, 1), after=DAY),
-        9: by(CAROL, call(9, CAROL, 1, 10)),
-        12: Case(((SAVINGS, 12, NONE, (1,)),), (), "sched:savings", DAY),
-        13: Case(((SAVINGS, 13, NONE, (1, 0)),), (), "sched:savings", 40 * DAY),
-    }
+def _savings_cases() -> list[Case]:
+    return [
+        gov(product()),
+        gov(savings.set_rates(product=1, rates=(0, 5, 6, 7))),
+        by(CAROL, savings.open(CAROL, product=1, amount=10)),
+        by(CAROL, savings.deposit(CAROL, account=1, amount=10), after=DAY),
+        by(CAROL, savings.withdraw(CAROL, account=1, amount=10), after=DAY),
+        by(CAROL, savings.give_notice(CAROL, account=2, amount=10)),
+        by(CAROL, savings.end_term(CAROL, account=3), after=DAY),
+        by(CAROL, savings.close(CAROL, account=1), after=DAY),
+        by(CAROL, savings.queue_exit(CAROL, account=1, amount=10)),
+        Case((savings.run_day(product=1, actor=NONE),), (), "sched:savings", DAY),
+        Case((savings.credit_some(product=1, after=0, actor=NONE),), (), "sched:savings", 40 * DAY),
+    ]
 
 
-def _members_cases(hall: Assembly) -> Cases:
+def _members_cases(hall: Assembly) -> list[Case]:
     number = hall.numbers
-    fresh: Value = (MEMBERS, 2, 0, (1, STRANGER.address, HASH, None))
-    suspend: Value = (MEMBERS, 8, 0, (number[BOB], HASH))
-    death: Value = (MEMBERS, 15, 0, (number[BOB], HASH))
-    leave: Value = (MEMBERS, 13, 0, (DAN.address,))
-    slow: Value = (MEMBERS, 19, 0, (EVE.address, "slow", 0))
-    return {
-        1: gov((MEMBERS, 1, NONE, (COOP, 10, 0, 1, 0, True))),
-        2: by(REGISTRAR, fresh),
-        3: by(REGISTRAR, attest(number[FAY], tag_of(FAY))),
-        4: by(ALICE, (MEMBERS, 4, 0, (ALICE.address, HASH))),
-        5: by(FAY, (MEMBERS, 5, 0, (FAY.address,))),
-        6: by(BOARD1, (MEMBERS, 6, 0, (number[GIL],))),
-        7: by(BOARD1, (MEMBERS, 7, 0, (number[GIL],))),
-        8: by(BOARD1, suspend),
-        9: by(BOARD2, (MEMBERS, 9, 0, (number[IDA], HASH))),
-        10: by(BOARD2, (MEMBERS, 10, 0, (number[IDA],))),
-        11: by(BOARD1, (MEMBERS, 11, 0, (number[BOB], HASH))),
-        12: Case(((MEMBERS, 12, NONE, (number[JIM],)),), (), "gov", 15 * DAY),
-        13: by(DAN, leave),
-        14: by(DAN, leave, (MEMBERS, 14, 0, (number[DAN],))),
-        15: by(REGISTRAR, death),
-        16: Case((death, (MEMBERS, 16, 1, (BOB.address,))), (REGISTRAR.address, BOB.address)),
-        17: by(BOARD1, (MEMBERS, 17, 0, (number[HAL], EVE.address, HASH)), after=31 * DAY),
-        18: gov((MEMBERS, 18, NONE, ("clerk", "board", "", 0, 0, 5, False))),
-        19: by(BOARD1, slow),
-        20: by(BOARD1, slow, (MEMBERS, 20, 0, (EVE.address, "slow"))),
-        21: by(BOB, (MEMBERS, 21, 0, (BOB.address, "auditor"))),
-        22: by(ALICE, (MEMBERS, 22, 0, ()), after=61 * DAY),
-        23: gov((MEMBERS, 23, NONE, ("slow", 3_600))),
-    }
+    fresh: Value = members.apply(kind=1, account=STRANGER, kyc_commit=HASH, referrer=None)
+    suspend: Value = members.suspend(number[BOB], HASH)
+    death: Value = members.report_death(number[BOB], HASH)
+    leave: Value = members.exit(DAN)
+    slow: Value = members.grant_role(EVE, "slow", term_seconds=0)
+    return [
+        gov(members.set_rules(COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=0, by_itself=True)),
+        by(REGISTRAR, fresh),
+        by(REGISTRAR, attest(number[FAY], tag_of(FAY))),
+        by(ALICE, members.update_kyc(ALICE, HASH)),
+        by(FAY, members.pay_fee(FAY)),
+        by(BOARD1, members.admit(number[GIL])),
+        by(BOARD1, members.decline(number[GIL])),
+        by(BOARD1, suspend),
+        by(BOARD2, members.confirm_suspension(number[IDA], HASH)),
+        by(BOARD2, members.lift_suspension(number[IDA])),
+        by(BOARD1, members.announce_expulsion(number[BOB], HASH)),
+        Case((members.expel(number[JIM]),), (), "gov", 15 * DAY),
+        by(DAN, leave),
+        by(DAN, leave, members.leave(number[DAN])),
+        by(REGISTRAR, death),
+        Case((death, members.refute_death(BOB, actor=1)), (REGISTRAR.address, BOB.address)),
+        by(BOARD1, members.open_estate(number[HAL], EVE, HASH), after=31 * DAY),
+        gov(
+            members.define_role(
+                "clerk",
+                "board",
+                guardian="",
+                delay_seconds=0,
+                term_seconds_max=0,
+                holders_max=5,
+                members_only=False,
+            )
+        ),
+        by(BOARD1, slow),
+        by(BOARD1, slow, members.cancel_role(EVE, "slow")),
+        by(BOB, members.revoke_role(BOB, "auditor")),
+        by(ALICE, members.settle(), after=61 * DAY),
+        gov(members.delay_role("slow", seconds=3_600)),
+    ]
 
 
-def _shares_cases(hall: Assembly) -> Cases:
-    def mine(method: int, who: Person, *arguments: Value) -> Value:
-        return (SHARES, method, 0, (who.address, *arguments))
+def _shares_cases(hall: Assembly) -> list[Case]:
 
-    part = mine(4, EVE, 1, 30)
-    pledge = mine(6, ALICE, 1, 2, BOB.address)
+    part = shares.pay_instalment(EVE, class_=1, amount=30)
+    pledge = shares.pledge(ALICE, class_=1, shares=2, keeper=BOB)
     keeper: tuple[Address, ...] = (ALICE.address, BOB.address)
-    free = (SHARES, 7, 1, (BOB.address, hall.numbers[ALICE], 1, 2))
-    return {
-        1: gov(create()),
-        2: gov((SHARES, 2, NONE, (1, 1, 30, 0, 10_000, 0, 60_000))),
-        3: by(ALICE, mine(3, ALICE, 1, 2)),
-        4: by(EVE, part),
-        5: by(EVE, part, mine(5, EVE, 1)),
-        6: by(ALICE, pledge),
-        7: Case((pledge, free), keeper),
-        8: by(ALICE, mine(8, ALICE, 1, 2)),
-        9: by(BOB, mine(9, BOB, 1, 2)),
-        10: by(ALICE, (SHARES, 10, 0, (1, 5))),
-        11: by(FAY, mine(11, FAY, 1)),
-        12: by(CAROL, mine(12, CAROL, COOP)),
-        13: Case(((SHARES, 13, NONE, (1,)),), (), "sched:shares"),
-        14: gov((SHARES, 14, NONE, (hall.numbers[ALICE],))),
-    }
+    free = shares.release_pledge(BOB, hall.numbers[ALICE], class_=1, shares=2, actor=1)
+    return [
+        gov(create()),
+        gov(
+            shares.set_terms(
+                class_=1,
+                minimum=1,
+                maximum=30,
+                redeem_after_days=0,
+                yearly_cap_bp=10_000,
+                solvency_bp=0,
+                dividend_cap_ppm=60_000,
+            )
+        ),
+        by(ALICE, shares.buy(ALICE, class_=1, shares=2)),
+        by(EVE, part),
+        by(EVE, part, shares.return_instalment(EVE, class_=1)),
+        by(ALICE, pledge),
+        Case((pledge, free), keeper),
+        by(ALICE, shares.request(ALICE, class_=1, shares=2)),
+        by(BOB, shares.cancel_request(BOB, class_=1, request=2)),
+        by(ALICE, shares.redeem(class_=1, items=5)),
+        by(FAY, shares.refund(FAY, class_=1)),
+        by(CAROL, shares.claim(CAROL, COOP)),
+        Case((shares.redeem_daily(class_=1, actor=NONE),), (), "sched:shares"),
+        gov(shares.redeem_all(hall.numbers[ALICE])),
+    ]
 
 
-def _treasury_cases() -> Cases:
-    def board(method: int, *arguments: Value, after: int = 0) -> Case:
-        return by(BOARD1, (TREASURY, method, 0, arguments), after=after)
-
+def _treasury_cases() -> list[Case]:
     start = 1 << 31
-    return {
-        1: board(1, "Seeds", "", COOP, False),
-        2: board(2, 2, 5, False),
-        3: by(ALICE, (TREASURY, 3, 0, (ALICE.address, 1, 10))),
-        4: board(4, 1, 2, 10),
-        5: board(5, 1, "Door", 50, YEAR, False, "", False),
-        6: board(6, 1, 850, False),
-        7: gov((TREASURY, 7, NONE, (COOP, 100, 400, DAY))),
-        8: by(ALICE, (TREASURY, 8, 0, (1, BOB.address, 5, HASH))),
-        9: by(T1, (TREASURY, 9, 0, (1,))),
-        10: by(T1, (TREASURY, 10, 0, (1,))),
-        11: by(ALICE, (TREASURY, 11, 0, (2,)), after=3 * DAY),
-        12: board(12, 1, BOB.address, 1, 100, start, start + 5_000),
-        13: by(ALICE, (TREASURY, 13, 0, (1,)), after=500),
-        14: board(14, 1, after=500),
-        15: board(15, COOP, YEAR, after=366 * DAY),
-        16: Case(((TREASURY, 16, NONE, (2,)),), (), "sched:treasury", 3 * DAY),
-        17: by(ALICE, (TREASURY, 17, 0, (1,)), after=366 * DAY),
-    }
+    return [
+        by(BOARD1, treasury.create_fund("Seeds", purpose="", asset=COOP, restricted=False)),
+        by(BOARD1, treasury.appropriate(fund=2, amount=5, deficit=False)),
+        by(ALICE, treasury.contribute(ALICE, fund=1, amount=10)),
+        by(BOARD1, treasury.transfer(source=1, target=2, amount=10)),
+        by(
+            BOARD1,
+            treasury.allot(fund=1, name="Door", amount=50, year=YEAR, carry=False, owner="", deficit=False),
+        ),
+        by(BOARD1, treasury.change_line(line=1, amount=850, deficit=False)),
+        gov(treasury.set_tiers(COOP, first=100, second=400, delay_seconds=DAY)),
+        by(ALICE, treasury.request(line=1, payee=BOB, amount=5, document=HASH)),
+        by(T1, treasury.approve(payment=1)),
+        by(T1, treasury.reject(payment=1)),
+        by(ALICE, treasury.pay(payment=2), after=3 * DAY),
+        by(
+            BOARD1,
+            treasury.open_stream(
+                line=1,
+                payee=BOB,
+                rate_numerator=1,
+                rate_denominator=100,
+                from_time=start,
+                until=start + 5_000,
+            ),
+        ),
+        by(ALICE, treasury.claim_stream(stream=1), after=500),
+        by(BOARD1, treasury.stop_stream(stream=1), after=500),
+        by(BOARD1, treasury.close_year(COOP, YEAR), after=366 * DAY),
+        Case((treasury.pay_due(payment=2, actor=NONE),), (), "sched:treasury", 3 * DAY),
+        by(ALICE, treasury.lapse(line=1), after=366 * DAY),
+    ]
 
 
-def _voting_cases(hall: Assembly) -> Cases:
+def _voting_cases(hall: Assembly) -> list[Case]:
     call = election(2)
     new: Value = (1, 0)
     terms: Value = (ALICE.address, ORDINARY, "what first", HASH, (0, "roof", "well"), 100)
-    ask: Value = (VOTING, 18, 0, terms)
+    ask: Value = voting.call_priorities(*terms)
     wishes: Value = (0, (0, 0, 50), (0, 1, 50))
     heard = int(hall.time) + 80
-    return {
-        1: gov(set_policy(6)),
-        2: by(ALICE, propose(ALICE, program(ALICE, "clerk"), ORDINARY)),
-        23: by(
-            ALICE, (VOTING, 23, 0, (ALICE.address, HEARD, "a recall", HASH, program(ALICE, "clerk"), heard))
-        ),
-        3: by(ALICE, (VOTING, 3, 0, (ALICE.address, DRAFT))),
-        4: by(DAN, (VOTING, 4, 0, (DAN.address, DRAFT))),
-        5: by(ALICE, vote(ALICE, OPEN, 1)),
-        6: by(CAROL, (VOTING, 6, 0, (CAROL.address, BALLOT, HASH))),
-        7: by(ALICE, (VOTING, 7, 0, (OPEN,)), after=1_000),
-        8: by(BOB, (VOTING, 8, 0, (BOB.address, BALLOT, 1, SECRET)), after=1_000),
-        9: by(ALICE, (VOTING, 9, 0, (PASSED,)), after=200),
-        10: by(BOARD1, (VOTING, 10, 0, (BOARD1.address, PASSED))),
-        11: by(ALICE, (VOTING, 11, 0, (ALICE.address, ORDINARY, CAROL.address))),
-        12: by(BOB, (VOTING, 12, 0, (BOB.address, ORDINARY))),
-        13: by(ALICE, call),
-        14: by(ALICE, call, (VOTING, 14, 0, (ALICE.address, new))),
-        15: by(BOB, (VOTING, 15, 0, (BOB.address, OFFICE))),
-        16: by(ALICE, rank(ALICE, OFFICE, 1, 2), after=100),
-        17: by(ALICE, (VOTING, 17, 0, (ELECTION, 2))),
-        20: gov((VOTING, 20, NONE, (ORDINARY, 1_000))),
-        22: gov((VOTING, 22, NONE, ((0, 5, 6), (0, 21_000, 21_001)))),
-        21: by(ALICE, (VOTING, 21, 0, (ALICE.address, PASSED))),
-        18: by(ALICE, ask),
-        19: by(ALICE, ask, (VOTING, 19, 0, (ALICE.address, new, wishes))),
-    }
+    return [
+        gov(set_policy(6)),
+        by(ALICE, propose(ALICE, program(ALICE, "clerk"), ORDINARY)),
+        by(ALICE, voting.call_hearing(ALICE, HEARD, "a recall", HASH, program(ALICE, "clerk"), heard)),
+        by(ALICE, voting.sponsor(ALICE, DRAFT)),
+        by(DAN, voting.withdraw(DAN, DRAFT)),
+        by(ALICE, vote(ALICE, OPEN, 1)),
+        by(CAROL, voting.commit(CAROL, BALLOT, HASH)),
+        by(ALICE, voting.close(OPEN), after=1_000),
+        by(BOB, voting.reveal(BOB, BALLOT, choice=1, salt=SECRET), after=1_000),
+        by(ALICE, voting.execute(PASSED), after=200),
+        by(BOARD1, voting.veto(BOARD1, PASSED)),
+        by(ALICE, voting.delegate(ALICE, ORDINARY, CAROL)),
+        by(BOB, voting.undelegate(BOB, ORDINARY)),
+        by(ALICE, call),
+        by(ALICE, call, voting.stand(ALICE, new)),
+        by(BOB, voting.stand_down(BOB, OFFICE)),
+        by(ALICE, rank(ALICE, OFFICE, 1, 2), after=100),
+        by(ALICE, voting.countback(ELECTION, candidate=2)),
+        gov(voting.set_retention(ORDINARY, retention_bp=1_000)),
+        gov(voting.set_calendar(weekdays=(0, 5, 6), holidays=(0, 21_000, 21_001))),
+        by(ALICE, voting.leave(ALICE, PASSED)),
+        by(ALICE, ask),
+        by(ALICE, ask, voting.spread(ALICE, new, wishes)),
+    ]
 
 
 def make_coop_cases(hall: Assembly) -> dict[tuple[int, int], Case]:
     """Return the case of each (contract, method)."""
-    cases: dict[tuple[int, int], Case] = {}
-    for contract, found in (
-        (MEMBERS, _members_cases(hall)),
-        (SHARES, _shares_cases(hall)),
-        (TREASURY, _treasury_cases()),
-        (VOTING, _voting_cases(hall)),
-        (SAVINGS, _savings_cases()),
-        (SECURITY, security_cases(hall)),
-        (CREDIT, credit_cases(hall)),
-        (LENDING, lending_cases(hall)),
-    ):
-        cases |= {(contract, method): case for method, case in found.items()}
-    return cases
+    return index_by_method(
+        *_members_cases(hall),
+        *_shares_cases(hall),
+        *_treasury_cases(),
+        *_voting_cases(hall),
+        *_savings_cases(),
+        *security_cases(hall),
+        *credit_cases(hall),
+        *lending_cases(hall),
+    )

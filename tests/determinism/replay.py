@@ -27,7 +27,9 @@ from protocol.crypto import SecretKey
 from protocol.merkle.tree import StateTree
 from protocol.transition import BlockContext, apply_genesis, build_block, rules_of
 from protocol.types import Address, BlockId, EpochNumber, Gas, Height, Seconds, TimeMs
+from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import MemoryState
+from tests.protocol.calls import assets, auth
 
 BLOCKS = 40
 TXS_OF_A_BLOCK = 25
@@ -59,9 +61,22 @@ def _genesis() -> Genesis:
     public = crypto.public_key_of(KEYS[0])
     record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (Validator("n0", public, public),))
     programs: tuple[Value, ...] = (
-        ((), tuple((2, 1, 255, (address,)) for address in ADDRESSES)),
-        ((), ((16, 1, 255, ("CNY", "renminbi", 2, 2, 10**15)), (16, 1, 255, ("PTS", "points", 0, 1, 10**9)))),
-        ((), ((16, 3, 255, (ADDRESSES[0], 1, 10**12, 10**12, 10**6)),)),
+        ((), tuple(auth.open(address, actor=NO_ACTOR) for address in ADDRESSES)),
+        (
+            (),
+            (
+                assets.create("CNY", "renminbi", decimals=2, kind=2, cap=10**15),
+                assets.create("PTS", "points", decimals=0, kind=1, cap=10**9),
+            ),
+        ),
+        (
+            (),
+            (
+                assets.set_cashier(
+                    ADDRESSES[0], asset=1, float_limit=10**12, daily_limit=10**12, four_eyes_limit=10**6
+                ),
+            ),
+        ),
     )
     return Genesis("replay-1", TimeMs(START_MS), record, 8, 3_600, True, programs)
 
@@ -72,12 +87,12 @@ def _program(draw: Draw, me: int, block: int, place: int) -> Value:
     ref = b"%d.%d" % (block, place)
     mine = ADDRESSES[me]
     choices: tuple[tuple[Value, ...], ...] = (
-        ((16, 4, 0, (mine, other, 1, amount, ref)),),
-        ((16, 7, 0, (mine, other, 1, amount, None)),),
-        ((16, 7, 0, (mine, other, 1, amount, b"memo")), (0, 0, 5, (1, 0), amount, 7)),
-        ((16, 7, 0, (mine, other, 1, amount, None)), (0, 0, 3, (1, 0), amount, 9)),
-        ((16, 8, 0, (mine, 1, (0, (0, ADDRESSES[1], 3), (0, ADDRESSES[2], 4)))),),
-        ((16, 5, 0, (mine, ADDRESSES[0], 1, amount, ref)),),
+        (assets.cash_in(mine, other, asset=1, amount=amount, ref=ref),),
+        (assets.transfer(mine, other, asset=1, amount=amount, memo=None),),
+        (assets.transfer(mine, other, asset=1, amount=amount, memo=b"memo"), (0, 0, 5, (1, 0), amount, 7)),
+        (assets.transfer(mine, other, asset=1, amount=amount, memo=None), (0, 0, 3, (1, 0), amount, 9)),
+        (assets.transfer_many(mine, asset=1, payments=(0, (0, ADDRESSES[1], 3), (0, ADDRESSES[2], 4))),),
+        (assets.cash_out(mine, ADDRESSES[0], asset=1, amount=amount, ref=ref),),
     )
     return ((), choices[draw.below(len(choices))])
 

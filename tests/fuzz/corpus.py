@@ -36,7 +36,9 @@ from protocol.types import (
     TxId,
     View,
 )
+from protocol.vm.program import NO_ACTOR
 from tests.protocol.browser_keys import DEVICE, PASSKEY
+from tests.protocol.calls import assets, auth
 
 GENESIS_HASH = Hash32(b"g" * 32)
 KEY = SecretKey(b"\1" * 32)
@@ -97,9 +99,21 @@ def build() -> Corpus:
 
 
 _PROGRAMS = (
-    ((), ((16, 7, 0, (b"a" * 20, b"b" * 20, 1, 5, None)),)),
-    ((), ((16, 8, 0, (b"a" * 20, 1, (0, (0, b"b" * 20, 3)))), (0, 0, 5, (1, 0), 3, 7))),
-    (((16, 1),), ((2, 3, 0, (b"a" * 20, crypto.public_key_of(KEY))), (16, 7, 255, ((3, "time"), (2, 1))))),
+    ((), (assets.transfer(from_=b"a" * 20, to=b"b" * 20, asset=1, amount=5, memo=None),)),
+    (
+        (),
+        (
+            assets.transfer_many(from_=b"a" * 20, asset=1, payments=(0, (0, b"b" * 20, 3))),
+            (0, 0, 5, (1, 0), 3, 7),
+        ),
+    ),
+    (
+        ((16, 1),),
+        (
+            auth.rotate(address=b"a" * 20, public_key=crypto.public_key_of(KEY)),
+            (16, 7, 255, ((3, "time"), (2, 1))),
+        ),
+    ),
 )
 
 _RPC = (
@@ -167,7 +181,9 @@ def _receipt() -> Receipt:
 def _genesis() -> Genesis:
     public = crypto.public_key_of(KEY)
     record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (Validator("n0", public, public),))
-    return Genesis("fuzz-1", TimeMs(1), record, 8, 0, True, (((), ((2, 1, 255, (b"a" * 20,)),)),))
+    return Genesis(
+        "fuzz-1", TimeMs(1), record, 8, 0, True, (((), (auth.open(address=b"a" * 20, actor=NO_ACTOR),)),)
+    )
 
 
 def _messages(block: Block, certificate: Certificate) -> tuple[messages.Message, ...]:

@@ -7,12 +7,10 @@ from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
 from protocol import codec
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
-from protocol.contracts import grants, sched
 from protocol.contracts.periods import DAYS, ONCE
 from protocol.vm.program import literal
 from tests.node.small_chain import SmallChain
-
-ASSETS, TRANSFER = 16, 7
+from tests.protocol.calls import assets, grants, sched
 
 
 def make_job_chain(path: Path, time_ms: int) -> SmallChain:
@@ -31,8 +29,8 @@ def allow_self(chain: SmallChain, name: str) -> SignedTransaction:
     """Grant a member the use of its own transfers, for jobs; the first grant of a chain is number 1."""
     who, limit = demo_address(name), 1 << 40
     caps = ((CURRENCY_NUMBER, limit, limit),)
-    terms: tuple[Value, ...] = (who, who, ((ASSETS, TRANSFER),), caps, ())
-    call = (grants.ID, 1, 0, (*[literal(term) for term in terms], None, 0, (0, 0, 1, 0), 0))
+    terms: tuple[Value, ...] = (who, who, (assets.transfer.key,), caps, ())
+    call = grants.create(*[literal(term) for term in terms], uses=None, expires=0, period=(0, 0, 1, 0), gas=0)
     return _sign(chain, name, call)
 
 
@@ -41,10 +39,10 @@ def order(
 ) -> SignedTransaction:
     """Order a payment by job, so many seconds after the head; it uses grant 1."""
     who, head = demo_address(payer), chain.executor.head
-    pay: Value = (ASSETS, TRANSFER, (0, 1), (who, demo_address(payee), CURRENCY_NUMBER, amount, None))
-    program, due = codec.encode((((ASSETS, 1),), (pay,))), head.time_ms // 1_000 + after_seconds
+    pay: Value = assets.transfer(who, demo_address(payee), CURRENCY_NUMBER, amount, memo=None, actor=(0, 1))
+    program, due = codec.encode((((assets.id, 1),), (pay,))), head.time_ms // 1_000 + after_seconds
     arguments = (who, program, codec.encode(()), due, DAYS if daily else ONCE, 1, 0, True, 50_000)
-    return _sign(chain, payer, (sched.ID, 1, 0, arguments))
+    return _sign(chain, payer, sched.create(*arguments))
 
 
 def _sign(chain: SmallChain, name: str, call: Value) -> SignedTransaction:

@@ -34,11 +34,11 @@ from protocol.chain.transaction import (
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key, compute_address
-from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.epochs import compute_ready_digest
 from protocol.crypto import SecretKey, public_key_of
 from protocol.types import BlockId, Hash32, Height, Seconds, TimeMs, View
 from tests.protocol.accuse import double_vote_by
+from tests.protocol.calls import registry
 
 
 class SmallChain:
@@ -103,7 +103,9 @@ class SmallChain:
         key, node_key = public_key_of(operator.consensus_key), public_key_of(operator.node_key)
         address, height = address_of_key(node_key), self.executor.head.height
         proof = crypto.sign(operator.consensus_key, compute_ready_digest(node_key, key))
-        call: Value = (registry.ID, 1, 0, (address, node_key, key, proof, operator.name, "test", 3, height))
+        call: Value = registry.ready(
+            address, node_key, key, proof, operator.name, "test", engines=3, synced_height=height
+        )
         tx = build_transaction(self.genesis, address, (call,), 100_000)
         return sign_transaction(self.genesis, tx, operator.node_key)
 
@@ -112,8 +114,8 @@ class SmallChain:
         keys = sorted(public_key_of(self.operators[index].consensus_key) for index in indexes)
         chosen: tuple[Value, ...] = ((0, *keys), 0, not_before)
         if (self.executor.record.engine, engine) == (EngineKind.BFT, EngineKind.RAFT):
-            return self.sign_as_board((registry.ID, 10, 0, chosen))
-        return self.sign_as_board((registry.ID, 2, 0, (int(engine), *chosen)))
+            return self.sign_as_board(registry.return_to_raft(*chosen))
+        return self.sign_as_board(registry.propose(int(engine), *chosen))
 
     def sign_as_board(self, call: Value) -> SignedTransaction:
         """Sign a call with two of the three keys of the board."""

@@ -20,7 +20,8 @@ from protocol.errors import Code, Rejected
 from protocol.params import BLOCK_BYTES_MAX
 from tests.node.consensus.test_driver import make_stage
 from tests.node.junk import make_arrays, make_forgeries, make_repeats
-from tests.node.test_daemon import ADA, ASSET, ASSETS, CASHIER, address_of, call, cluster, lone_node
+from tests.node.test_daemon import ADA, ASSET, CASHIER, address_of, cluster, lone_node
+from tests.protocol.calls import assets
 from tests.protocol.consensus.play import Play
 
 
@@ -102,7 +103,9 @@ async def test_three_of_four_ban_the_fourth_alone_and_go_on(tmp_path, logged, by
 
         await net.until(lie)
         for number in range(4):
-            program = call(ASSETS, 4, 0, address_of(CASHIER), address_of(ADA), ASSET, 1, b"%d" % number)
+            program = assets.cash_in(
+                address_of(CASHIER), address_of(ADA), ASSET, amount=1, ref=b"%d" % number
+            )
             cash = net.sign(CASHIER, program, sequence=number)
             await net.nodes[0].intake.submit([cash.raw])
             await net.committed(cash.id)

@@ -19,7 +19,8 @@ from protocol.consensus import messages
 from protocol.sync.messages import decode_sync, encode_sync
 from protocol.sync.snapshot_messages import decode_snapshot_message, encode_snapshot_message
 from tests.fuzz.corpus import GENESIS_HASH
-from tests.node.test_daemon import ADA, ASSET, ASSETS, CASHIER, address_of, call, cluster
+from tests.node.test_daemon import ADA, ASSET, CASHIER, address_of, cluster
+from tests.protocol.calls import assets
 
 FRAMES = json.loads((Path(__file__).parents[1] / "vectors" / "frames" / "version-1.json").read_text())
 
@@ -84,7 +85,9 @@ async def test_frames_of_the_next_version_cost_nobody_his_links(tmp_path: Path, 
         for _ in range(2 * POINTS_MAX // WRONG_POINTS):
             sender.network.broadcast(Channel.VOTE, unknown)
         cash = net.sign(
-            CASHIER, call(ASSETS, 4, 0, address_of(CASHIER), address_of(ADA), ASSET, 500, b"r1"), sequence=1
+            CASHIER,
+            assets.cash_in(address_of(CASHIER), address_of(ADA), ASSET, amount=500, ref=b"r1"),
+            sequence=1,
         )
         if not is_newer:
             await net.until(lambda: not sender.network.peers())

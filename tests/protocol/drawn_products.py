@@ -1,7 +1,7 @@
 """Loan products drawn at random, every one of which a co-op could make, and loans that they lend.
 
 Everything that a product can say of rates, rows, fees, grace and early money is drawn. What it says of who
-may borrow is left as it stands in `test_lending.py`, so that whoever asks is lent.
+may borrow is left as it stands in `lending_world.py`, so that whoever asks is lent.
 """
 
 from random import Random

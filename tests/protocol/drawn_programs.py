@@ -26,10 +26,11 @@ from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import View
 from tests.bench.coop_gas_cases import DAN, FAY, GIL, HAL, IDA, JIM, T1, T2, T3, make_coop_cases
 from tests.bench.gas_cases import BANK, CLUB, HIDDEN, NODE, NORTH, PAY_OUT, TWO, Case, make_cases, tagged
+from tests.protocol.calls import assets
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, REGISTRAR
-from tests.protocol.contracts.test_lending import COMMITTEE1, OFFICER
-from tests.protocol.contracts.test_voting import PEOPLE, SECRET, stored
-from tests.protocol.ledger_world import ASSETS, COOP, NONE, STRANGER, TILL, TILL2, Person
+from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER
+from tests.protocol.contracts.voting_world import PEOPLE, SECRET, stored
+from tests.protocol.ledger_world import COOP, NONE, STRANGER, TILL, TILL2, Person
 from tests.protocol.town import NEWCOMERS, Town
 
 ALL_METHODS = REGISTRY.at(NEWEST)
@@ -289,7 +290,7 @@ class Drawer:
         if known and random.random() < 0.8:
             return max(low, min(high, random.choice(known[-8:])))
         if name == "u16" and random.random() < 0.5:
-            return random.choice((ASSETS, 1, 17, 2_010, 1_010, 9_010, 3_020))
+            return random.choice((assets.id, 1, 17, 2_010, 1_010, 9_010, 3_020))
         return random.choice(
             (low, min(high, low + random.randrange(8)), min(high, low + random.randrange(1_000)), high)
         )
@@ -311,11 +312,11 @@ class Drawer:
         """Draw a program that is stored: of one actor, mostly a payment, sometimes any call of a case."""
         random = self._random
         if random.random() < 0.1:
-            return stored((0, 0, 0, 1, 2, 3), (ASSETS, 6, 0, (1,)))  # one that always fails
+            return stored((0, 0, 0, 1, 2, 3), assets.confirm_cash(hold=1))  # one that always fails
         if random.random() < 0.5:
             source = random.choice(PEOPLE).address if random.random() < 0.5 else (3, "actor", 0)
             payee = random.choice(PEOPLE).address
-            return stored((ASSETS, 7, 0, (source, payee, COOP, random.choice(AMOUNTS), None)))
+            return stored(assets.transfer(source, payee, COOP, random.choice(AMOUNTS), memo=None))
         case = random.choice(self._cases)
         return stored(*[call for call in case.calls if type(call) is tuple and call[2] in (0, NONE)]) or b"x"
 

@@ -34,10 +34,10 @@ from protocol.types import (
 )
 from protocol.vm.contract import Contract, Registry
 from protocol.vm.view import JournalRow, MemoryState, View
+from tests.protocol.calls import assets, auth
 
 START_MS = 1_767_225_600_000  # 2026-01-01T00:00:00Z
 NONE = 255
-AUTH, LEDGER, ASSETS = 2, 1, 16
 COOP = 1
 """Number of the asset that the world founds."""
 
@@ -65,15 +65,23 @@ def program(*instructions: Value) -> Value:
 
 
 def create_asset(symbol: str = "COOP", cap: int = 1 << 62) -> Value:
-    return program((ASSETS, 1, NONE, (symbol, "Co-op credit", 2, 2, cap)))
+    return program(assets.create(symbol, "Co-op credit", decimals=2, kind=2, cap=cap))
 
 
 def founding() -> tuple[Value, ...]:
     return (
         create_asset(),
-        program((ASSETS, 3, NONE, (TILL.address, COOP, 1 << 50, 1 << 50, 1_000_000))),
-        program((ASSETS, 3, NONE, (TILL2.address, COOP, 1 << 50, 1 << 50, 1_000_000))),
-        program(*[(AUTH, 1, NONE, (p.address,)) for p in (ALICE, BOB, CAROL)]),
+        program(
+            assets.set_cashier(
+                TILL, COOP, float_limit=1 << 50, daily_limit=1 << 50, four_eyes_limit=1_000_000
+            )
+        ),
+        program(
+            assets.set_cashier(
+                TILL2, COOP, float_limit=1 << 50, daily_limit=1 << 50, four_eyes_limit=1_000_000
+            )
+        ),
+        program(*[auth.open(p, actor=NONE) for p in (ALICE, BOB, CAROL)]),
     )
 
 
@@ -159,12 +167,12 @@ class World:
         return assemble(body, self.rules.genesis_hash, signatures, reveals)
 
     def pay(self, source: Person, target: Person, amount: int, **options: Any) -> SignedTransaction:
-        call = (ASSETS, 7, 0, (source.address, target.address, COOP, amount, None))
+        call = assets.transfer(source, target, COOP, amount, memo=None)
         return self.tx(call, actors=(source,), **options)
 
     def cash_in(self, member: Person, amount: int, cashier: Person = TILL) -> SignedTransaction:
         ref = crypto.sha256(b"%d" % self._nonce)[:8]
-        call = (ASSETS, 4, 0, (cashier.address, member.address, COOP, amount, ref))
+        call = assets.cash_in(cashier, member, COOP, amount, ref)
         return self.tx(call, actors=(cashier,))
 
     def run(self, *transactions: SignedTransaction, seconds: int = 1) -> Execution:

@@ -23,10 +23,9 @@ from protocol.transition import BlockContext, build_block, execute_block, simula
 from protocol.types import BlockId, Hash32, Seconds
 from protocol.vm.program import parse_template
 from protocol.vm.view import View
-from tests.bench.gas_cases import REGISTER
-from tests.protocol.contracts.coop_world import DAY, TREASURY
+from tests.protocol.calls import registry, treasury
+from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.drawn_programs import ALL_METHODS, Draft, Drawer, list_instructions, sign
-from tests.protocol.ledger_world import NONE
 from tests.protocol.town import GovStep, Town, found_town
 from tests.protocol.town_books import Books, check_no_trace
 
@@ -96,7 +95,7 @@ class History:
         if random.random() < ON_BFT:
             self.town.record = replace(self.town.genesis.epoch, engine=EngineKind.BFT)
         if random.random() < HALTED:
-            self.town.gov((REGISTER, 4, NONE, (TREASURY, 16, 7 * DAY)))
+            self.town.gov(registry.pause(*treasury.pay_due.key, seconds=7 * DAY))
         self.report = Report()
         self._drawer = Drawer(random, self.town)
         self._books = Books(self.town.state)
@@ -270,7 +269,7 @@ class History:
         assert type(upgrades) is tuple
         for row in upgrades:
             assert type(row) is tuple
-            self.town.gov((REGISTER, 8, NONE, (row[0],)))
+            self.town.gov(registry.cancel_upgrade(row[0]))
 
     def _learn(self, called: tuple[tuple[int, int], ...], results: tuple[object, ...]) -> None:
         for (contract, number), result in zip(called, results, strict=False):

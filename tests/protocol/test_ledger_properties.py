@@ -21,21 +21,9 @@ from protocol.params import AMOUNT_MAX
 from protocol.transition import build_block, execute_block, simulate
 from protocol.types import BlockId
 from protocol.vm.view import MemoryState
-from tests.protocol.ledger_world import (
-    ALICE,
-    ASSETS,
-    AUTH,
-    BOB,
-    CAROL,
-    COOP,
-    LEDGER,
-    NONE,
-    STRANGER,
-    TILL,
-    TILL2,
-    Person,
-    World,
-)
+from tests.protocol import calls
+from tests.protocol.calls import assets
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, STRANGER, TILL, TILL2, Person, World
 
 MEMBERS = (ALICE, BOB, CAROL)
 CASHIERS = (TILL, TILL2)
@@ -58,30 +46,30 @@ def account(person: Person) -> Value:
 
 
 def pay_many(payments: list[tuple[Person, int]]) -> Value:
-    return (ASSETS, 8, 0, (SELF, COOP, (0, *[(0, p.address, n) for p, n in payments])))
+    return assets.transfer_many(SELF, COOP, payments=(0, *[(0, p.address, n) for p, n in payments]))
 
 
-def draft(person: Person, *calls: Value) -> Draft:
-    return (person,), list(calls), 20_000
+def draft(person: Person, *instructions: Value) -> Draft:
+    return (person,), list(instructions), 20_000
 
 
 # What a member or a cashier would do.
-transfers = st.builds(lambda to, n: (ASSETS, 7, 0, (SELF, to.address, COOP, n, None)), members, small)
+transfers = st.builds(lambda to, n: assets.transfer(SELF, to.address, COOP, n, memo=None), members, small)
 spendings = st.one_of(
     transfers,
     st.lists(st.tuples(members, small), min_size=1, max_size=4).map(pay_many),
     st.builds(
-        lambda till, n, ref: (ASSETS, 5, 0, (SELF, till.address, COOP, n, ref)), cashiers, small, references
+        lambda till, n, ref: assets.cash_out(SELF, till.address, COOP, n, ref), cashiers, small, references
     ),
 )
 cash = st.one_of(
     st.builds(
-        lambda to, n, ref: (ASSETS, 4, 0, (SELF, to.address, COOP, n, ref)),
+        lambda to, n, ref: assets.cash_in(SELF, to.address, COOP, n, ref),
         members,
         st.sampled_from([100, 500, 1_000_000, 1_000_001]),
         references,
     ),
-    st.builds(lambda hold: (ASSETS, 6, 0, (hold,)), holds),
+    st.builds(lambda hold: assets.confirm_cash(hold), holds),
 )
 sensible = st.one_of(
     st.builds(draft, members, spendings),
@@ -96,17 +84,17 @@ def wild_calls(draw: st.DrawFn) -> Value:
     me, other, amount = draw(people), draw(people), draw(amounts)
     actor, asset = draw(st.sampled_from([0, 0, 1, NONE])), draw(st.sampled_from([COOP, COOP, 2]))
     hold, ref = draw(st.integers(0, 6)), draw(st.binary(min_size=1, max_size=1))
-    calls: list[Value] = [
-        (ASSETS, 7, actor, (me.address, other.address, asset, amount, ref)),
-        (ASSETS, 4, actor, (me.address, other.address, asset, amount, ref)),
-        (ASSETS, 6, actor, (hold,)),
-        (AUTH, 3, actor, (me.address, other.key)),
-        (LEDGER, 2, actor, (account(me), account(other), amount, 0, 1, b"")),
-        (LEDGER, 5, actor, (hold,)),
-        (LEDGER, 6, actor, (account(me), 12)),
+    instructions: list[Value] = [
+        assets.transfer(me.address, other.address, asset, amount, ref, actor=actor),
+        assets.cash_in(me.address, other.address, asset, amount, ref, actor=actor),
+        assets.confirm_cash(hold, actor=actor),
+        calls.auth.rotate(me.address, other.key, actor=actor),
+        calls.ledger.leg(account(me), account(other), amount, at_most=0, code=1, ref=b"", actor=actor),
+        calls.ledger.release(hold, actor=actor),
+        calls.ledger.freeze(account(me), flags=12, actor=actor),
         (0, 0, draw(st.integers(0, 5)), amount, draw(amounts), 1),
     ]
-    return draw(st.sampled_from(calls))
+    return draw(st.sampled_from(instructions))
 
 
 wild = st.tuples(
@@ -151,7 +139,7 @@ def check_books(world: World) -> None:
     for asset in {asset for asset, _ in sums}:
         columns = [sum(total[at] for (a, _), total in sums.items() if a == asset) for at in range(4)]
         assert columns[0] == columns[2] and columns[1] == columns[3], "debits are not credits"
-        assert state[REGISTRY.by_id[ASSETS].tables[0].key(asset)][7] == claims.get(asset, 0)
+        assert state[REGISTRY.by_id[assets.id].tables[0].key(asset)][7] == claims.get(asset, 0)
     pending = sum(
         r[4] for k, r in state.items() if k.startswith(ledger.HOLDS.prefix) and r[6] == ledger.PENDING
     )
@@ -160,7 +148,9 @@ def check_books(world: World) -> None:
 
 def admissible(world: World, drafts: list[Draft], seconds: int) -> tuple[SignedTransaction, ...]:
     until = world.time + seconds + 100
-    made = [world.tx(*calls, actors=who, gas=gas, valid_until=until) for who, calls, gas in drafts]
+    made = [
+        world.tx(*instructions, actors=who, gas=gas, valid_until=until) for who, instructions, gas in drafts
+    ]
     context = world.next_context(seconds)
     _, taken, dropped = build_block(world.state, world.rules, context, made, (), 100, 1 << 20, 120_000_000)
     for _, why in dropped:
@@ -195,7 +185,9 @@ def test_any_history_keeps_the_books(history: list[tuple[list[Draft], int]]) -> 
 def test_aborted_programs_leave_no_trace(drafts: list[Draft]) -> None:
     world = World()
     world.ok(world.cash_in(ALICE, 1_000), world.cash_in(BOB, 500))
-    doomed: list[Draft] = [(who, [*calls, (0, 0, 0, 1, 2, 5)], gas) for who, calls, gas in drafts]
+    doomed: list[Draft] = [
+        (who, [*instructions, (0, 0, 0, 1, 2, 5)], gas) for who, instructions, gas in drafts
+    ]
     taken = admissible(world, doomed, 1)
     execution = world.run(*taken)
     allowed = (auth.ACCOUNT.prefix, auth.SEEN.prefix)

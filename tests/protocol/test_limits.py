@@ -21,7 +21,8 @@ from protocol.params import (
     TX_SIGNED_BYTES_MAX,
 )
 from protocol.types import Gas, Seconds
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, COOP, World
+from tests.protocol.calls import assets
+from tests.protocol.ledger_world import ALICE, BOB, COOP, World
 
 
 def _body(program: Value, chain_name: str = "test-1") -> bytes:
@@ -63,7 +64,7 @@ def test_chain_name_at_the_limit_and_one_beyond() -> None:
 
 
 def _many(world: World, gas: int) -> SignedTransaction:
-    call = (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None))
+    call = assets.transfer(ALICE, BOB, COOP, amount=1, memo=None)
     return world.tx(*[call] * PROGRAM_INSTRUCTIONS_MAX, gas=gas)
 
 

@@ -11,9 +11,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol.codec import Value
-from tests.protocol.contracts.coop_world import BOARD1, SHARES, TREASURY, Coop, check_books
+from tests.protocol.calls import assets, shares, treasury
+from tests.protocol.contracts.coop_world import BOARD1, Coop, check_books
 from tests.protocol.contracts.test_shares import create
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, CAROL, COOP, Person, World
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, World
 
 PEOPLE = (ALICE, BOB, CAROL)
 payments = st.lists(
@@ -33,7 +34,7 @@ def run(moves: list[tuple[Person, Person, int]], scale: int = 1, split: bool = F
     codes = []
     for source, target, amount in moves:
         parts = (amount // 2, amount - amount // 2) if split else (amount * scale,)
-        calls = [(ASSETS, 7, 0, (source.address, target.address, COOP, part, None)) for part in parts]
+        calls = [assets.transfer(source, target, COOP, part, memo=None) for part in parts]
         codes.append(world.run(world.tx(*calls, actors=(source,))).receipts[0].code)
     return [codes, balances(world), world.ask("ledger", "totals", COOP)]
 
@@ -57,7 +58,7 @@ def founded() -> Coop:
     for who in PEOPLE:
         coop.join(who, 1_000)
     coop.gov(create(minimum=0))
-    coop.do(BOARD1, (TREASURY, 1, 0, ("House", "", COOP, False)))
+    coop.do(BOARD1, treasury.create_fund("House", purpose="", asset=COOP, restricted=False))
     return coop
 
 
@@ -65,10 +66,10 @@ def founded() -> Coop:
 def test_shares_by_instalments_are_those_of_one_payment(parts: tuple[int, ...]) -> None:
     coop = founded()
     for part in parts:
-        coop.do(ALICE, (SHARES, 4, 0, (ALICE.address, 1, part)))
+        coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=part))
     holding: Any = coop.ask("shares", "holdings", 1)
     once = founded()
-    once.do(ALICE, (SHARES, 4, 0, (ALICE.address, 1, 90)))
+    once.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=90))
     assert holding == once.ask("shares", "holdings", 1)
     assert coop.free(ALICE) == once.free(ALICE) == 910
     check_books(coop)
@@ -79,6 +80,6 @@ def test_contributions_of_three_members_commute() -> None:
     for order in permutations(((ALICE, 10), (BOB, 20), (CAROL, 300))):
         coop = founded()
         for who, amount in order:
-            coop.do(who, (TREASURY, 3, 0, (who.address, 1, amount)))
+            coop.do(who, treasury.contribute(who, fund=1, amount=amount))
         ends.append((balances(coop), coop.ask("treasury", "fund", 1), coop.ask("ledger", "totals", COOP)))
     assert all(one == other for one, other in pairwise(ends))

@@ -18,25 +18,14 @@ from protocol.transition import build_block, execute_block, simulate
 from protocol.types import PublicKey
 from protocol.vm.program import literal
 from protocol.vm.view import MemoryState
-from tests.protocol.ledger_world import (
-    ALICE,
-    ASSETS,
-    AUTH,
-    BOB,
-    CAROL,
-    COOP,
-    NONE,
-    Person,
-    World,
-    founding,
-    program,
-)
+from tests.protocol import calls
+from tests.protocol.calls import assets, auth
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, Person, World, founding, program
 from tests.protocol.test_ledger_properties import check_books
 
-SCHED, GRANTS, MULTISIG = 3, 6, 21
 POLICY: Value = (2, ((0, ALICE.key, 1), (0, BOB.key, 1), (0, CAROL.key, 1)))
 CLUB = Person(PublicKey(b""), compute_address(POLICY))
-PINS: Value = ((ASSETS, 1),)
+PINS: Value = ((assets.id, 1),)
 SELF = (3, "actor", 0)
 MEMBERS = (ALICE, BOB, CAROL)
 
@@ -47,26 +36,44 @@ numbers = st.integers(1, 4)
 
 
 def transfer(source: Value, to: Person, amount: Value, actor: Value = 0) -> Value:
-    return (ASSETS, 7, actor, (source, to.address, COOP, amount, None))
+    return assets.transfer(source, to.address, COOP, amount, memo=None, actor=actor)
 
 
 def grant(me: Person, grantee: Person, gas: int, unit: int) -> Value:
     period = (unit, 1, 20_000)
-    terms: tuple[Value, ...] = (((ASSETS, 7), (ASSETS, 8)), ((COOP, 100, 250),), (), 6, 0, period, gas)
-    return (GRANTS, 1, 0, (me.address, grantee.address, *[literal(t) for t in terms]))
+    terms: tuple[Value, ...] = (
+        (assets.transfer.key, assets.transfer_many.key),
+        ((COOP, 100, 250),),
+        (),
+        6,
+        0,
+        period,
+        gas,
+    )
+    return calls.grants.create(me.address, grantee.address, *[literal(t) for t in terms])
 
 
 def job(
     me: Person, source: Person, to: Person, amount: int, number: int, due: int, unit: int, bad: bool
 ) -> Value:
-    calls: tuple[Value, ...] = (transfer(source.address, to, (2, 0), (0, number)),)
-    raw = encode((PINS, (*calls, (0, 0, 0, 1, 2, 3)) if bad else calls))
-    return (SCHED, 1, 0, (me.address, raw, encode((amount,)), due, unit, 1, 0, bad, 30_000))
+    instructions: tuple[Value, ...] = (transfer(source.address, to, (2, 0), (0, number)),)
+    raw = encode((PINS, (*instructions, (0, 0, 0, 1, 2, 3)) if bad else instructions))
+    return calls.sched.create(
+        me.address,
+        raw,
+        parameters=encode((amount,)),
+        due=due,
+        unit=unit,
+        every=1,
+        ends=0,
+        catches_up=bad,
+        gas=30_000,
+    )
 
 
 def pending(me: Person, to: Person, amount: int, expires: int) -> Value:
     raw = encode((PINS, (transfer(CLUB.address, to, amount),)))
-    return (MULTISIG, 1, 0, (me.address, CLUB.address, raw, expires))
+    return calls.multisig.propose(me.address, CLUB, raw, expires)
 
 
 Step = tuple[str, Person, Person, Person, int, int, bool]
@@ -97,7 +104,7 @@ def make(world: World, step: Step, time: int) -> SignedTransaction:
         case "grant":
             call = grant(me, other, 200_000 * flag, 1 if flag else 0)
         case "revoke":
-            call = (GRANTS, 2, 0, (me.address, number))
+            call = calls.grants.revoke(me.address, number)
         case "job":
             call = job(me, other, to, amount, number, time + amount, int(amount == 40), flag)
         case "propose":
@@ -105,18 +112,18 @@ def make(world: World, step: Step, time: int) -> SignedTransaction:
         case "approve":
             answer = world.ask("multisig", "pending", number)
             digest = answer[2] if type(answer) is tuple else bytes(32)
-            call = (MULTISIG, 2, 0, (me.address, number, digest))
+            call = calls.multisig.approve(me.address, number, digest)
         case _:
             return world.pay(me, to, amount, payer=other.address, gas=60_000, valid_until=time)
     return world.tx(call, **options)
 
 
 def founded() -> World:
-    opened = program((AUTH, 1, NONE, (CLUB.address,)))
+    opened = program(auth.open(CLUB, actor=NONE))
     world = World((*founding(), opened))
     world.ok(*[world.cash_in(who, 1_000) for who in (*MEMBERS, CLUB)])
     shown: Value = (0, 2, (0, *[(0, 0, p.key, 1) for p in MEMBERS]))
-    world.ok(world.tx((MULTISIG, 7, 0, (CLUB.address, shown))))
+    world.ok(world.tx(calls.multisig.reveal(CLUB, shown)))
     first = [(ALICE, ALICE), (BOB, BOB), (ALICE, BOB), (BOB, CAROL)]
     for me, grantee in first:
         world.ok(world.tx(grant(me, grantee, 300_000, 1), actors=(me,)))
@@ -165,7 +172,7 @@ def test_any_history_keeps_books_and_limits(history: list[tuple[list[Step], int]
         for receipt in execution.receipts:
             assert receipt.is_ok or (receipt.events, receipt.results) == ((), ())
         for receipt, raw in zip(execution.job_receipts, execution.job_receipt_bytes, strict=True):
-            assert receipt.is_ok or [e.contract for e in receipt.events] == [SCHED]
+            assert receipt.is_ok or [e.contract for e in receipt.events] == [calls.sched.id]
             rolled = crypto.digest(crypto.Domain.JOURNAL, rolled, raw)
         history_row = world.ask("sched", "history")
         assert rolled == (history_row[1] if type(history_row) is tuple else bytes(32))

@@ -17,10 +17,10 @@ from protocol.contracts.ledger.months import BOOK
 from protocol.contracts.registry.records import PAUSES
 from protocol.params import AMOUNT_MAX
 from protocol.transition import BlockContext, Execution, execute_block
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, CAROL, COOP, STRANGER, World, parent_for
+from tests.protocol.calls import assets
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, STRANGER, World, parent_for
 
 PEOPLE = (ALICE, BOB, CAROL)
-TRANSFER = 7
 BLOCKS = 1_500
 FLAGS = (*(1,) * 60, 0, 2, 1 | 4, 1 | 8, 1 | 16, 1 | 32, 1 | 64)
 COUNTERS = (*(0,) * 6, 300, 5_000, AMOUNT_MAX - 400, AMOUNT_MAX)
@@ -42,7 +42,7 @@ def _scatter(world: World, random: Random) -> None:
         (None, *(encode((1, 202_601, 20_484)),) * 40, encode((1, 202_512, 20_453)))
     )
     until = random.choice((*(0,) * 40, world.time + 9))
-    writes[PAUSES.key(ASSETS, TRANSFER)] = encode((1, until)) if until else None
+    writes[PAUSES.key(*assets.transfer.key)] = encode((1, until)) if until else None
     asset = list(decode_own(world.state.get(records.ASSETS.key(COOP))))
     asset[6] = records.PAUSED if random.random() < 0.03 else records.ACTIVE
     world.write({**writes, records.ASSETS.key(COOP): encode(tuple(asset))})
@@ -54,12 +54,7 @@ def _draw(world: World, random: Random) -> SignedTransaction:
     owner = payer if random.random() < 0.95 else other
     amount = random.choice((*(1, 7, 20) * 4, 60, 950, 1 << 41, AMOUNT_MAX))
     memo = random.choice((None, None, b"rent"))
-    call = (
-        ASSETS,
-        TRANSFER,
-        random.choice((*(0,) * 9, 255)),
-        (owner.address, payee.address, COOP, amount, memo),
-    )
+    call = assets.transfer(owner, payee, COOP, amount, memo, actor=random.choice((*(0,) * 9, 255)))
     calls = (call,) * random.choice((1, 1, 1, 1, 1, 2))
     gas = random.choice((*(100_000,) * 5, random.randrange(1_020, 2_100)))
     return world.tx(*calls, actors=(payer,), gas=gas)

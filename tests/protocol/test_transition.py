@@ -24,10 +24,10 @@ from protocol.params import (
 from protocol.transition import apply_genesis, build_block, check_admission, execute_block, simulate
 from protocol.types import Seconds, TimeMs
 from protocol.vm.view import View
+from tests.protocol import calls
+from tests.protocol.calls import assets
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -82,7 +82,7 @@ def test_founding_runs_with_the_authority_of_gov() -> None:
     [
         ((), Code.MALFORMED),
         (program((99, 1, NONE, ())), Code.UNKNOWN_METHOD),
-        (program((ASSETS, 1, NONE, ("coop", "", 2, 2, 5))), 1602),
+        (program(assets.create("coop", name="", decimals=2, kind=2, cap=5)), 1602),
         (create_asset("COOP"), 1601),
     ],
 )
@@ -93,7 +93,7 @@ def test_founding_fails_as_a_whole(bad: Value, code: int) -> None:
 
 
 def test_founding_program_at_the_limit_and_one_beyond() -> None:
-    longest = program(*[(AUTH, 1, NONE, (ALICE.address,))] * PROGRAM_STORED_INSTRUCTIONS_MAX)
+    longest = program(*[calls.auth.open(ALICE, actor=NONE)] * PROGRAM_STORED_INSTRUCTIONS_MAX)
     apply_genesis(genesis((longest,)))
     assert type(longest) is tuple and type(longest[1]) is tuple
     with pytest.raises(Rejected) as failure:
@@ -195,7 +195,7 @@ def test_the_same_transaction_twice_in_a_block_makes_it_invalid(world: World) ->
 
 
 def test_ill_typed_program(world: World) -> None:
-    assert refused(world, world.tx((ASSETS, 7, 0, ()))).code == Code.TYPE
+    assert refused(world, world.tx((assets.id, 7, 0, ()))).code == Code.TYPE
     assert refused(world, world.tx(raw_program=7)).code == Code.MALFORMED
 
 
@@ -276,7 +276,7 @@ def test_bucket_refills_without_loss(world: World) -> None:
 
 
 def fee_world() -> World:
-    world = World((*founding(), program((AUTH, 6, NONE, (COOP, 5_000_000)))))
+    world = World((*founding(), program(calls.auth.set_fee(COOP, price=5_000_000))))
     world.ok(world.cash_in(ALICE, 1_000_000))
     spend(world, auth.QUOTA_CAPACITY)
     return world
@@ -302,7 +302,7 @@ def test_gas_above_the_quota_is_paid() -> None:
 
 def test_each_of_a_batch_is_admitted_as_if_it_came_alone() -> None:
     world = fee_world()
-    call = (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None))
+    call = assets.transfer(ALICE, BOB, COOP, amount=1, memo=None)
     batch = [world.tx(call, gas=150_000, price=price) for price in (5_000_000, 0, 5_000_000)]
     first, refusal, last = transition.check_admissions(world.state, world.rules, world.time, batch)
     assert first == last == check_admission(world.state, world.rules, world.time, batch[0])
@@ -310,7 +310,7 @@ def test_each_of_a_batch_is_admitted_as_if_it_came_alone() -> None:
 
 
 def test_fee_is_rounded_up() -> None:
-    world = World((*founding(), program((AUTH, 6, NONE, (COOP, 1)))))
+    world = World((*founding(), program(calls.auth.set_fee(COOP, price=1))))
     world.ok(world.cash_in(ALICE, 1_000))
     spend(world, auth.QUOTA_CAPACITY)
     world.ok(world.pay(ALICE, BOB, 100, gas=10_000, price=1))

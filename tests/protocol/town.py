@@ -30,37 +30,11 @@ from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import parse_program
 from protocol.vm.view import JournalRow, MemoryState, View
 from tests.bench.coop_gas_cases import DAN, make_coop_world
-from tests.bench.gas_cases import (
-    BANK,
-    CLUB,
-    MULTISIG,
-    NODE,
-    NORTH,
-    PAY_OUT,
-    PINS,
-    RECOVERY,
-    REGISTER,
-    SCHED,
-    SHY,
-    TWO,
-    account,
-    propose,
-    tagged,
-)
+from tests.bench.gas_cases import BANK, CLUB, NODE, NORTH, PAY_OUT, PINS, SHY, TWO, account, propose, tagged
+from tests.protocol import calls
+from tests.protocol.calls import as_vote, assets, ledger, multisig, recovery, registry
 from tests.protocol.contracts.test_elections import Assembly
-from tests.protocol.ledger_world import (
-    ALICE,
-    ASSETS,
-    AUTH,
-    BOB,
-    CAROL,
-    COOP,
-    LEDGER,
-    NONE,
-    STRANGER,
-    TILL,
-    person,
-)
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, STRANGER, TILL, person
 
 QUOTA_GAS_PER_DAY = 20_000_000
 """The most that the parameter allows: here nobody stands still for want of gas."""
@@ -112,6 +86,7 @@ class Town(Assembly):
         self.steps.append(BlockStep(context, transactions, execution))
 
     def gov_outcome(self, *calls: Value) -> Outcome:
+        calls = as_vote(*calls)
         context = self.next_context()
         time = Seconds(context.time_ms // 1_000)
         day = compute_day(time, self.genesis.utc_offset_seconds)
@@ -182,26 +157,36 @@ def found_town() -> Town:
     """Found a town in which every gas case can succeed."""
     town = Town()
     make_coop_world(town)
-    town.gov((REGISTER, 6, NONE, ("quota_gas_per_day", QUOTA_GAS_PER_DAY, 0)))
+    town.gov(registry.set_parameter("quota_gas_per_day", QUOTA_GAS_PER_DAY, from_height=0))
     town.gov(
-        *[(AUTH, 4, NONE, (ALICE.address, role)) for role in (COUNCIL, sched.SCHEDULER)],
-        *[(AUTH, 1, NONE, (who.address,)) for who in (CLUB, SHY, NODE, NORTH, BANK, *NEWCOMERS)],
-        *[(AUTH, 4, NONE, (who.address, BOARD)) for who in (BOB, CAROL)],
-        (AUTH, 4, NONE, (DAN.address, AUDITOR)),
-        (LEDGER, 1, NONE, (account(ALICE, CUSTODY), None)),
-        (ASSETS, 9, NONE, (BANK.address, COOP, 5)),
+        *[calls.auth.grant_role(ALICE, role) for role in (COUNCIL, sched.SCHEDULER)],
+        *[calls.auth.open(who) for who in (CLUB, SHY, NODE, NORTH, BANK, *NEWCOMERS)],
+        *[calls.auth.grant_role(who, BOARD) for who in (BOB, CAROL)],
+        calls.auth.grant_role(DAN, AUDITOR),
+        ledger.open(account(ALICE, CUSTODY), flags=None),
+        assets.set_custodian(BANK, COOP, tolerance=5),
     )
     town.ok(*[town.cash_in(who, 10_000) for who in (ALICE, BOB, CLUB)])
-    town.ok(town.tx((MULTISIG, 7, 0, (CLUB.address, tagged(TWO)))))
-    lost = (RECOVERY, 3, 0, (TILL.address, tagged(TWO), bytes(32)))
+    town.ok(town.tx(multisig.reveal(CLUB, tagged(TWO))))
+    lost = recovery.attest(TILL, tagged(TWO), document=bytes(32))
     town.ok(town.tx(lost, actors=(BOB,)))
-    slow = town.tx((MULTISIG, 6, 0, (CLUB.address, True, False, 2)), actors=(CLUB,))
+    slow = town.tx(multisig.configure(CLUB, veto=True, needs_another=False, delay=2), actors=(CLUB,))
     town.ok(town.sign(slow.tx, (0, ALICE.key), (0, BOB.key)))
     for _ in range(2):
         town.ok(town.tx(propose(int(town.time)), actors=(ALICE,)))
-    town.ok(town.tx((MULTISIG, 2, 0, (BOB.address, 1, sha256(PAY_OUT))), actors=(BOB,)))
+    town.ok(town.tx(multisig.approve(BOB, pending=1, hash=sha256(PAY_OUT)), actors=(BOB,)))
     raw = encode((PINS, ((0, 0, 0, 1, 2, 3),)))
-    failing = (SCHED, 1, 0, (ALICE.address, raw, encode(()), int(town.time) + 1, 0, 1, 0, True, 1_000))
+    failing = calls.sched.create(
+        ALICE,
+        raw,
+        parameters=encode(()),
+        due=int(town.time) + 1,
+        unit=0,
+        every=1,
+        ends=0,
+        catches_up=True,
+        gas=1_000,
+    )
     town.ok(town.tx(failing))
     conviction = (1, "south", STRANGER.key, 1, 0, 1, bytes(32), 0)
     town.write({CONVICTIONS.key(STRANGER.key, 0, 1): encode(conviction)})

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from protocol import codec
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import REGISTRY
 from protocol.vm.contract import Contract, Owner, Role, System
 from protocol.vm.keys import KeyField, KeyPart
 from protocol.vm.kinds import Anything, Data, Field, Fields, Flag, Integer, Kind, Many, Maybe, Text

@@ -48,7 +48,8 @@ from protocol.merkle.proof import hash_leaf, list_root, list_root_of
 from protocol.types import EpochNumber, Hash32, Signature, View
 from tests.node.consensus.test_driver import running
 from tests.node.small_chain import SmallChain
-from tests.node.test_daemon import ADA, CASHIER, address_of, call, cluster
+from tests.node.test_daemon import ADA, CASHIER, address_of, cluster
+from tests.protocol.calls import assets
 
 VOID = Signature(bytes(64))
 LEADER, VOTER, OTHER = (PeerId(bytes((n,)) + bytes(32)) for n in (2, 3, 4))
@@ -334,7 +335,7 @@ async def test_who_heard_of_no_transaction_fetches_them_and_gets_the_next_block_
             pays = [
                 net.sign(
                     CASHIER,
-                    call(16, 4, 0, address_of(CASHIER), address_of(ADA), 1, 1, b"r%d" % n),
+                    assets.cash_in(address_of(CASHIER), address_of(ADA), asset=1, amount=1, ref=b"r%d" % n),
                     sequence=n,
                 )
                 for n in range(first, first + 40)

@@ -18,7 +18,8 @@ from node.store.environment import DISK_FREE_BYTES_MIN
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
 from tests.node.messages.test_message import COMMAND, ENGLISH
-from tests.node.test_daemon import ADA, ASSET, ASSETS, CASHIER, Cluster, address_of, call, cluster
+from tests.node.test_daemon import ADA, ASSET, CASHIER, Cluster, address_of, cluster
+from tests.protocol.calls import assets
 
 
 class Seen:
@@ -41,7 +42,7 @@ async def height_everywhere(net: Cluster, height: int) -> None:
 
 async def make_blocks(net: Cluster, count: int) -> None:
     for number in range(count):
-        program = call(ASSETS, 4, 0, address_of(CASHIER), address_of(ADA), ASSET, 10, b"r%d" % number)
+        program = assets.cash_in(address_of(CASHIER), address_of(ADA), ASSET, amount=10, ref=b"r%d" % number)
         cash = net.sign(CASHIER, program, sequence=number)
         await net.nodes[0].intake.submit([cash.raw])
         await net.committed(cash.id)

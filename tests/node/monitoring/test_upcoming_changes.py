@@ -11,12 +11,9 @@ from node.consensus.consensus_keys import OwnKeys
 from node.monitoring.upcoming_changes import UpcomingChanges
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
-from protocol.contracts.registry import contract as registry
 from protocol.params import UPGRADE_DELAY_BLOCKS, UPGRADE_RETRIES_MAX, UPGRADE_RETRY_SECONDS
 from tests.node.small_chain import SmallChain
-
-ASSETS = 16
-METHODS = {method.name: method.id for method in registry.CONTRACT.methods}
+from tests.protocol.calls import assets, registry
 
 
 @pytest.fixture
@@ -33,8 +30,8 @@ def upcoming_of(chain: SmallChain, folder: Path, index: int = 0, *, with_key: bo
 
 
 def upgrade(chain: SmallChain, version: int) -> None:
-    arguments = (ASSETS, version, b"\1" * 32, "coop-assets==9", 0)
-    chain.commit(chain.sign_as_board((registry.CONTRACT.id, METHODS["upgrade"], 0, arguments)))
+    arguments = (assets.id, version, b"\1" * 32, "coop-assets==9", 0)
+    chain.commit(chain.sign_as_board(registry.upgrade(*arguments)))
 
 
 def test_a_version_that_is_missing_is_named_before_it_begins(
@@ -48,9 +45,9 @@ def test_a_version_that_is_missing_is_named_before_it_begins(
     upcoming.look()
     [warning] = upcoming.warnings
     first = chain.executor.head.height + UPGRADE_DELAY_BLOCKS
-    assert f"contract {ASSETS} runs in version 9 (package coop-assets==9) from block {first:,}" in warning
+    assert f"contract {assets.id} runs in version 9 (package coop-assets==9) from block {first:,}" in warning
     assert [one["event"] for one in logged] == ["not_ready"]
-    chain.commit(chain.sign_as_board((registry.CONTRACT.id, METHODS["cancel_upgrade"], 0, (ASSETS,))))
+    chain.commit(chain.sign_as_board(registry.cancel_upgrade(assets.id)))
     upcoming.look()
     assert upcoming.warnings == () and logged[-1]["event"] == "upgrade.cancelled"
 
@@ -61,7 +58,7 @@ def test_an_upgrade_that_lapses_and_one_that_begins_are_logged(
     upcoming = upcoming_of(chain, tmp_path / "home")
     upgrade(chain, 9)
     upcoming.look()
-    upcoming._note_ended((), ((ASSETS, 9),))
+    upcoming._note_ended((), ((assets.id, 9),))
     assert logged[-1]["event"] == "upgrade.activated"
     for _ in range(UPGRADE_DELAY_BLOCKS + UPGRADE_RETRIES_MAX + 1):
         later = chain.executor.head.time_ms + UPGRADE_RETRY_SECONDS * 1_000

@@ -20,11 +20,13 @@ from protocol.params import UPGRADE_DELAY_BLOCKS
 from protocol.plugin import v1
 from protocol.transition import Execution
 from protocol.vm.contract import RETIRED, Contract, Registry
+from tests.protocol import calls
+from tests.protocol.calls import auth
 from tests.protocol.contracts.coop_world import check_books
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, COOP, NONE, Person, World, founding, person, program
+from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE, Person, World, founding, person, program
 
 SAMPLE = Path(__file__).parents[2] / "plugin_sample"
-ROSCA, REGISTER, DAY = 1_048, 4, 86_400
+ROSCA, DAY = 1_048, 86_400
 NORTH = person("node")
 UNPAID, TOO_EARLY, FULL, SEATED, PAID = 104_807, 104_808, 104_802, 104_803, 104_806
 
@@ -45,8 +47,8 @@ class Chain(World):
     """A world that remembers its blocks."""
 
     def __init__(self) -> None:
-        council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
-        super().__init__((*founding(), council, program((AUTH, 1, NONE, (NORTH.address,)))))
+        council = program(auth.grant_role(ALICE, registry.COUNCIL))
+        super().__init__((*founding(), council, program(auth.open(NORTH, actor=NONE))))
         self.blocks: list[tuple[tuple[SignedTransaction, ...], int, Execution]] = []
 
     def run(self, *transactions: SignedTransaction, seconds: int = 1) -> Execution:
@@ -68,14 +70,16 @@ class Chain(World):
 
     def activate(self, contract: Contract) -> None:
         print_ = contract.compute_fingerprint()
-        decided = (REGISTER, 7, 0, (ROSCA, contract.version, print_, "coop-rosca 2.0.0", 0))
-        said = (REGISTER, 9, 0, (NORTH.address, NORTH.key, ROSCA, contract.version, print_))
+        decided = calls.registry.upgrade(ROSCA, contract.version, print_, "coop-rosca 2.0.0", first_height=0)
+        said = calls.registry.installed(NORTH, NORTH.key, ROSCA, contract.version, print_)
         assert self.one(ALICE, decided).is_ok and self.one(NORTH, said).is_ok
         for _ in range(UPGRADE_DELAY_BLOCKS):
             self.run()
 
     def retire(self) -> int:
-        return self.one(ALICE, (REGISTER, 7, 0, (ROSCA, RETIRED, bytes(32), "", 0))).code
+        return self.one(
+            ALICE, calls.registry.upgrade(ROSCA, RETIRED, fingerprint=bytes(32), package="", first_height=0)
+        ).code
 
     def free(self, who: Person) -> Value:
         return self.ask("assets", "balance", who.address, COOP)[0]  # type: ignore[index]

@@ -12,10 +12,10 @@ from protocol.chain.block import decode_header
 from protocol.chain.certificate import decode_certificate
 from protocol.chain.restart import make_record
 from protocol.chain.validators import EngineKind, read_epoch
-from protocol.contracts.registry import records as registry
 from protocol.errors import Rejected
 from protocol.light import cross_epoch, trust_genesis
 from protocol.params import EPOCH_DELAY_BLOCKS, READY_BLOCKS_MAX
+from tests.protocol.calls import registry
 
 
 def raw(text: str) -> bytes:
@@ -76,7 +76,7 @@ def test_who_follows_migrations_hears_of_decisions_and_of_the_seal(spare_gateway
     chain.commit(*[chain.say_ready(index) for index in range(4)])
     assert read("0.0") == [], "to be ready decides nothing"
     first = chain.commit(decision := chain.decide(EngineKind.BFT, 0, 1, 2, 3))
-    off = chain.commit(chain.sign_as_board((registry.ID, 3, 0, ())))
+    off = chain.commit(chain.sign_as_board(registry.cancel()))
     again = chain.commit(chain.pay("ada", "bo", 1), chain.decide(EngineKind.BFT, 0, 1, 2, 3))
     seal_height = again.height + EPOCH_DELAY_BLOCKS
     while chain.executor.head.height < seal_height:
@@ -121,7 +121,7 @@ def test_a_cancelled_change_is_gone(spare_gateway: Any) -> None:
     gateway, chain = spare_gateway, spare_gateway.chain
     chain.commit(*[chain.say_ready(index) for index in range(4)])
     chain.commit(chain.decide(EngineKind.BFT, 0, 1, 2, 3))
-    chain.commit(chain.sign_as_board((registry.ID, 3, 0, ())))
+    chain.commit(chain.sign_as_board(registry.cancel()))
     for _ in range(EPOCH_DELAY_BLOCKS):
         chain.commit()
     answer = gateway.call("chain_getMigration")

@@ -6,7 +6,7 @@ from typing import Any
 from node.catalog import by_slug
 from node.cli.operator.validator import evidence_lines
 from protocol.chain.evidence import EvidenceKind
-from protocol.contracts.registry import records as registry
+from tests.protocol.calls import registry
 
 
 def show(gateway: Any, evidence: Any) -> Any:
@@ -40,7 +40,7 @@ def test_evidence_is_taken_and_seen_on_the_chain(gateway: Any) -> None:
     header, line, last = evidence_lines(gateway.call("chain_getEvidence"))
     assert "deed" in header and "duplicate vote" in line and "suspended, still validates" in line
     assert last.endswith(f": {validator.operator}")
-    gateway.chain.commit(gateway.chain.sign_as_board((registry.ID, 16, 0, (validator.operator,))))
+    gateway.chain.commit(gateway.chain.sign_as_board(registry.lift(validator.operator)))
     lifted = gateway.call("chain_getEvidence")
     assert lifted["suspended"] == [] and "lifted at 5" in evidence_lines(lifted)[1]
 

@@ -13,11 +13,11 @@ from node.cli.member.statement_proof import check_record_proof
 from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.codec import Value, decode
-from protocol.contracts.members import records as members
 from protocol.contracts.voting import records as v
 from protocol.errors import Rejected
 from tests.node.rpc.conftest import open_gateway
 from tests.node.small_chain import SmallChain
+from tests.protocol.calls import members, voting
 
 ADVISORY, PETITION = 1, 10
 
@@ -27,7 +27,7 @@ def at(who: str) -> str:
 
 
 def vote(who: str, choice: int) -> Value:
-    return (v.ID, 5, 0, (demo_address(who), 1, choice))
+    return voting.vote(demo_address(who), proposal=1, choice=choice)
 
 
 @pytest.fixture
@@ -35,9 +35,9 @@ def hall(tmp_path: Path) -> Iterator[Any]:
     """A village in which a question is open; cy votes for bo, unless he votes himself."""
     chain = SmallChain(tmp_path / "store", int(time.time() * 1_000) - 60_000, is_village=True)
     chain.commit()
-    chain.commit(chain.act("cy", (v.ID, 11, 0, (demo_address("cy"), ADVISORY, demo_address("bo")))))
+    chain.commit(chain.act("cy", voting.delegate(demo_address("cy"), ADVISORY, demo_address("bo"))))
     terms: Value = (demo_address("ada"), ADVISORY, "a well?", bytes(32), b"")
-    chain.commit(chain.act("ada", (v.ID, 2, 0, terms)))
+    chain.commit(chain.act("ada", voting.propose(*terms)))
     chain.commit(chain.act("ada", vote("ada", v.NO)), chain.act("bo", vote("bo", v.YES)))
     yield from open_gateway(chain)
 
@@ -84,8 +84,8 @@ def test_a_tally_is_proven_from_genesis_on(hall: Any) -> None:
 
 def test_a_petition_shows_who_has_signed_it(hall: Any) -> None:
     terms: Value = (demo_address("hana"), PETITION, "a ramp", bytes(32), b"")
-    hall.chain.commit(hall.chain.act("hana", (v.ID, 2, 0, terms)))
-    signs = [hall.chain.act(who, (v.ID, 3, 0, (demo_address(who), 2))) for who in ("hana", "ivo")]
+    hall.chain.commit(hall.chain.act("hana", voting.propose(*terms)))
+    signs = [hall.chain.act(who, voting.sponsor(demo_address(who), proposal=2)) for who in ("hana", "ivo")]
     hall.chain.commit(*signs)
     shown = hall.call("gov_get", proposal=2)
     assert (shown["state"], shown["signatures"], shown["signers"]) == ("draft", 2, [8, 9])
@@ -104,7 +104,11 @@ def test_refusals_name_what_there_is(hall: Any) -> None:
 
 
 def test_who_came_later_is_told_by_which_rule_he_has_no_vote(hall: Any) -> None:
-    hall.chain.commit(hall.chain.act("ren", (members.ID, 2, 0, (1, demo_address("nia"), bytes(32), None))))
+    hall.chain.commit(
+        hall.chain.act(
+            "ren", members.apply(kind=1, account=demo_address("nia"), kyc_commit=bytes(32), referrer=None)
+        )
+    )
     late = hall.call("gov_getEligibility", proposal=1, address=at("nia"))
     assert (late["mayVote"], late["weight"], late["rule"]) == (False, 0, "voting.active_at_snapshot")
     assert late["member"] == 51 and late["limit"] == hall.call("gov_get", proposal=1)["snapshot"]

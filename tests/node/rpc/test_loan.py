@@ -14,9 +14,9 @@ from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import Rejected
 from tests.node.rpc.test_credit import StateOnly
+from tests.protocol.calls import lending
 from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.test_lending import Lender, product
-from tests.protocol.contracts.test_lending import call as lend
+from tests.protocol.contracts.lending_world import Lender, product
 from tests.protocol.contracts.test_lending_2 import Borrowed
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.contracts.test_lending_products import set_table
@@ -185,7 +185,7 @@ def test_an_application_is_shown_as_secured_and_an_approval_as_lapsed() -> None:
     bank.do(BOB, offer(BOB, bank.savings[BOB], 60_000, asked))
     shown = get_one(bank, asked)
     assert (shown.status, shown.cover, shown.guarantors) == ("secured", "60000", 1)
-    bank.do(ALICE, lend(4, asked))
+    bank.do(ALICE, lending.decide(asked))
     assert get_one(bank, asked).status == "approved"
     bank.days(l.OFFER_DAYS, 10)
     assert get_one(bank, asked).status == "approved"

@@ -20,10 +20,11 @@ from node.rpc.subscriptions import follow
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import REGISTRY
-from protocol.contracts import auth, grants, multisig
+from protocol.contracts import auth, grants
 from protocol.contracts.parameters import BOOKS_PUBLIC
 from protocol.errors import Rejected
 from protocol.vm.program import TAG_LIST, literal
+from tests.protocol import calls
 
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
@@ -118,14 +119,11 @@ def test_a_grant_is_read_by_its_two_parties(gateway: Any) -> None:
 
 def test_signers_read_what_waits_for_them(gateway: Any) -> None:
     ada, bo, cy = map(demo_address, ("ada", "bo", "cy"))
-    ids = {method.name: method.id for method in (*auth.CONTRACT.methods, *multisig.CONTRACT.methods)}
-    share = (auth.ID, ids["set_policy"], 0, (cy, literal((2, ((1, ada, 1), (1, bo, 1))))))
+    share = calls.auth.set_policy(cy, policy=literal((2, ((1, ada, 1), (1, bo, 1)))))
     gateway.daemon.commit(gateway.chain.act("cy", share))
     expires = gateway.chain.pay("ada", "bo", 1).tx.valid_until
     program = codec.encode((((auth.ID, 1),), (share,)))
-    gateway.daemon.commit(
-        gateway.chain.act("ada", (multisig.ID, ids["propose"], 0, (ada, cy, program, expires)))
-    )
+    gateway.daemon.commit(gateway.chain.act("ada", calls.multisig.propose(ada, cy, program, expires)))
     signer, other = proof_of(gateway, "bo"), proof_of(gateway, "dan")
     assert ask(gateway, "multisig_open", signer, account=CY)["value"] == [1]
     assert ask(gateway, "multisig_program", signer, pending=1)["value"] == "0x" + program.hex()
@@ -233,7 +231,7 @@ def test_a_proof_is_of_1024_bytes_at_most(gateway: Any) -> None:
 
 def test_another_key_of_the_policy_in_force_signs_in_and_the_old_one_no_longer(gateway: Any) -> None:
     new = demo_key("cy")
-    rotated = gateway.chain.act("ada", (2, 3, 0, (demo_address("ada"), crypto.public_key_of(new))))
+    rotated = gateway.chain.act("ada", calls.auth.rotate(demo_address("ada"), crypto.public_key_of(new)))
     gateway.daemon.commit(rotated)
     assert ask(gateway, "auth_account", proof_of(gateway), address=ADA) == "signin.wrong_key"
     assert ask(gateway, "auth_account", proof_of(gateway, secret=new), address=ADA)["height"] == 4

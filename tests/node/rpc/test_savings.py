@@ -13,6 +13,7 @@ from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
+from tests.protocol.calls import savings
 
 ADA = demo_address("ada")
 BOOK, TERM = 1, 3
@@ -22,10 +23,10 @@ BOOK, TERM = 1, 3
 @pytest.fixture
 def gateway(tmp_path: Path) -> Iterator[Caller]:
     chain = SmallChain(tmp_path / "store", int(time.time() * 1_000) - 60_000, is_village=True)
-    chain.commit(chain.act("ada", (30, 3, 0, (ADA, BOOK, 50_000))))
-    chain.commit(chain.act("ada", (30, 3, 0, (ADA, TERM, 20_000))))
-    chain.commit(chain.act("ada", (30, 5, 0, (ADA, 1, 10_000))))
-    chain.commit(chain.act("ada", (30, 9, 0, (ADA, 1, 15_000))))
+    chain.commit(chain.act("ada", savings.open(ADA, BOOK, amount=50_000)))
+    chain.commit(chain.act("ada", savings.open(ADA, TERM, amount=20_000)))
+    chain.commit(chain.act("ada", savings.withdraw(ADA, account=1, amount=10_000)))
+    chain.commit(chain.act("ada", savings.queue_exit(ADA, account=1, amount=15_000)))
     yield from open_gateway(chain)
 
 

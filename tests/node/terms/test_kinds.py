@@ -17,7 +17,7 @@ from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
 from protocol.vm.program import NO_ACTOR, literal
 from tests.protocol.contracts.coop_world import HASH, check_books, tag_of
-from tests.protocol.contracts.test_lending import Lender
+from tests.protocol.contracts.lending_world import Lender
 from tests.protocol.ledger_world import COOP, TILL, Person, World, founding, person, program
 
 PRICE = 100_00

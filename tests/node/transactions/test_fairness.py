@@ -16,7 +16,8 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.errors import Rejected
 from protocol.types import EpochNumber, Height, Signature, TxId
-from tests.node.test_daemon import ADA, ASSET, ASSETS, BO, CASHIER, Cluster, address_of, call, cluster
+from tests.node.test_daemon import ADA, ASSET, BO, CASHIER, Cluster, address_of, cluster
+from tests.protocol.calls import assets
 
 BLOCKS_MAX = 60
 """Far more than the bound asks for, so that a slow machine decides nothing."""
@@ -43,7 +44,7 @@ def censor(node: Daemon, victim: bytes) -> None:
 
 def pay(net: Cluster, number: int) -> SignedTransaction:
     """Let the cashier pay in a little, so that blocks are made."""
-    instruction = call(ASSETS, 4, 0, address_of(CASHIER), address_of(BO), ASSET, 1, b"r%d" % number)
+    instruction = assets.cash_in(address_of(CASHIER), address_of(BO), ASSET, amount=1, ref=b"r%d" % number)
     return net.sign(CASHIER, instruction, sequence=number)
 
 
@@ -66,7 +67,7 @@ async def test_a_censoring_raft_leader_loses_the_office(tmp_path: Path) -> None:
         await net.until(lambda: all(n.executor.head.height >= 1 for n in net.nodes.values()))
         censor(net.nodes[leader], address_of(ADA))
         victim = net.sign(
-            ADA, call(ASSETS, 7, 0, address_of(ADA), address_of(BO), ASSET, 1, None), sequence=1
+            ADA, assets.transfer(address_of(ADA), address_of(BO), ASSET, amount=1, memo=None), sequence=1
         )
         other = net.nodes[(leader + 1) % 3]
         [outcome] = await other.intake.submit([victim.raw])
@@ -83,7 +84,7 @@ async def test_in_bft_the_next_proposer_includes_it(tmp_path: Path) -> None:
         await net.until(lambda: all(n.executor.head.height >= 1 for n in net.nodes.values()))
         censor(net.nodes[0], address_of(ADA))
         victim = net.sign(
-            ADA, call(ASSETS, 7, 0, address_of(ADA), address_of(BO), ASSET, 1, None), sequence=1
+            ADA, assets.transfer(address_of(ADA), address_of(BO), ASSET, amount=1, memo=None), sequence=1
         )
         [outcome] = await net.nodes[1].intake.submit([victim.raw])
         assert outcome.refusal is None
@@ -97,7 +98,7 @@ async def test_a_bft_block_that_leaves_out_what_is_due_is_not_voted_for(tmp_path
         for node in net.nodes.values():
             censor(node, address_of(ADA))
         victim = net.sign(
-            ADA, call(ASSETS, 7, 0, address_of(ADA), address_of(BO), ASSET, 1, None), sequence=1
+            ADA, assets.transfer(address_of(ADA), address_of(BO), ASSET, amount=1, memo=None), sequence=1
         )
         [outcome] = await net.nodes[1].intake.submit([victim.raw])
         assert outcome.refusal is None

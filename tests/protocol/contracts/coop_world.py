@@ -17,9 +17,9 @@ from protocol.vm.context import Context, Environment
 from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import parse_program
 from protocol.vm.view import View
+from tests.protocol.calls import as_vote, auth, members
 from tests.protocol.ledger_world import (
     ALICE,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -31,12 +31,11 @@ from tests.protocol.ledger_world import (
     program,
 )
 
-MEMBERS, SHARES, TREASURY = 17, 23, 20
 BOARD1, BOARD2, REGISTRAR = (person(name) for name in ("board1", "board2", "registrar"))
 DAY = 86_400
 HASH = bytes(range(32))
 
-RULES: Value = (MEMBERS, 1, NONE, (COOP, 10, 0, 1, 0, True))
+RULES: Value = members.set_rules(COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=0, by_itself=True)
 """Entry fee 10, attested level 1, no share capital, no probation, without the board."""
 
 
@@ -48,13 +47,14 @@ class Coop(World):
     """A world whose board and registrar hold their roles; `gov` runs what a vote would have decided."""
 
     def __init__(self, *programs: Value) -> None:
-        opened = program(*[(AUTH, 1, NONE, (p.address,)) for p in (BOARD1, BOARD2, REGISTRAR)])
+        opened = program(*[auth.open(p, actor=NONE) for p in (BOARD1, BOARD2, REGISTRAR)])
         roles = [(BOARD1, "board"), (BOARD2, "board"), (REGISTRAR, "registrar")]
-        granted = program(*[(AUTH, 4, NONE, (p.address, role)) for p, role in roles])
+        granted = program(*[auth.grant_role(p, role) for p, role in roles])
         super().__init__((*founding(), opened, granted, program(RULES), *programs))
 
     def gov_outcome(self, *calls: Value) -> Outcome:
         """Run a program with the authority of a passed proposal, between two blocks."""
+        calls = as_vote(*calls)
         time = self.time
         day = compute_day(time, self.genesis.utc_offset_seconds)
         view = View(self.state)
@@ -80,14 +80,14 @@ class Coop(World):
     def wait(self, seconds: int) -> None:
         """Let time pass, and do what comes due."""
         self.run(seconds=seconds)
-        self.do(BOARD1, (MEMBERS, 22, 0, ()))
+        self.do(BOARD1, members.settle())
 
     def join(self, who: Person, money: int = 1_000) -> int:
         """Make a person an active member with free balance beside the entry fee."""
-        (number,) = self.do(REGISTRAR, (MEMBERS, 2, 0, (1, who.address, HASH, None)))
+        (number,) = self.do(REGISTRAR, members.apply(kind=1, account=who, kyc_commit=HASH, referrer=None))
         self.ok(self.cash_in(who, money + 10))
         self.do(REGISTRAR, attest(number, tag_of(who)))
-        self.do(who, (MEMBERS, 5, 0, (who.address,)))
+        self.do(who, members.pay_fee(who))
         assert type(number) is int
         return number
 
@@ -118,7 +118,7 @@ class Coop(World):
 
 
 def attest(number: Value, tag: bytes, level: int = 1, until: int = 1 << 31) -> Value:
-    return (MEMBERS, 3, 0, (number, level, until, HASH, tag))
+    return members.attest_kyc(number, level, until, HASH, tag)
 
 
 def check_books(world: World) -> None:

@@ -33,9 +33,10 @@ from protocol.errors import Code, Rejected
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Gas
 from protocol.vm.kinds import AMOUNT
-from tests.protocol.contracts.coop_world import BOARD1, DAY, SHARES, TREASURY, Coop, check_books
+from tests.protocol.calls import assets, shares, treasury
+from tests.protocol.contracts.coop_world import BOARD1, DAY, Coop, check_books
 from tests.protocol.contracts.test_shares import PAR, create
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, CAROL, COOP
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP
 
 YEAR = 2026
 
@@ -59,13 +60,13 @@ def test_every_attack_of_the_table_has_its_test() -> None:
 
 
 def test_a_gift_to_an_empty_pool_moves_no_price(coop: Coop) -> None:
-    coop.do(BOARD1, (TREASURY, 1, 0, ("House", "", COOP, False)))
-    coop.do(ALICE, (TREASURY, 3, 0, (ALICE.address, 1, 5_000)))
+    coop.do(BOARD1, treasury.create_fund("House", purpose="", asset=COOP, restricted=False))
+    coop.do(ALICE, treasury.contribute(ALICE, fund=1, amount=5_000))
     assert coop.ask("shares", "price", 1) == PAR
-    coop.do(BOB, (SHARES, 3, 0, (BOB.address, 1, 1)))
+    coop.do(BOB, shares.buy(BOB, class_=1, shares=1))
     assert coop.ask("shares", "price", 1) == PAR and coop.free(BOB) == 1_000 - PAR
-    coop.do(BOB, (SHARES, 8, 0, (BOB.address, 1, 1)))
-    coop.do(ALICE, (SHARES, 10, 0, (1, 1)))
+    coop.do(BOB, shares.request(BOB, class_=1, shares=1))
+    coop.do(ALICE, shares.redeem(class_=1, items=1))
     assert coop.free(BOB) == 1_000
     check_books(coop)
 
@@ -74,24 +75,32 @@ def test_ten_thousand_payments_of_one_unit_lose_nothing(coop: Coop) -> None:
     ones: Value = (0, *[(0, who.address, 1) for who in (BOB, CAROL) * 50])
     for _ in range(100):
         coop.run(seconds=DAY // 2)  # the free gas of so many comes back
-        coop.do(ALICE, (ASSETS, 8, 0, (ALICE.address, COOP, ones)))
+        coop.do(ALICE, assets.transfer_many(ALICE, COOP, ones))
     assert (coop.free(ALICE), coop.free(BOB), coop.free(CAROL)) == (2_000, 6_000, 5_000)
     for _ in range(2 * PAR + 1):
-        coop.do(ALICE, (SHARES, 4, 0, (ALICE.address, 1, 1)))
+        coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=1))
     holdings = coop.ask("shares", "holdings", 1)
     assert type(holdings) is tuple and holdings[0][:3] == (1, 2, 1)  # type: ignore[index]
     check_books(coop)
 
 
 def test_claims_of_dust_are_never_more_than_was_earned(coop: Coop) -> None:
-    coop.do(BOARD1, (TREASURY, 1, 0, ("House", "", COOP, False)))
-    coop.do(ALICE, (TREASURY, 3, 0, (ALICE.address, 1, 1_000)))
-    coop.do(BOARD1, (TREASURY, 5, 0, (1, "Drip", 100, YEAR, False, "", False)))
+    coop.do(BOARD1, treasury.create_fund("House", purpose="", asset=COOP, restricted=False))
+    coop.do(ALICE, treasury.contribute(ALICE, fund=1, amount=1_000))
+    coop.do(
+        BOARD1,
+        treasury.allot(fund=1, name="Drip", amount=100, year=YEAR, carry=False, owner="", deficit=False),
+    )
     start = int(coop.time) + 1
-    coop.do(BOARD1, (TREASURY, 12, 0, (1, BOB.address, 1, 7, start, start + 70)))
+    coop.do(
+        BOARD1,
+        treasury.open_stream(
+            line=1, payee=BOB, rate_numerator=1, rate_denominator=7, from_time=start, until=start + 70
+        ),
+    )
     paid = 0
     for _ in range(80):
-        receipt = coop.run(coop.tx((TREASURY, 13, 0, (1,)), actors=(CAROL,))).receipts[0]
+        receipt = coop.run(coop.tx(treasury.claim_stream(stream=1), actors=(CAROL,))).receipts[0]
         paid += receipt.code == Code.OK
         earned = min(max(coop.time_ms // 1_000 - start, 0), 70) // 7
         assert receipt.code in (Code.OK, TreasuryError.NOTHING) and paid == earned
@@ -100,7 +109,7 @@ def test_claims_of_dust_are_never_more_than_was_earned(coop: Coop) -> None:
 
 
 def test_sixty_four_calls_at_the_gas_edge(coop: Coop) -> None:
-    pay = (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None))
+    pay = assets.transfer(ALICE, BOB, COOP, amount=1, memo=None)
     made = coop.tx(*[pay] * PROGRAM_INSTRUCTIONS_MAX, gas=400_000)
     (receipt,) = coop.ok(made)
     used, before = receipt.gas, coop.free(BOB)

@@ -17,10 +17,10 @@ from protocol.params import (
     QUERY_ITEMS_MAX,
     SYMBOL_CHARS_MAX,
 )
+from tests.protocol import calls
+from tests.protocol.calls import assets
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     COOP,
     NONE,
@@ -57,11 +57,11 @@ def by_till(world: World, *calls: Value, cashier: Person = TILL) -> SignedTransa
 def cash_in(
     amount: int, ref: bytes, member: Person = ALICE, cashier: Person = TILL, asset: int = COOP
 ) -> Value:
-    return (ASSETS, 4, 0, (cashier.address, member.address, asset, amount, ref))
+    return assets.cash_in(cashier, member, asset, amount, ref)
 
 
 def set_cashier(cashier: Person, float_limit: int, daily_limit: int, four_eyes: int) -> Value:
-    return program((ASSETS, 3, NONE, (cashier.address, COOP, float_limit, daily_limit, four_eyes)))
+    return program(assets.set_cashier(cashier, COOP, float_limit, daily_limit, four_eyes))
 
 
 def founding_code(*programs: Value) -> int:
@@ -93,27 +93,27 @@ def test_symbol_is_unique() -> None:
 
 def test_decimals_at_the_limit_and_one_beyond() -> None:
     def made(decimals: int) -> Value:
-        return program((ASSETS, 1, NONE, ("X", "", decimals, 1, 1)))
+        return program(assets.create("X", name="", decimals=decimals, kind=1, cap=1))
 
     World((*founding(), made(ASSET_DECIMALS_MAX)))
     assert founding_code(made(ASSET_DECIMALS_MAX + 1)) == Code.TYPE
 
 
 def test_creation_needs_gov(world: World) -> None:
-    receipt = world.failed(world.tx((ASSETS, 1, 0, ("X", "", 2, 1, 1))))
+    receipt = world.failed(world.tx(assets.create("X", name="", decimals=2, kind=1, cap=1, actor=0)))
     assert receipt.code == Code.ROLE
 
 
 def test_paused_asset_moves_no_more() -> None:
-    world = World((*founding(), program((ASSETS, 2, NONE, (COOP, 2)))))
+    world = World((*founding(), program(assets.set_status(COOP, status=2))))
     assert world.failed(world.cash_in(ALICE, 5)).code == AssetsError.ASSET_PAUSED
     assert world.failed(world.pay(ALICE, BOB, 5)).code == AssetsError.ASSET_PAUSED
 
 
 def test_unknown_asset(world: World) -> None:
-    call = (ASSETS, 7, 0, (ALICE.address, BOB.address, 9, 1, None))
+    call = assets.transfer(ALICE, BOB, asset=9, amount=1, memo=None)
     assert world.failed(world.tx(call)).code == Code.ASSET
-    assert founding_code(program((ASSETS, 2, NONE, (9, 1)))) == Code.ASSET
+    assert founding_code(program(assets.set_status(asset=9, status=1))) == Code.ASSET
 
 
 # --- cash in
@@ -173,7 +173,7 @@ def test_supply_cap_at_the_limit_and_one_beyond() -> None:
 
 
 def confirm(world: World, hold: int, who: Person) -> SignedTransaction:
-    return world.tx((ASSETS, 6, 0, (hold,)), actors=(who,))
+    return world.tx(assets.confirm_cash(hold), actors=(who,))
 
 
 def test_large_cash_in_waits_for_a_second_cashier(world: World) -> None:
@@ -208,7 +208,7 @@ def test_unconfirmed_cash_in_goes_back_in_its_last_second(world: World) -> None:
 
 
 def cash_out(world: World, amount: int, cashier: Person = TILL) -> SignedTransaction:
-    return world.tx((ASSETS, 5, 0, (ALICE.address, cashier.address, COOP, amount, b"out")))
+    return world.tx(assets.cash_out(ALICE, cashier, COOP, amount, ref=b"out"))
 
 
 def test_cash_out_reserves_and_pays_when_the_cashier_confirms(world: World) -> None:
@@ -240,10 +240,10 @@ def test_cash_out_limits(world: World) -> None:
 
 def test_transfer_says_what_it_did(world: World) -> None:
     memo = b"m" * MEMO_BYTES_MAX
-    (receipt,) = world.ok(world.tx((ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 5, memo))))
-    assert [(e.contract, e.event) for e in receipt.events] == [(ASSETS, 6)]
+    (receipt,) = world.ok(world.tx(assets.transfer(ALICE, BOB, COOP, amount=5, memo=memo)))
+    assert [(e.contract, e.event) for e in receipt.events] == [(assets.id, 6)]
     assert receipt.events[0].fields == (ALICE.address, BOB.address, COOP, 5, memo)
-    too_long = world.tx((ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 5, memo + b"m")))
+    too_long = world.tx(assets.transfer(ALICE, BOB, COOP, amount=5, memo=memo + b"m"))
     with pytest.raises(Rejected) as failure:
         world.run(too_long)
     assert failure.value.code == Code.TYPE
@@ -258,20 +258,20 @@ def test_all_and_one_more_than_all(world: World) -> None:
 def test_transfer_to_oneself_to_nobody_and_of_others_money(world: World) -> None:
     assert world.failed(world.pay(ALICE, ALICE, 1)).code == Code.SAME_ACCOUNT
     assert world.failed(world.pay(ALICE, STRANGER, 1)).code == Code.NO_ACCOUNT
-    theft = world.tx((ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None)), actors=(BOB,))
+    theft = world.tx(assets.transfer(ALICE, BOB, COOP, amount=1, memo=None), actors=(BOB,))
     assert world.failed(theft).code == Code.POLICY_UNMET
-    unsigned = world.tx((ASSETS, 7, NONE, (ALICE.address, BOB.address, COOP, 1, None)))
+    unsigned = world.tx(assets.transfer(ALICE, BOB, COOP, amount=1, memo=None, actor=NONE))
     assert world.failed(unsigned).code == Code.POLICY_UNMET
 
 
 def test_payer_without_an_account_in_the_asset() -> None:
     world = World((*founding(), create_asset("OTHER")))
-    call = (ASSETS, 7, 0, (ALICE.address, BOB.address, 2, 1, None))
+    call = assets.transfer(ALICE, BOB, asset=2, amount=1, memo=None)
     assert world.failed(world.tx(call)).code == Code.NO_ACCOUNT
 
 
 def pay_many(*payments: tuple[Person, int]) -> Value:
-    return (ASSETS, 8, 0, (ALICE.address, COOP, (0, *[(0, p.address, n) for p, n in payments])))
+    return assets.transfer_many(ALICE, COOP, payments=(0, *[(0, p.address, n) for p, n in payments]))
 
 
 def test_transfer_many_is_all_or_none(world: World) -> None:
@@ -285,9 +285,9 @@ def test_transfer_many_is_all_or_none(world: World) -> None:
 def test_transfer_many_at_the_limit_and_one_beyond() -> None:
     people = [person(f"crowd{n}") for n in range(ARGUMENT_LIST_ITEMS_MAX)]
     opens = [
-        program(*[(AUTH, 1, NONE, (p.address,)) for p in people[n : n + 64]]) for n in range(0, 1_024, 64)
+        program(*[calls.auth.open(p, actor=NONE) for p in people[n : n + 64]]) for n in range(0, 1_024, 64)
     ]
-    world = World((*founding(), program((AUTH, 6, NONE, (COOP, 0))), *opens))
+    world = World((*founding(), program(calls.auth.set_fee(COOP, price=0)), *opens))
     world.ok(world.cash_in(ALICE, 5_000))
     payments = [(p, 1) for p in people]
     (receipt,) = world.ok(world.tx(pay_many(*payments), gas=2_000_000))
@@ -299,7 +299,7 @@ def test_transfer_many_at_the_limit_and_one_beyond() -> None:
 
 def test_frozen_account(world: World) -> None:
     name = (0, ALICE.address, ledger.MEMBER_FREE, COOP, 0)
-    freeze = program((1, 1, NONE, (name, None)), (1, 6, NONE, (name, ledger.FROZEN_OUT)))
+    freeze = program(calls.ledger.open(name, flags=None), calls.ledger.freeze(name, ledger.FROZEN_OUT))
     world = World((*founding(), freeze))
     world.ok(world.cash_in(ALICE, 100))
     assert world.failed(world.pay(ALICE, BOB, 1)).code == Code.FROZEN
@@ -330,9 +330,9 @@ def test_lists_are_bounded() -> None:
     rest = world.ask("assets", "assets", last[0])
     assert type(rest) is tuple and len(rest) == 2
     names = [(0, ALICE.address, ledger.MEMBER_FREE, n + 1, 0) for n in range(QUERY_ITEMS_MAX + 1)]
-    opened = [program((1, 1, NONE, (name, None))) for name in names]
+    opened = [program(calls.ledger.open(name, flags=None)) for name in names]
     world = World((*founding(), *opened))
     for contract, query in (("assets", "balances"), ("ledger", "accounts")):
         answer = world.ask(contract, query, ALICE.address)
         assert type(answer) is tuple and len(answer) == QUERY_ITEMS_MAX
-    assert auth.ID == AUTH
+    assert auth.ID == 2

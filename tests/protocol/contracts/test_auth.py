@@ -13,9 +13,9 @@ from protocol.transition import check_admission
 from protocol.types import Address, Height, PublicKey, Seconds
 from protocol.vm.context import Context, Environment
 from protocol.vm.view import MemoryState, View
+from tests.protocol import calls
 from tests.protocol.ledger_world import (
     ALICE,
-    AUTH,
     BOB,
     CAROL,
     NONE,
@@ -34,7 +34,7 @@ Reveals = tuple[tuple[int, Value], ...]
 
 
 def open_all(*addresses: Address) -> Value:
-    return program(*[(AUTH, 1, NONE, (address,)) for address in addresses])
+    return program(*[calls.auth.open(address, actor=NONE) for address in addresses])
 
 
 def club_world(*more: Value) -> World:
@@ -59,36 +59,36 @@ def code_of(world: World, tx: SignedTransaction) -> int:
 
 
 def test_open_tells_whether_it_is_new() -> None:
-    world = World((*founding(), program((AUTH, 4, NONE, (ALICE.address, auth.REGISTRAR)))))
-    (receipt,) = world.ok(world.tx((AUTH, 1, 0, (STRANGER.address,)), (AUTH, 1, 0, (BOB.address,))))
+    world = World((*founding(), program(calls.auth.grant_role(ALICE, auth.REGISTRAR))))
+    (receipt,) = world.ok(world.tx(calls.auth.open(STRANGER), calls.auth.open(BOB)))
     assert receipt.results == (True, False)
     assert [e.fields for e in receipt.events] == [(STRANGER.address,)]
-    assert world.failed(world.tx((AUTH, 1, 0, (TILL.address,)), actors=(BOB,))).code == Code.ROLE
+    assert world.failed(world.tx(calls.auth.open(TILL), actors=(BOB,))).code == Code.ROLE
 
 
 def test_roles_are_granted_and_revoked_by_gov_only() -> None:
-    grant = (AUTH, 4, NONE, (ALICE.address, "board"))
-    world = World((*founding(), program(grant, (AUTH, 4, NONE, (ALICE.address, "audit")))))
+    grant = calls.auth.grant_role(ALICE, "board")
+    world = World((*founding(), program(grant, calls.auth.grant_role(ALICE, "audit"))))
     assert world.ask("auth", "roles", ALICE.address) == ("audit", "board")
     assert world.failed(world.tx(grant)).code == Code.ROLE
-    world = World((*founding(), program(grant, (AUTH, 5, NONE, (ALICE.address, "board")))))
+    world = World((*founding(), program(grant, calls.auth.revoke_role(ALICE, "board"))))
     assert world.ask("auth", "roles", ALICE.address) == ()
     with pytest.raises(Rejected) as failure:
-        World((*founding(), program((AUTH, 5, NONE, (ALICE.address, "board")))))
+        World((*founding(), program(calls.auth.revoke_role(ALICE, "board"))))
     assert failure.value.code == Code.ROLE
 
 
 def test_role_name_at_the_limit_and_one_beyond() -> None:
     name = "r" * ROLE_NAME_BYTES_MAX
-    world = World((*founding(), program((AUTH, 4, NONE, (ALICE.address, name)))))
+    world = World((*founding(), program(calls.auth.grant_role(ALICE, name))))
     assert world.ask("auth", "roles", ALICE.address) == (name,)
     with pytest.raises(Rejected) as failure:
-        World((*founding(), program((AUTH, 4, NONE, (ALICE.address, name + "r")))))
+        World((*founding(), program(calls.auth.grant_role(ALICE, role=name + "r"))))
     assert failure.value.code == Code.TYPE
 
 
 def test_roles_query_is_bounded() -> None:
-    grants = [program((AUTH, 4, NONE, (ALICE.address, f"r{n}"))) for n in range(QUERY_ITEMS_MAX + 1)]
+    grants = [program(calls.auth.grant_role(ALICE, f"r{n}")) for n in range(QUERY_ITEMS_MAX + 1)]
     answer = World((*founding(), *grants)).ask("auth", "roles", ALICE.address)
     assert type(answer) is tuple and len(answer) == QUERY_ITEMS_MAX
 
@@ -190,7 +190,7 @@ def test_accounts_that_only_name_each_other_can_never_act() -> None:
 def test_role_leaf_needs_an_actor_who_holds_the_role() -> None:
     body: Value = (1, ((2, "board", 1),))
     address = compute_address(body)
-    grant = program((AUTH, 4, NONE, (ALICE.address, "board")))
+    grant = program(calls.auth.grant_role(ALICE, "board"))
     world = World((*founding(), open_all(address), grant))
     for who, is_met in ((ALICE, True), (BOB, False)):
         actors = tuple(sorted((address, who.address)))
@@ -207,7 +207,7 @@ def test_role_leaf_needs_an_actor_who_holds_the_role() -> None:
 
 def test_rotation_keeps_the_address() -> None:
     world = club_world()
-    (receipt,) = world.ok(world.tx((AUTH, 3, 0, (ALICE.address, STRANGER.key))))
+    (receipt,) = world.ok(world.tx(calls.auth.rotate(ALICE, STRANGER.key)))
     assert receipt.results == (1,)
     old = world.pay(ALICE, BOB, 1)
     assert code_of(world, old) == Code.POLICY_UNMET
@@ -216,7 +216,7 @@ def test_rotation_keeps_the_address() -> None:
 
 def test_set_policy_replaces_it_and_counts_versions() -> None:
     world = club_world()
-    (receipt,) = world.ok(world.tx((AUTH, 2, 0, (ALICE.address, (0, 2, _tagged(TWO_OF_THREE))))))
+    (receipt,) = world.ok(world.tx(calls.auth.set_policy(ALICE, policy=(0, 2, _tagged(TWO_OF_THREE)))))
     assert receipt.results == (1,) and receipt.events[0].fields == (ALICE.address, 1)
     tx = world.pay(ALICE, BOB, 1)
     assert code_of(world, tx) == Code.POLICY_UNMET
@@ -230,14 +230,14 @@ def _tagged(policy: Value) -> Value:
 
 def test_set_policy_refuses_what_is_no_policy() -> None:
     world = club_world()
-    receipt = world.failed(world.tx((AUTH, 2, 0, (ALICE.address, (0, 5, (0, (0, 0, ALICE.key, 1)))))))
+    receipt = world.failed(world.tx(calls.auth.set_policy(ALICE, policy=(0, 5, (0, (0, 0, ALICE.key, 1))))))
     assert receipt.code == Code.MALFORMED and receipt.reason is not None
     assert receipt.reason.rule == "auth.policy"
 
 
 def test_policy_of_another_account_cannot_be_set() -> None:
     world = club_world()
-    receipt = world.failed(world.tx((AUTH, 3, 0, (BOB.address, ALICE.key))))
+    receipt = world.failed(world.tx(calls.auth.rotate(BOB, ALICE.key)))
     assert receipt.code == Code.POLICY_UNMET
 
 

@@ -17,10 +17,11 @@ from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, compute_bala
 from protocol.contracts.lending import records as l
 from protocol.contracts.treasury.records import SURPLUS
 from protocol.money import date_from_days
-from tests.protocol.contracts.coop_world import BOARD1, DAY, TREASURY, check_books
-from tests.protocol.contracts.test_lending import call, check_lending
+from tests.protocol.calls import lending, savings, treasury
+from tests.protocol.contracts.coop_world import BOARD1, DAY, check_books
+from tests.protocol.contracts.lending_world import check_lending
+from tests.protocol.contracts.savings_world import product as savings_product
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.contracts.test_savings import product as savings_product
 from tests.protocol.contracts.test_security import offer
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
@@ -44,7 +45,7 @@ class Year(Strict):
         self.gov(savings_product((30_000,)))
 
     def save(self, who: Person, amount: int) -> int:
-        (number,) = self.do(who, (30, 3, 0, (who.address, 2, amount)))
+        (number,) = self.do(who, savings.open(who, product=2, amount=amount))
         assert type(number) is int
         return number
 
@@ -61,7 +62,7 @@ class Year(Strict):
         loan = self.ask_for(who, principal)
         for guarantor, account in guarantors.items():
             self.do(guarantor, offer(guarantor, account, principal // 4, loan))
-        assert self.do(who, call(4, loan)) == (l.APPROVED,)
+        assert self.do(who, lending.decide(loan)) == (l.APPROVED,)
         self.accept(who, loan)
         return loan
 
@@ -116,7 +117,7 @@ def run_year() -> Year:
             bank.pay_due(CAROL, late)
         check_lending(bank)
     assert bank.loan(bad).status == l.CHARGED_OFF
-    bank.do(DAN, call(15, DAN.address, bad, 5_000))
+    bank.do(DAN, lending.recover(DAN, bad, amount=5_000))
     bank.until(1, 5)
     bank.pay_due(ALICE, good)
     check_lending(bank)
@@ -143,7 +144,7 @@ def test_the_books_of_the_year_balance_for_a_real_reader_before_and_after_they_a
     result = -sum(minor for number, minor in before.items() if number // 1_000 in (INCOME, COST))
     assert before[l.INTEREST_INCOME] < 0 < before[l.PROVISIONS] and before[l.RECOVERIES] == -5_000
     _read(bank)
-    assert bank.do(BOARD1, (TREASURY, 15, 0, (COOP, year))) == (result,)
+    assert bank.do(BOARD1, treasury.close_year(COOP, year)) == (result,)
     after = bank.classes()
     assert not any(minor for number, minor in after.items() if number // 1_000 in (INCOME, COST))
     assert after[SURPLUS] == before[SURPLUS] - result

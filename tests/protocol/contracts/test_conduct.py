@@ -17,11 +17,12 @@ from protocol.errors import Code, Rejected
 from protocol.params import BLOCK_EVIDENCE_MAX, EVIDENCE_BLOCKS_MAX
 from protocol.transition import BlockContext, Execution, check_accusation, execute_block
 from protocol.types import EpochNumber, Height
+from tests.protocol import calls
 from tests.protocol.accuse import double_vote, forget, record_of
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, NONE, Person, World, founding, person, program
+from tests.protocol.calls import auth
+from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, person, program
 
 NAMES = ("v0", "v1", "v2", "v3")
-REGISTRY = 4
 OLD = record_of(NAMES)
 NEW = record_of(NAMES, 1, 50)
 NOW = record_of(NAMES, 2, 100)
@@ -29,8 +30,8 @@ RECORDS = {record.number: record for record in (OLD, NEW, NOW)}
 
 
 def _world() -> World:
-    council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
-    opened = program(*[(AUTH, 1, NONE, (person(f"node-{name}").address,)) for name in (*NAMES, "v4", "x")])
+    council = program(auth.grant_role(ALICE, registry.COUNCIL))
+    opened = program(*[auth.open(person(f"node-{name}").address, actor=NONE) for name in (*NAMES, "v4", "x")])
     return World((*founding(), council, opened))
 
 
@@ -66,16 +67,16 @@ def _ready(world: World, key: str, operator: str, node: str) -> None:
     who, secret = person(node), SecretKey(crypto.sha256(key.encode()))
     proof = crypto.sign(secret, compute_ready_digest(who.key, secret.public_key))
     arguments = (who.address, who.key, secret.public_key, proof, operator, "1.0", 3, 0)
-    assert _one(world, (REGISTRY, 1, 0, arguments), who).is_ok
+    assert _one(world, calls.registry.ready(*arguments), who).is_ok
 
 
 def _propose(world: World, *names: str) -> Receipt:
     keys: Value = (0, *[person(name).key for name in names])
-    return _one(world, (REGISTRY, 2, 0, (int(EngineKind.RAFT), keys, 0, 0)), ALICE)
+    return _one(world, calls.registry.propose(int(EngineKind.RAFT), keys, seal_height=0, not_before=0), ALICE)
 
 
 def _lift(world: World, operator: str, by: Person = ALICE) -> Receipt:
-    return _one(world, (REGISTRY, 16, 0, (operator,)), by)
+    return _one(world, calls.registry.lift(operator), by)
 
 
 def test_evidence_of_a_block_is_written_down() -> None:
@@ -171,7 +172,7 @@ def test_the_council_lifts_what_stands_and_only_what_comes_after_counts_again() 
     assert lifted.is_ok and lifted.results == (2,)
     assert _lift(world, "v1").code == RegistryError.NOT_SUSPENDED
     assert _propose(world, "v1").is_ok
-    assert _one(world, (REGISTRY, 3, 0, ()), ALICE).is_ok
+    assert _one(world, calls.registry.cancel(), ALICE).is_ok
     old = double_vote("v1", chain, height=lifted.height, salt=3)
     assert _refusal(world, old).code == Code.EXISTS
     _convict(world, double_vote("v1", chain, height=lifted.height + 1))

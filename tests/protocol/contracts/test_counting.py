@@ -16,10 +16,10 @@ from protocol.elections.approval import elect_by_approval
 from protocol.elections.stv import UNIT, Action, Ballots, MemoryPiles, Stage, count_votes
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import MemoryState, View
-from tests.protocol.contracts.coop_world import MEMBERS
+from tests.protocol.calls import members, voting
 from tests.protocol.contracts.test_elections import TERM, Assembly, held
-from tests.protocol.contracts.test_voting import PEOPLE, VOTING
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, NONE
+from tests.protocol.contracts.voting_world import PEOPLE
+from tests.protocol.ledger_world import ALICE, BOB, CAROL
 
 DAN, EVE = PEOPLE[3:]
 WARDS = json.loads((Path(__file__).parents[2] / "vectors" / "stv" / "glasgow_2007_wards.json").read_text())
@@ -146,7 +146,7 @@ def test_an_election_is_seen_to_be_counted_and_nobody_is_in_office_before(
     hall = Assembly()
     number = held(hall, 1, FEW)
     blocks = 0
-    assert hall.code(EVE, (VOTING, 17, 0, (number, 1))) == VotingError.STATE
+    assert hall.code(EVE, voting.countback(number, candidate=1)) == VotingError.STATE
     while hall.state_of(number) == v.COUNTING:
         assert not any(hall.holds(who) for who in PEOPLE)
         hall.run()
@@ -160,7 +160,7 @@ def test_anybody_helps_a_count_and_the_chain_goes_on_with_one_job(monkeypatch: p
     monkeypatch.setattr(c, "RUN_GAS", 1)
     hall = Assembly()
     number = held(hall, 1, FEW)
-    hall.do(EVE, (VOTING, 9, 0, (number,)))
+    hall.do(EVE, voting.execute(number))
     due = hall.ask("sched", "due", None)
     assert hall.state_of(number) == v.COUNTING and type(due) is tuple and len(due) == 1
     for _ in range(40):
@@ -183,7 +183,7 @@ def test_an_office_that_is_full_after_the_count_is_tried_again_without_counting_
 ) -> None:
     monkeypatch.setattr(c, "RUN_GAS", 1)
     hall = Assembly(seats_of_role=1)
-    hall.gov((MEMBERS, 19, NONE, (EVE.address, "auditor", 2_000)))
+    hall.gov(members.grant_role(EVE, "auditor", term_seconds=2_000))
     number = held(hall, 1, FEW)
     for _ in range(40):
         hall.run()
@@ -203,18 +203,18 @@ def test_a_vacant_seat_is_filled_over_several_runs_one_seat_at_a_time(
     first, second = row[5]
     assert type(first) is int and type(second) is int
     for seat in (first, second):
-        hall.gov((MEMBERS, 21, NONE, (PEOPLE[seat].address, "auditor")))
+        hall.gov(members.revoke_role(PEOPLE[seat].address, "auditor"))
     monkeypatch.setattr(c, "RUN_GAS", 1)
-    assert hall.do(EVE, (VOTING, 17, 0, (number, first))) == (None,)
-    assert hall.code(EVE, (VOTING, 17, 0, (number, second))) == VotingError.STATE
-    assert hall.do(EVE, (VOTING, 17, 0, (number, first))) == (None,)
+    assert hall.do(EVE, voting.countback(number, first)) == (None,)
+    assert hall.code(EVE, voting.countback(number, second)) == VotingError.STATE
+    assert hall.do(EVE, voting.countback(number, first)) == (None,)
     assert not any(hall.holds(who) for who in PEOPLE)
     for _ in range(60):
         hall.run()
     (holder,) = [who for who in PEOPLE if hall.holds(who)]
     assert PEOPLE.index(holder) not in (first, second)
-    assert hall.code(EVE, (VOTING, 17, 0, (number, first))) == VotingError.IN_OFFICE
-    assert hall.do(EVE, (VOTING, 17, 0, (number, second))) == (None,)
+    assert hall.code(EVE, voting.countback(number, first)) == VotingError.IN_OFFICE
+    assert hall.do(EVE, voting.countback(number, second)) == (None,)
 
 
 def test_who_is_in_office_again_while_his_seat_is_counted_keeps_it_and_blocks_no_other_seat(
@@ -222,10 +222,10 @@ def test_who_is_in_office_again_while_his_seat_is_counted_keeps_it_and_blocks_no
 ) -> None:
     hall = Assembly()
     number = held(hall, 1, FEW)
-    hall.gov((MEMBERS, 21, NONE, (BOB.address, "auditor")))
+    hall.gov(members.revoke_role(BOB, "auditor"))
     monkeypatch.setattr(c, "RUN_GAS", 1)
-    assert hall.do(EVE, (VOTING, 17, 0, (number, 1))) == (None,)
-    hall.gov((MEMBERS, 19, NONE, (BOB.address, "auditor", 100)))
+    assert hall.do(EVE, voting.countback(number, candidate=1)) == (None,)
+    hall.gov(members.grant_role(BOB, "auditor", term_seconds=100))
     for _ in range(40):
         hall.run()
     assert hall.holds(BOB) and not hall.holds(CAROL)

@@ -28,12 +28,11 @@ from protocol.errors import CallFailed, Code
 from protocol.money import days_from_date
 from protocol.vm.program import literal
 from protocol.vm.view import View
+from tests.protocol.calls import auth, credit, savings
 from tests.protocol.contracts.coop_world import DAY, HASH, Coop, check_books
-from tests.protocol.contracts.test_savings import call as save
-from tests.protocol.contracts.test_savings import product
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, COOP, NONE, Person, person, program
+from tests.protocol.contracts.savings_world import product
+from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE, Person, person, program
 
-CREDIT = 32
 ASSESSOR = person("assessor")
 NOTHING = Facts((), 0, 0, False, False, 0, 0, (), 0, (0,) * 7)
 """What is known of somebody who has just become a member."""
@@ -47,8 +46,8 @@ class Bureau(Coop):
     """Alice, Bob and an assessor, who is a member too."""
 
     def __init__(self) -> None:
-        opened = program((AUTH, 1, NONE, (ASSESSOR.address,)))
-        super().__init__(opened, program((AUTH, 4, NONE, (ASSESSOR.address, r.ASSESSOR))))
+        opened = program(auth.open(ASSESSOR, actor=NONE))
+        super().__init__(opened, program(auth.grant_role(ASSESSOR, r.ASSESSOR)))
         self.numbers = {who: self.join(who, 100_000) for who in (ALICE, BOB, ASSESSOR)}
         self.gov(product((0,)))
         self.run()
@@ -279,7 +278,7 @@ def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
 def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> None:
     bureau = Bureau()
     number = bureau.numbers[ALICE]
-    bureau.do(ALICE, save(3, ALICE, 1, 500))
+    bureau.do(ALICE, savings.open(ALICE, product=1, amount=500))
     with bureau.door() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 100, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
@@ -319,11 +318,11 @@ def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
 def test_months_with_a_deposit_are_counted_once_and_for_two_years() -> None:
     bureau = Bureau()
     number = bureau.numbers[ALICE]
-    (account,) = bureau.do(ALICE, save(3, ALICE, 1, 10))
+    (account,) = bureau.do(ALICE, savings.open(ALICE, product=1, amount=10))
     for _ in range(5):
-        bureau.do(ALICE, save(4, ALICE, account, 10))
+        bureau.do(ALICE, savings.deposit(ALICE, account, amount=10))
         bureau.run(seconds=31 * DAY)
-        bureau.do(ALICE, save(4, ALICE, account, 10))
+        bureau.do(ALICE, savings.deposit(ALICE, account, amount=10))
     view, today = View(bureau.state), int(bureau.time) // DAY
     assert count_deposit_months(view, number, today) == 6
     assert (
@@ -338,7 +337,7 @@ def test_months_with_a_deposit_are_counted_once_and_for_two_years() -> None:
 
 
 def attest(number: int, kind: int, until: int) -> Value:
-    return (CREDIT, 2, 0, (number, kind, until, HASH))
+    return credit.attest(number, kind, until, HASH)
 
 
 def test_an_assessor_attests_until_a_day_and_never_for_himself() -> None:
@@ -357,10 +356,10 @@ def test_an_assessor_attests_until_a_day_and_never_for_himself() -> None:
 
 def test_a_dispute_is_answered_once_and_can_give_points_back_for_a_time() -> None:
     bureau = Bureau()
-    (number,) = bureau.do(ALICE, (CREDIT, 3, 0, (ALICE.address, r.PUNCTUALITY, HASH)))
+    (number,) = bureau.do(ALICE, credit.dispute(ALICE, r.PUNCTUALITY, HASH))
 
     def answer(relief: int, days: int, dispute: Value = number) -> Value:
-        return (CREDIT, 4, 0, (dispute, HASH, relief, days))
+        return credit.answer(dispute, HASH, relief, days)
 
     assert bureau.code(ALICE, answer(1, 1)) == Code.ROLE
     assert bureau.code(ASSESSOR, answer(1, 1, 99)) == CreditError.NO_DISPUTE
@@ -373,33 +372,33 @@ def test_a_dispute_is_answered_once_and_can_give_points_back_for_a_time() -> Non
     assert bureau.ask("credit", "dispute", 99) is None
     bureau.run(seconds=(r.RELIEF_DAYS_MAX + 1) * DAY)
     assert bureau.score(ALICE)[1][0] == 140
-    (own,) = bureau.do(ASSESSOR, (CREDIT, 3, 0, (ASSESSOR.address, 1, HASH)))
+    (own,) = bureau.do(ASSESSOR, credit.dispute(ASSESSOR, part=1, document=HASH))
     assert bureau.code(ASSESSOR, answer(1, 1, own)) == CreditError.OWN_CASE
 
 
 def test_a_member_has_so_many_open_disputes() -> None:
     bureau = Bureau()
-    ask: Value = (CREDIT, 3, 0, (ALICE.address, 1, HASH))
+    ask: Value = credit.dispute(ALICE, part=1, document=HASH)
     for _ in range(r.DISPUTES_OPEN_MAX):
         bureau.do(ALICE, ask)
     assert bureau.code(ALICE, ask) == CreditError.TOO_MANY
-    bureau.do(ASSESSOR, (CREDIT, 4, 0, (1, HASH, 0, 1)))
+    bureau.do(ASSESSOR, credit.answer(dispute=1, document=HASH, relief=0, days=1))
     bureau.do(ALICE, ask)
 
 
 def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     bureau = Bureau()
     number = bureau.numbers[ALICE]
-    bureau.do(ALICE, save(3, ALICE, 1, 500))
+    bureau.do(ALICE, savings.open(ALICE, product=1, amount=500))
     score = bureau.score(ALICE)[0]
     bands: Value = ((0, 0, 9), (score, 30_000, 5), (score + 1, 40_000, 1))
-    bad = bureau.gov_outcome((CREDIT, 1, NONE, (COOP, literal(((1, 0, 0),)), 0)))
+    bad = bureau.gov_outcome(credit.set_table(COOP, bands=literal(((1, 0, 0),)), starter=0))
     assert bad.code == CreditError.TERMS
     assert (
-        bureau.gov_outcome((CREDIT, 1, NONE, (COOP, literal(((0, 0, 0), (0, 0, 0))), 0))).code
+        bureau.gov_outcome(credit.set_table(COOP, bands=literal(((0, 0, 0), (0, 0, 0))), starter=0)).code
         == CreditError.TERMS
     )
-    bureau.gov((CREDIT, 1, NONE, (COOP, literal(bands), 1_501)))
+    bureau.gov(credit.set_table(COOP, literal(bands), starter=1_501))
     assert bureau.ask("credit", "bands", COOP) == (bands, 1_501)
     assert bureau.ask("credit", "offer", number, COOP) == (1_501, 30_000, 5)
     with bureau.door() as ctx:

@@ -1,13 +1,10 @@
 """assets beyond cash and transfers: custodians and their attestations, escrow, orders of freezing."""
 
-from typing import Any
-
 import pytest
 
 from protocol.codec import Value
 from protocol.contracts.assets import records as assets
 from protocol.contracts.assets.errors import AssetsError
-from protocol.contracts.assets.freezes import LIFT_METHOD
 from protocol.contracts.ledger.accounts import (
     COMPLIANCE,
     FROZEN_BY_ORDER,
@@ -18,11 +15,11 @@ from protocol.contracts.ledger.accounts import (
 from protocol.errors import Code
 from protocol.params import HOLD_SECONDS_MAX
 from protocol.vm.view import View
+from tests.protocol import calls
+from tests.protocol.calls import auth, ledger
 from tests.protocol.contracts.coop_world import Coop
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -47,11 +44,11 @@ def world() -> World:
         (
             *founding(),
             program(
-                (ASSETS, 9, NONE, (BANK.address, COOP, 10)),
-                (AUTH, 4, NONE, (AUDITOR.address, assets.AUDITOR)),
-                (AUTH, 4, NONE, (OFFICER.address, COMPLIANCE)),
-                (AUTH, 1, NONE, (AUDITOR.address,)),
-                (AUTH, 1, NONE, (OFFICER.address,)),
+                calls.assets.set_custodian(BANK, COOP, tolerance=10),
+                auth.grant_role(AUDITOR, assets.AUDITOR),
+                auth.grant_role(OFFICER, COMPLIANCE),
+                auth.open(AUDITOR, actor=NONE),
+                auth.open(OFFICER, actor=NONE),
             ),
         )
     )
@@ -59,14 +56,14 @@ def world() -> World:
     return made
 
 
-def refused(world: World, who: Person, code: int, *call: Any, rule: str = "") -> None:
-    receipt = world.failed(world.tx((ASSETS, call[0], 0, call[1]), actors=(who,)))
+def refused(world: World, who: Person, code: int, call: Value, rule: str = "") -> None:
+    receipt = world.failed(world.tx(call, actors=(who,)))
     assert receipt.code == code
     assert not rule or (receipt.reason is not None and receipt.reason.rule == rule)
 
 
-def done(world: World, who: Person, method: int, *arguments: Value, seconds: int = 1) -> Value:
-    (receipt,) = world.ok(world.tx((ASSETS, method, 0, arguments), actors=(who,)), seconds=seconds)
+def done(world: World, who: Person, call: Value, seconds: int = 1) -> Value:
+    (receipt,) = world.ok(world.tx(call, actors=(who,)), seconds=seconds)
     return receipt.results[0]
 
 
@@ -83,7 +80,7 @@ def balance(world: World, who: Person) -> Value:
 
 
 def settle(world: World, amount: int = 600, ref: bytes = b"s1") -> None:
-    assert done(world, BANK, 10, BANK.address, TILL.address, COOP, amount, ref) == amount
+    assert done(world, BANK, calls.assets.settle(BANK, TILL, COOP, amount, ref)) == amount
 
 
 # --- custody
@@ -93,96 +90,137 @@ def test_cash_goes_to_the_custodian_and_comes_back(world: World) -> None:
     settle(world)
     ((_, tolerance, _, _, _, _, _, books),) = world.ask("assets", "custodians", COOP)  # type: ignore[misc]
     assert (tolerance, books) == (10, 600)
-    assert done(world, TILL, 11, TILL.address, BANK.address, COOP, 100, b"d1") == 100
+    assert done(world, TILL, calls.assets.draw(TILL, BANK, COOP, amount=100, ref=b"d1")) == 100
     cashier = world.ask("assets", "cashier", TILL.address, COOP)
     assert type(cashier) is tuple and cashier[-1] == 500
     assert world.ask("assets", "custodians", COOP)[0][-1] == 500  # type: ignore[index]
 
 
 def test_a_custodian_cannot_receive_what_no_cashier_has(world: World) -> None:
-    refused(world, BANK, Code.EXCEEDS_DEBITS, 10, (BANK.address, TILL.address, COOP, 1_001, b"s"))
-    refused(world, TILL, Code.EXCEEDS_DEBITS, 11, (TILL.address, BANK.address, COOP, 1, b"d"))
+    refused(world, BANK, Code.EXCEEDS_DEBITS, calls.assets.settle(BANK, TILL, COOP, amount=1_001, ref=b"s"))
+    refused(world, TILL, Code.EXCEEDS_DEBITS, calls.assets.draw(TILL, BANK, COOP, amount=1, ref=b"d"))
 
 
 def test_a_reference_counts_once_and_only_custodians_receive(world: World) -> None:
     settle(world)
-    refused(world, BANK, AssetsError.REF_USED, 10, (BANK.address, TILL.address, COOP, 1, b"s1"))
-    refused(world, BOB, AssetsError.NO_CUSTODIAN, 10, (BOB.address, TILL.address, COOP, 1, b"s2"))
+    refused(world, BANK, AssetsError.REF_USED, calls.assets.settle(BANK, TILL, COOP, amount=1, ref=b"s1"))
+    refused(world, BOB, AssetsError.NO_CUSTODIAN, calls.assets.settle(BOB, TILL, COOP, amount=1, ref=b"s2"))
 
 
 def test_an_asset_has_so_many_custodians_and_not_one_more() -> None:
     appointed = [
-        program((ASSETS, 9, NONE, (person(f"bank {n}").address, COOP, 0)))
+        program(calls.assets.set_custodian(person(f"bank {n}").address, COOP, tolerance=0))
         for n in range(assets.CUSTODIANS_MAX)
     ]
     World((*founding(), *appointed))
     with pytest.raises(Exception, match="LIMIT"):
-        World((*founding(), *appointed, program((ASSETS, 9, NONE, (BANK.address, COOP, 0)))))
+        World((*founding(), *appointed, program(calls.assets.set_custodian(BANK, COOP, tolerance=0))))
 
 
 def test_a_short_attestation_stops_issuing_at_once_and_nothing_else(world: World) -> None:
     settle(world)
     now = world.time
-    assert done(world, BANK, 12, BANK.address, COOP, 590, PAPER, now - 1) is True
+    assert (
+        done(world, BANK, calls.assets.attest(BANK, COOP, amount=590, statement=PAPER, as_of=now - 1)) is True
+    )
     assert status(world) == assets.ACTIVE
-    assert done(world, BANK, 12, BANK.address, COOP, 589, PAPER2, now) is False
+    assert (
+        done(world, BANK, calls.assets.attest(BANK, COOP, amount=589, statement=PAPER2, as_of=now)) is False
+    )
     assert status(world) == assets.MINT_PAUSED
     receipt = world.failed(world.cash_in(BOB, 5))
     assert receipt.code == AssetsError.MINTING_PAUSED
     world.ok(world.pay(ALICE, BOB, 5))
-    assert done(world, ALICE, 5, ALICE.address, TILL.address, COOP, 5, b"out")
+    assert done(world, ALICE, calls.assets.cash_out(ALICE, TILL, COOP, amount=5, ref=b"out"))
 
 
 def test_issuing_goes_on_when_an_auditor_has_seen_enough(world: World) -> None:
     settle(world)
-    done(world, BANK, 12, BANK.address, COOP, 0, PAPER, world.time)
+    done(world, BANK, calls.assets.attest(BANK, COOP, amount=0, statement=PAPER, as_of=world.time))
     confirm = (AUDITOR.address, BANK.address, COOP)
-    assert done(world, AUDITOR, 13, *confirm, PAPER) is False
-    refused(world, AUDITOR, AssetsError.NO_ATTESTATION, 13, (*confirm, PAPER))
-    assert done(world, BANK, 12, BANK.address, COOP, 600, PAPER2, world.time) is True
+    assert done(world, AUDITOR, calls.assets.confirm_attestation(*confirm, PAPER)) is False
+    refused(world, AUDITOR, AssetsError.NO_ATTESTATION, calls.assets.confirm_attestation(*confirm, PAPER))
+    assert (
+        done(world, BANK, calls.assets.attest(BANK, COOP, amount=600, statement=PAPER2, as_of=world.time))
+        is True
+    )
     assert status(world) == assets.MINT_PAUSED
-    refused(world, BOB, Code.ROLE, 13, (BOB.address, BANK.address, COOP, PAPER2))
-    refused(world, AUDITOR, AssetsError.NO_ATTESTATION, 13, (*confirm, PAPER))
-    assert done(world, AUDITOR, 13, *confirm, PAPER2) is True
+    refused(world, BOB, Code.ROLE, calls.assets.confirm_attestation(BOB, BANK, COOP, PAPER2))
+    refused(world, AUDITOR, AssetsError.NO_ATTESTATION, calls.assets.confirm_attestation(*confirm, PAPER))
+    assert done(world, AUDITOR, calls.assets.confirm_attestation(*confirm, PAPER2)) is True
     assert status(world) == assets.ACTIVE
 
 
 def test_one_short_custodian_is_enough_to_stop() -> None:
-    both = [(ASSETS, 9, NONE, (bank.address, COOP, 0)) for bank in (BANK, OTHER_BANK)]
-    auditor = [(AUTH, 4, NONE, (AUDITOR.address, assets.AUDITOR)), (AUTH, 1, NONE, (AUDITOR.address,))]
+    both = [calls.assets.set_custodian(bank.address, COOP, tolerance=0) for bank in (BANK, OTHER_BANK)]
+    auditor = [auth.grant_role(AUDITOR, assets.AUDITOR), auth.open(AUDITOR, actor=NONE)]
     world = World((*founding(), program(*both, *auditor)))
     world.ok(world.cash_in(ALICE, 1_000))
     for n, bank in enumerate((BANK, OTHER_BANK)):
-        assert done(world, bank, 10, bank.address, TILL.address, COOP, 100, b"s%d" % n)
-        assert done(world, bank, 12, bank.address, COOP, 99, PAPER, world.time) is False
-        assert done(world, bank, 12, bank.address, COOP, 100, PAPER2, world.time) is True
+        assert done(world, bank, calls.assets.settle(bank.address, TILL, COOP, amount=100, ref=b"s%d" % n))
+        assert (
+            done(
+                world,
+                bank,
+                calls.assets.attest(bank.address, COOP, amount=99, statement=PAPER, as_of=world.time),
+            )
+            is False
+        )
+        assert (
+            done(
+                world,
+                bank,
+                calls.assets.attest(bank.address, COOP, amount=100, statement=PAPER2, as_of=world.time),
+            )
+            is True
+        )
     for bank, may_issue in ((BANK, False), (OTHER_BANK, True)):
-        assert done(world, AUDITOR, 13, AUDITOR.address, bank.address, COOP, PAPER2) is may_issue
+        assert (
+            done(world, AUDITOR, calls.assets.confirm_attestation(AUDITOR, bank.address, COOP, PAPER2))
+            is may_issue
+        )
 
 
 def test_a_pause_by_the_members_outlasts_any_attestation() -> None:
-    auditor = [(AUTH, 4, NONE, (AUDITOR.address, assets.AUDITOR)), (AUTH, 1, NONE, (AUDITOR.address,))]
-    paused = program((ASSETS, 9, NONE, (BANK.address, COOP, 0)), *auditor, (ASSETS, 2, NONE, (COOP, 2)))
+    auditor = [auth.grant_role(AUDITOR, assets.AUDITOR), auth.open(AUDITOR, actor=NONE)]
+    paused = program(
+        calls.assets.set_custodian(BANK, COOP, tolerance=0), *auditor, calls.assets.set_status(COOP, status=2)
+    )
     world = World((*founding(), paused))
-    assert done(world, BANK, 12, BANK.address, COOP, 0, PAPER, world.time) is True
-    assert done(world, AUDITOR, 13, AUDITOR.address, BANK.address, COOP, PAPER) is False
+    assert (
+        done(world, BANK, calls.assets.attest(BANK, COOP, amount=0, statement=PAPER, as_of=world.time))
+        is True
+    )
+    assert done(world, AUDITOR, calls.assets.confirm_attestation(AUDITOR, BANK, COOP, PAPER)) is False
     assert status(world) == assets.PAUSED
 
 
 def test_a_statement_is_newer_than_the_last_and_not_of_the_future(world: World) -> None:
     now = world.time
-    refused(world, BANK, AssetsError.NOT_NEWER, 12, (BANK.address, COOP, 0, PAPER, now + 1))
-    assert done(world, BANK, 12, BANK.address, COOP, 0, PAPER, now + 1) is True
-    refused(world, BANK, AssetsError.NOT_NEWER, 12, (BANK.address, COOP, 0, PAPER, now + 1))
+    refused(
+        world,
+        BANK,
+        AssetsError.NOT_NEWER,
+        calls.assets.attest(BANK, COOP, amount=0, statement=PAPER, as_of=now + 1),
+    )
+    assert (
+        done(world, BANK, calls.assets.attest(BANK, COOP, amount=0, statement=PAPER, as_of=now + 1)) is True
+    )
+    refused(
+        world,
+        BANK,
+        AssetsError.NOT_NEWER,
+        calls.assets.attest(BANK, COOP, amount=0, statement=PAPER, as_of=now + 1),
+    )
 
 
 def test_nobody_confirms_his_own_attestation() -> None:
     roles = program(
-        (ASSETS, 9, NONE, (BANK.address, COOP, 0)), (AUTH, 4, NONE, (BANK.address, assets.AUDITOR))
+        calls.assets.set_custodian(BANK, COOP, tolerance=0), auth.grant_role(BANK, assets.AUDITOR)
     )
     world = World((*founding(), roles))
-    done(world, BANK, 12, BANK.address, COOP, 0, PAPER, world.time)
-    refused(world, BANK, AssetsError.NOT_PARTY, 13, (BANK.address, BANK.address, COOP, PAPER))
+    done(world, BANK, calls.assets.attest(BANK, COOP, amount=0, statement=PAPER, as_of=world.time))
+    refused(world, BANK, AssetsError.NOT_PARTY, calls.assets.confirm_attestation(BANK, BANK, COOP, PAPER))
 
 
 # --- escrow
@@ -190,14 +228,14 @@ def test_nobody_confirms_his_own_attestation() -> None:
 
 def escrow(world: World, amount: int = 100, seconds: int = 50) -> Value:
     terms = (ALICE.address, BOB.address, COOP, amount, CAROL.address, world.time + seconds, PAPER)
-    return done(world, ALICE, 14, *terms)
+    return done(world, ALICE, calls.assets.escrow(*terms))
 
 
 def test_payer_or_arbiter_releases(world: World) -> None:
     for who in (ALICE, CAROL):
         number = escrow(world)
-        refused(world, BOB, AssetsError.NOT_PARTY, 15, (BOB.address, number))
-        assert done(world, who, 15, who.address, number) == 100
+        refused(world, BOB, AssetsError.NOT_PARTY, calls.assets.release_escrow(BOB, number))
+        assert done(world, who, calls.assets.release_escrow(who, number)) == 100
     assert balance(world, BOB) == (200, 200) and balance(world, ALICE) == (800, 800)
 
 
@@ -205,8 +243,8 @@ def test_payee_or_arbiter_gives_back(world: World) -> None:
     for who in (BOB, CAROL):
         number = escrow(world)
         assert balance(world, ALICE) == (1_000, 900)
-        refused(world, ALICE, AssetsError.NOT_PARTY, 16, (ALICE.address, number))
-        assert done(world, who, 16, who.address, number) == 100
+        refused(world, ALICE, AssetsError.NOT_PARTY, calls.assets.refund_escrow(ALICE, number))
+        assert done(world, who, calls.assets.refund_escrow(who, number)) == 100
     assert balance(world, ALICE) == (1_000, 1_000)
 
 
@@ -214,31 +252,31 @@ def test_the_deadline_gives_back_by_itself(world: World) -> None:
     number = escrow(world, seconds=3)
     world.run(seconds=3)
     assert balance(world, ALICE) == (1_000, 1_000)
-    refused(world, ALICE, Code.HOLD_EXPIRED, 15, (ALICE.address, number))
+    refused(world, ALICE, Code.HOLD_EXPIRED, calls.assets.release_escrow(ALICE, number))
     assert world.ask("assets", "escrow", number) == (ALICE.address, BOB.address, CAROL.address, PAPER)
 
 
 def test_an_escrow_is_not_cash_that_its_payee_could_confirm(world: World) -> None:
     number = escrow(world)
-    refused(world, BOB, Code.HOLD_STATE, 6, (number,))
-    refused(world, ALICE, AssetsError.NO_ESCROW, 15, (ALICE.address, number + 1))  # type: ignore[operator]
+    refused(world, BOB, Code.HOLD_STATE, calls.assets.confirm_cash(number))
+    refused(world, ALICE, AssetsError.NO_ESCROW, calls.assets.release_escrow(ALICE, hold=number + 1))  # type: ignore[operator]
 
 
 @pytest.mark.parametrize("arbiter", [ALICE, BOB])
 def test_an_arbiter_is_a_third_person(world: World, arbiter: Person) -> None:
     terms = (ALICE.address, BOB.address, COOP, 1, arbiter.address, world.time + 9, PAPER)
-    refused(world, ALICE, AssetsError.TERMS, 14, terms)
+    refused(world, ALICE, AssetsError.TERMS, calls.assets.escrow(*terms))
 
 
 @pytest.mark.parametrize(("seconds", "code"), [(HOLD_SECONDS_MAX, 0), (HOLD_SECONDS_MAX + 1, Code.LIMIT)])
 def test_a_deadline_at_the_limit_and_one_beyond(world: World, seconds: int, code: int) -> None:
     terms = (ALICE.address, BOB.address, COOP, 1, CAROL.address, world.time + seconds, PAPER)
-    assert world.run(world.tx((ASSETS, 14, 0, terms))).receipts[0].code == code
+    assert world.run(world.tx(calls.assets.escrow(*terms))).receipts[0].code == code
 
 
 def test_a_payee_has_to_exist(world: World) -> None:
     terms = (ALICE.address, STRANGER.address, COOP, 1, CAROL.address, world.time + 9, PAPER)
-    refused(world, ALICE, Code.NO_ACCOUNT, 14, terms)
+    refused(world, ALICE, Code.NO_ACCOUNT, calls.assets.escrow(*terms))
 
 
 # --- orders
@@ -251,7 +289,7 @@ def flags(world: World, who: Person) -> int:
 
 
 def test_an_order_stops_what_leaves_and_ends_by_itself(world: World) -> None:
-    done(world, OFFICER, 17, ALICE.address, COOP, PAPER, world.time + 10)
+    done(world, OFFICER, calls.assets.freeze(ALICE, COOP, PAPER, until=world.time + 10))
     receipt = world.failed(world.pay(ALICE, BOB, 5))
     assert receipt.code == Code.FROZEN
     assert receipt.reason is not None and receipt.reason.rule == "ledger.frozen_by_order"
@@ -263,10 +301,10 @@ def test_an_order_stops_what_leaves_and_ends_by_itself(world: World) -> None:
 
 def test_the_end_of_an_order_leaves_other_freezes_alone() -> None:
     name: Value = (0, ALICE.address, 2010, COOP, 0)
-    frozen = program((1, 1, NONE, (name, None)), (1, 6, NONE, (name, FROZEN_OUT)))
-    officer = program((AUTH, 4, NONE, (OFFICER.address, COMPLIANCE)), (AUTH, 1, NONE, (OFFICER.address,)))
+    frozen = program(ledger.open(name, flags=None), ledger.freeze(name, FROZEN_OUT))
+    officer = program(auth.grant_role(OFFICER, COMPLIANCE), auth.open(OFFICER, actor=NONE))
     world = World((*founding(), frozen, officer))
-    done(world, OFFICER, 17, ALICE.address, COOP, PAPER, world.time + 2)
+    done(world, OFFICER, calls.assets.freeze(ALICE, COOP, PAPER, until=world.time + 2))
     assert flags(world, ALICE) & FROZEN_BY_ORDER
     world.run(seconds=9)
     assert flags(world, ALICE) & (FROZEN_OUT | FROZEN_BY_ORDER) == FROZEN_OUT
@@ -276,26 +314,44 @@ def test_the_role_orders_at_most_thirty_days_and_pauses_as_long(world: World) ->
     most = assets.FREEZE_SECONDS_MAX
     order = (ALICE.address, COOP, PAPER)
     refused(
-        world, OFFICER, AssetsError.TERMS, 17, (*order, world.time + most + 1), rule="assets.freeze_until"
+        world,
+        OFFICER,
+        AssetsError.TERMS,
+        calls.assets.freeze(*order, world.time + most + 1),
+        rule="assets.freeze_until",
     )
-    refused(world, OFFICER, AssetsError.TERMS, 17, (*order, world.time), rule="assets.freeze_until")
+    refused(
+        world, OFFICER, AssetsError.TERMS, calls.assets.freeze(*order, world.time), rule="assets.freeze_until"
+    )
     until = world.time + most
-    done(world, OFFICER, 17, *order, until)
+    done(world, OFFICER, calls.assets.freeze(*order, until))
     world.run(seconds=most)
     again = (ALICE.address, COOP, PAPER2)
-    refused(world, OFFICER, AssetsError.TERMS, 17, (*again, world.time + 9), rule="assets.freeze_again")
+    refused(
+        world,
+        OFFICER,
+        AssetsError.TERMS,
+        calls.assets.freeze(*again, until=world.time + 9),
+        rule="assets.freeze_again",
+    )
     world.run(seconds=until + most - int(world.time) - 1)
-    refused(world, OFFICER, AssetsError.TERMS, 17, (*again, world.time + 9), rule="assets.freeze_again")
-    done(world, OFFICER, 17, *again, world.time + 9)
+    refused(
+        world,
+        OFFICER,
+        AssetsError.TERMS,
+        calls.assets.freeze(*again, until=world.time + 9),
+        rule="assets.freeze_again",
+    )
+    done(world, OFFICER, calls.assets.freeze(*again, until=world.time + 9))
 
 
 def test_nobody_lifts_an_order_but_the_chain_and_the_members(world: World) -> None:
-    done(world, OFFICER, 17, ALICE.address, COOP, PAPER, world.time + DAY)
+    done(world, OFFICER, calls.assets.freeze(ALICE, COOP, PAPER, until=world.time + DAY))
     for who in (ALICE, OFFICER):
-        refused(world, who, Code.ROLE, LIFT_METHOD, (ALICE.address, COOP))
-    refused(world, ALICE, Code.ROLE, 17, (ALICE.address, COOP, PAPER, world.time + 5))
+        refused(world, who, Code.ROLE, calls.assets.lift_freeze(ALICE, COOP))
+    refused(world, ALICE, Code.ROLE, calls.assets.freeze(ALICE, COOP, PAPER, until=world.time + 5))
 
 
 def test_what_no_order_has_frozen_is_not_lifted() -> None:
-    outcome = Coop().gov_outcome((ASSETS, LIFT_METHOD, NONE, (ALICE.address, COOP)))
+    outcome = Coop().gov_outcome(calls.assets.lift_freeze(ALICE, COOP))
     assert outcome.code == AssetsError.NOT_FROZEN

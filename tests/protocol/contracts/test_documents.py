@@ -5,9 +5,9 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts.documents import DocumentsError
 from protocol.params import QUERY_ITEMS_MAX
+from tests.protocol.calls import docs
 from tests.protocol.ledger_world import ALICE, BOB, Person, World
 
-DOCS = 51
 PAPER = bytes(range(32))
 
 
@@ -17,7 +17,7 @@ def world() -> World:
 
 
 def register(who: Person = ALICE, commitment: bytes = PAPER, kind: str = "bylaws", keep: int = 0) -> Value:
-    return (DOCS, 1, 0, (who.address, commitment, kind, keep))
+    return docs.register(who, commitment, kind, keep)
 
 
 def refused(world: World, call: Value, code: int, who: Person = ALICE) -> None:
@@ -44,7 +44,7 @@ def test_one_commitment_is_registered_once_by_anybody(world: World) -> None:
 def test_a_document_is_erased_after_its_time_and_not_a_second_before(world: World) -> None:
     keep = world.time + 2
     world.ok(world.tx(register(keep=keep)))
-    erase = (DOCS, 3, 0, (ALICE.address, 1))
+    erase = docs.erase(ALICE, document=1)
     assert world.time == keep - 1
     refused(world, erase, DocumentsError.RETAINED)
     assert world.time == keep
@@ -52,20 +52,20 @@ def test_a_document_is_erased_after_its_time_and_not_a_second_before(world: Worl
     world.ok(world.tx(erase))
     assert world.ask("docs", "document", 1) == (1, ALICE.address, PAPER, "bylaws", keep - 2, keep, keep + 1)
     refused(world, erase, DocumentsError.ERASED)
-    refused(world, (DOCS, 2, 0, (ALICE.address, 1, keep + 9)), DocumentsError.ERASED)
+    refused(world, docs.keep_longer(ALICE, document=1, keep_until=keep + 9), DocumentsError.ERASED)
 
 
 def test_retention_only_grows(world: World) -> None:
     world.ok(world.tx(register(keep=100)))
     for keep in (99, 100):
-        refused(world, (DOCS, 2, 0, (ALICE.address, 1, keep)), DocumentsError.SHORTER)
-    world.ok(world.tx((DOCS, 2, 0, (ALICE.address, 1, 101))))
+        refused(world, docs.keep_longer(ALICE, document=1, keep_until=keep), DocumentsError.SHORTER)
+    world.ok(world.tx(docs.keep_longer(ALICE, document=1, keep_until=101)))
 
 
 def test_only_the_owner_touches_a_document(world: World) -> None:
     world.ok(world.tx(register()))
-    refused(world, (DOCS, 3, 0, (BOB.address, 1)), DocumentsError.NO_DOCUMENT, BOB)
-    refused(world, (DOCS, 2, 0, (ALICE.address, 2, 5)), DocumentsError.NO_DOCUMENT)
+    refused(world, docs.erase(BOB, document=1), DocumentsError.NO_DOCUMENT, BOB)
+    refused(world, docs.keep_longer(ALICE, document=2, keep_until=5), DocumentsError.NO_DOCUMENT)
 
 
 def test_documents_of_an_account_come_in_pages(world: World) -> None:
@@ -79,8 +79,8 @@ def test_documents_of_an_account_come_in_pages(world: World) -> None:
 
 
 def test_a_view_key_is_a_key_and_can_be_taken_back(world: World) -> None:
-    refused(world, (DOCS, 4, 0, (ALICE.address, b"\x02" + b"\xff" * 32)), DocumentsError.NOT_A_KEY)
-    world.ok(world.tx((DOCS, 4, 0, (ALICE.address, BOB.key))))
+    refused(world, docs.set_view_key(ALICE, key=b"\x02" + b"\xff" * 32), DocumentsError.NOT_A_KEY)
+    world.ok(world.tx(docs.set_view_key(ALICE, BOB.key)))
     assert world.ask("docs", "view_key", ALICE.address) == BOB.key
-    world.ok(world.tx((DOCS, 4, 0, (ALICE.address, None))))
+    world.ok(world.tx(docs.set_view_key(ALICE, key=None)))
     assert world.ask("docs", "view_key", ALICE.address) is None

@@ -16,10 +16,12 @@ from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
 from protocol.elections.stv import CANDIDATES_MAX
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import HASH, MEMBERS
-from tests.protocol.contracts.test_voting import PEOPLE, TYPE, VOTING, Hall, vote
+from tests.protocol import calls
+from tests.protocol.calls import voting
+from tests.protocol.contracts.coop_world import HASH
 from tests.protocol.contracts.test_voting_runs import put_in_force
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, NONE, Person, person
+from tests.protocol.contracts.voting_world import PEOPLE, TYPE, Hall, vote
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
 
 DAN, EVE = PEOPLE[3:]
 WARDS = Path(__file__).parents[2] / "vectors" / "stv" / "glasgow_2007_wards.json"
@@ -30,9 +32,21 @@ class Assembly(Hall):
     """A hall in which the office of auditor is elected."""
 
     def __init__(self, seats_of_role: int = 5, **changes: Any) -> None:
-        super().__init__(**{"methods": ((MEMBERS, 19),), "discussion": 50, "timelock": 0, **changes})
+        super().__init__(
+            **{"methods": (calls.members.grant_role.key,), "discussion": 50, "timelock": 0, **changes}
+        )
         # role, admin, guardian, delay, longest term, most holders, members only
-        self.gov((MEMBERS, 18, NONE, ("auditor", "board", "", 0, TERM, seats_of_role, True)))
+        self.gov(
+            calls.members.define_role(
+                "auditor",
+                "board",
+                guardian="",
+                delay_seconds=0,
+                term_seconds_max=TERM,
+                holders_max=seats_of_role,
+                members_only=True,
+            )
+        )
 
     def call(self, seats: int = 1, method: int = e.STV) -> int:
         (number,) = self.do(ALICE, election(seats, method))
@@ -44,15 +58,15 @@ class Assembly(Hall):
 
 
 def election(seats: int = 1, method: int = e.STV, role: str = "auditor") -> Value:
-    return (VOTING, 13, 0, (ALICE.address, TYPE, "who audits", HASH, role, seats, TERM, method))
+    return voting.call_election(ALICE, TYPE, "who audits", HASH, role, seats, TERM, method)
 
 
 def stand(who: Person, number: int) -> Value:
-    return (VOTING, 14, 0, (who.address, number))
+    return voting.stand(who, number)
 
 
 def rank(who: Person, number: int, *ranking: int) -> Value:
-    return (VOTING, 16, 0, (who.address, number, (0, *ranking)))
+    return voting.rank(who, number, ranking=(0, *ranking))
 
 
 def held(hall: Assembly, seats: int, papers: dict[Person, tuple[int, ...]], method: int = e.STV) -> int:
@@ -108,10 +122,10 @@ def test_standing_ends_when_the_vote_starts_and_standing_down_when_it_ends() -> 
     hall.do(BOB, stand(BOB, number))
     hall.run(seconds=60)
     assert hall.code(CAROL, stand(CAROL, number)) == VotingError.STATE
-    assert hall.code(CAROL, (VOTING, 15, 0, (CAROL.address, number))) == VotingError.CANDIDACY
+    assert hall.code(CAROL, voting.stand_down(CAROL, number)) == VotingError.CANDIDACY
     for who in (CAROL, DAN, EVE):
         hall.do(who, rank(who, number, 0, 1))
-    hall.do(ALICE, (VOTING, 15, 0, (ALICE.address, number)))
+    hall.do(ALICE, voting.stand_down(ALICE, number))
     hall.run(seconds=1_000)
     assert hall.holds(BOB) and not hall.holds(ALICE)
 
@@ -181,7 +195,7 @@ def test_the_elected_get_the_office_whatever_version_of_members_is_in_force(
 
 def test_an_office_that_is_full_is_tried_again() -> None:
     hall = Assembly(seats_of_role=1)
-    hall.gov((MEMBERS, 19, NONE, (EVE.address, "auditor", 2_000)))
+    hall.gov(calls.members.grant_role(EVE, "auditor", term_seconds=2_000))
     number = held(hall, 1, {ALICE: (1,), BOB: (1,), CAROL: (1,)})
     assert hall.state_of(number) == v.PASSED and hall.field(number, 17) == 1
     hall.wait(2_000)
@@ -192,10 +206,10 @@ def test_an_office_that_is_full_is_tried_again() -> None:
 def test_a_vacant_seat_goes_to_whom_the_same_papers_name_next() -> None:
     hall = Assembly()
     number = held(hall, 1, {ALICE: (1, 2), BOB: (1, 2), CAROL: (1, 3), DAN: (3,), EVE: (2,)})
-    back = (VOTING, 17, 0, (number, 1))
+    back = voting.countback(number, candidate=1)
     assert hall.code(EVE, back) == VotingError.IN_OFFICE
-    assert hall.code(EVE, (VOTING, 17, 0, (number, 3))) == VotingError.IN_OFFICE
-    hall.gov((MEMBERS, 21, NONE, (BOB.address, "auditor")))
+    assert hall.code(EVE, voting.countback(number, candidate=3)) == VotingError.IN_OFFICE
+    hall.gov(calls.members.revoke_role(BOB, "auditor"))
     assert not hall.holds(BOB)
     assert hall.do(EVE, back) == (2,)
     assert hall.holds(CAROL) and not hall.holds(DAN)

@@ -17,10 +17,10 @@ from protocol.params import GRANT_ASSETS_MAX, GRANT_COUNTERPARTIES_MAX, GRANT_ME
 from protocol.transition import check_admission, simulate
 from protocol.types import Address
 from protocol.vm.program import literal
+from tests.protocol import calls
+from tests.protocol.calls import assets, grants
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -35,8 +35,6 @@ from tests.protocol.ledger_world import (
     program,
 )
 
-GRANTS = 6
-TRANSFER = (ASSETS, 7)
 DAY = 20_454  # of the world's first block
 ALWAYS = (ONCE, 1, 0)
 SECONDS_PER_DAY = 86_400
@@ -44,7 +42,7 @@ SECONDS_PER_DAY = 86_400
 
 def grant_call(
     grantee: Person = BOB,
-    methods: Value = (TRANSFER,),
+    methods: Value = (assets.transfer.key,),
     caps: Value = ((COOP, 100, 250),),
     parties: Value = (),
     uses: int | None = None,
@@ -54,7 +52,7 @@ def grant_call(
     grantor: Person = ALICE,
 ) -> Value:
     terms = (grantor.address, grantee.address, methods, caps, parties, uses, expires, period, gas)
-    return (GRANTS, 1, 0, tuple(literal(term) for term in terms))
+    return grants.create(*map(literal, terms))
 
 
 def granted(**terms: Any) -> World:
@@ -70,7 +68,7 @@ def pull(
     world: World, amount: int, to: Person = CAROL, by: Person = BOB, grant: int = 1, **options: Any
 ) -> SignedTransaction:
     """Make the payment that a grantee makes with Alice's money."""
-    call = (ASSETS, 7, (0, grant), (ALICE.address, to.address, COOP, amount, None))
+    call = assets.transfer(ALICE, to.address, COOP, amount, memo=None, actor=(0, grant))
     return world.tx(call, actors=(by,), **options)
 
 
@@ -101,11 +99,11 @@ def test_per_call_at_the_limit_and_one_beyond() -> None:
 
 
 def test_per_call_counts_all_that_one_call_moves() -> None:
-    world = granted(methods=((ASSETS, 8),))
+    world = granted(methods=(assets.transfer_many.key,))
 
     def many(*amounts: int) -> SignedTransaction:
         payments = literal(tuple((CAROL.address, n) for n in amounts))
-        return world.tx((ASSETS, 8, (0, 1), (ALICE.address, COOP, payments)), actors=(BOB,))
+        return world.tx(assets.transfer_many(ALICE, COOP, payments, actor=(0, 1)), actors=(BOB,))
 
     world.ok(many(60, 40))
     exceeded(world, many(60, 41), "grants.per_call")
@@ -121,7 +119,7 @@ def test_per_period_at_the_limit_and_one_beyond() -> None:
 
 def test_a_failed_program_uses_nothing_of_a_grant() -> None:
     world = granted(uses=1)
-    call = (ASSETS, 7, (0, 1), (ALICE.address, CAROL.address, COOP, 100, None))
+    call = assets.transfer(ALICE, CAROL, COOP, amount=100, memo=None, actor=(0, 1))
     world.failed(world.tx(call, (0, 0, 0, 1, 2, 0), actors=(BOB,)))
     world.ok(pull(world, 100))
 
@@ -175,10 +173,10 @@ def test_an_asset_that_is_not_named() -> None:
 
 
 def test_holds_count_as_spent_even_when_given_back() -> None:
-    world = granted(methods=((ASSETS, 5),))
+    world = granted(methods=(assets.cash_out.key,))
 
     def ask_cash(amount: int) -> SignedTransaction:
-        call = (ASSETS, 5, (0, 1), (ALICE.address, TILL.address, COOP, amount, b"r"))
+        call = assets.cash_out(ALICE, TILL, COOP, amount, ref=b"r", actor=(0, 1))
         return world.tx(call, actors=(BOB,))
 
     world.ok(ask_cash(100), ask_cash(100))
@@ -192,7 +190,7 @@ def test_holds_count_as_spent_even_when_given_back() -> None:
 
 
 def test_methods_that_are_not_named() -> None:
-    world = granted(methods=((ASSETS, 8),))
+    world = granted(methods=(assets.transfer_many.key,))
     exceeded(world, pull(world, 1), "grants.method")
 
 
@@ -204,13 +202,15 @@ def test_only_the_grantee_may_use_it() -> None:
 
 def test_money_of_others_stays_out_of_reach() -> None:
     world = granted()
-    call = (ASSETS, 7, (0, 1), (CAROL.address, BOB.address, COOP, 1, None))
+    call = assets.transfer(CAROL, BOB, COOP, amount=1, memo=None, actor=(0, 1))
     exceeded(world, world.tx(call, actors=(BOB,)), "vm.owner", Code.POLICY_UNMET)
-    call = (ASSETS, 7, (0, 1), (BOB.address, CAROL.address, COOP, 1, None))
+    call = assets.transfer(BOB, CAROL, COOP, amount=1, memo=None, actor=(0, 1))
     exceeded(world, world.tx(call, actors=(BOB,)), "vm.owner", Code.POLICY_UNMET)
 
 
-@pytest.mark.parametrize("method", [(AUTH, 3), (GRANTS, 1), (ASSETS, 6), (ASSETS, 1)])
+@pytest.mark.parametrize(
+    "method", [calls.auth.rotate.key, grants.create.key, assets.confirm_cash.key, assets.create.key]
+)
 def test_methods_of_the_kernel_and_those_that_need_more_than_an_owner(method: Value) -> None:
     world = World()
     receipt = world.failed(world.tx(grant_call(methods=(method,))))
@@ -219,19 +219,25 @@ def test_methods_of_the_kernel_and_those_that_need_more_than_an_owner(method: Va
 
 def test_a_method_that_is_not_there() -> None:
     world = World()
-    assert world.failed(world.tx(grant_call(methods=((ASSETS, 99),)))).code == Code.UNKNOWN_METHOD
+    assert world.failed(world.tx(grant_call(methods=((assets.id, 99),)))).code == Code.UNKNOWN_METHOD
 
 
 @pytest.mark.parametrize("actor", [(0,), (NONE, 1), (0, "1"), (0, -1), (0, 1 << 48), (0, 1, 2), ()])
 def test_an_actor_that_is_neither_an_index_nor_a_grant(actor: Value) -> None:
     world = granted()
-    call = (ASSETS, 7, actor, (ALICE.address, CAROL.address, COOP, 1, None))
+    call = assets.transfer(ALICE, CAROL, COOP, amount=1, memo=None, actor=actor)
     with pytest.raises(Rejected) as failure:
         check_admission(world.state, world.rules, world.time, world.tx(call, actors=(BOB,)))
     assert failure.value.code == Code.MALFORMED
 
 
-@pytest.mark.parametrize("call", [(ASSETS, 6, (0, 1), (1,)), (ASSETS, 7, (0, 0), (b"", b"", 1, 1, None))])
+@pytest.mark.parametrize(
+    "call",
+    [
+        assets.confirm_cash(hold=1, actor=(0, 1)),
+        assets.transfer(from_=b"", to=b"", asset=1, amount=1, memo=None, actor=(0, 0)),
+    ],
+)
 def test_authority_that_no_grant_gives(call: Value) -> None:
     world = granted()
     with pytest.raises(Rejected) as failure:
@@ -245,12 +251,12 @@ def test_authority_that_no_grant_gives(call: Value) -> None:
 def test_only_the_owner_gives_and_both_may_end() -> None:
     world = granted()
     assert world.failed(world.tx(grant_call(), actors=(BOB,))).code == Code.POLICY_UNMET
-    revoke = (GRANTS, 2, 0, ((3, "actor", 0), 1))
+    revoke = grants.revoke(account=(3, "actor", 0), grant=1)
     assert world.failed(world.tx(revoke, actors=(CAROL,))).code == GrantsError.NO_GRANT
     world.ok(world.tx(revoke, actors=(BOB,)))
     assert world.failed(world.tx(revoke)).code == GrantsError.NO_GRANT
     exceeded(world, pull(world, 1), "grants.unknown")
-    world.ok(world.tx(grant_call()), world.tx((GRANTS, 2, 0, (ALICE.address, 2))))
+    world.ok(world.tx(grant_call()), world.tx(grants.revoke(ALICE, grant=2)))
     assert world.ask("grants", "grant", 2) is None
 
 
@@ -258,8 +264,8 @@ def test_revoked_within_a_program_it_is_gone_at_once() -> None:
     world = granted()
     ordered = sorted((ALICE, BOB), key=lambda p: p.address)
     alice, bob = ordered.index(ALICE), ordered.index(BOB)
-    pay = (ASSETS, 7, (bob, 1), (ALICE.address, CAROL.address, COOP, 1, None))
-    revoke = (GRANTS, 2, alice, (ALICE.address, 1))
+    pay = assets.transfer(ALICE, CAROL, COOP, amount=1, memo=None, actor=(bob, 1))
+    revoke = grants.revoke(ALICE, grant=1, actor=alice)
     receipt = world.failed(world.tx(pay, revoke, pay, actors=(ALICE, BOB)))
     assert receipt.failed_instruction == 2 and receipt.code == Code.GRANT_EXCEEDED
 
@@ -267,7 +273,7 @@ def test_revoked_within_a_program_it_is_gone_at_once() -> None:
 @pytest.mark.parametrize(
     "terms, rule",
     [
-        ({"methods": (TRANSFER, TRANSFER)}, "grants.method_once"),
+        ({"methods": (assets.transfer.key, assets.transfer.key)}, "grants.method_once"),
         ({"caps": ((COOP, 1, 1), (COOP, 2, 2))}, "grants.asset_once"),
         ({"parties": (BOB.address, BOB.address)}, "grants.party_once"),
         ({"methods": ()}, "grants.allows_nothing"),
@@ -280,7 +286,7 @@ def test_terms_that_contradict_themselves(terms: dict[str, Any], rule: str) -> N
 
 
 def test_sizes_at_the_limit_and_one_beyond() -> None:
-    methods = tuple((ASSETS, n) for n in range(GRANT_METHODS_MAX + 1))
+    methods = tuple((assets.id, n) for n in range(GRANT_METHODS_MAX + 1))
     caps = tuple((n, 1, 1) for n in range(GRANT_ASSETS_MAX + 1))
     parties = tuple(bytes([n]) * 20 for n in range(GRANT_COUNTERPARTIES_MAX + 1))
     world = World()
@@ -362,26 +368,26 @@ def test_who_is_not_sponsored() -> None:
         world = granted(methods=(), gas=60_000, **terms)
         assert code_of(world, sponsored(world)) == code
     world = granted(methods=(), gas=60_000)
-    world.ok(world.tx((GRANTS, 2, 0, (ALICE.address, 1))))
+    world.ok(world.tx(grants.revoke(ALICE, grant=1)))
     assert code_of(world, sponsored(world)) == Code.GRANT_EXCEEDED
 
 
 def test_a_second_sponsoring_grant_is_refused_until_the_first_ends() -> None:
     world = granted(methods=(), gas=60_000)
     assert world.failed(world.tx(grant_call(gas=1))).code == GrantsError.SPONSORED
-    world.ok(world.tx((GRANTS, 2, 0, (ALICE.address, 1)), grant_call(gas=70_000)))
+    world.ok(world.tx(grants.revoke(ALICE, grant=1), grant_call(gas=70_000)))
     world.ok(sponsored(world, 70_000))
 
 
 def test_a_sponsored_program_may_revoke_what_pays_for_it() -> None:
     world = granted(methods=(), gas=60_000)
-    world.ok(world.tx((GRANTS, 2, 0, (BOB.address, 1)), actors=(BOB,), payer=ALICE.address, gas=50_000))
+    world.ok(world.tx(grants.revoke(BOB, grant=1), actors=(BOB,), payer=ALICE.address, gas=50_000))
     assert code_of(world, sponsored(world)) == Code.GRANT_EXCEEDED
 
 
 def fee_world(caps: Value) -> World:
     """Return a world where gas is five units each and Alice's bucket is empty."""
-    programs = (*founding(), program((AUTH, 6, NONE, (COOP, 5_000_000))))
+    programs = (*founding(), program(calls.auth.set_fee(COOP, price=5_000_000)))
     world = World(programs)
     world.ok(world.cash_in(ALICE, 1_000_000), world.cash_in(BOB, 10))
     world.ok(world.tx(grant_call(methods=(), caps=caps, gas=1_000_000)))

@@ -27,7 +27,8 @@ from protocol.types import Address, ContractId
 from protocol.vm.context import Context
 from protocol.vm.contract import Contract, Method, Registry, Signed
 from protocol.vm.kinds import ADDRESS, AMOUNT, BOOL, Field
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, COOP, World
+from tests.protocol.calls import assets
+from tests.protocol.ledger_world import ALICE, BOB, COOP, World
 
 THIEF = ContractId(901)
 
@@ -65,7 +66,7 @@ def test_a_contract_with_a_mistake_loses_its_program(
     monkeypatch.setattr(transition, "REGISTRY", Registry((*BUILTINS, THIEVES), REGISTRY.has_role))
     world = World()
     world.ok(world.cash_in(ALICE, 1_000))
-    pay = (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 5, None))
+    pay = assets.transfer(ALICE, BOB, COOP, amount=5, memo=None)
     receipt = world.failed(world.tx(pay, (THIEF, method, 0, (ALICE.address, 7))))
     assert (receipt.code, receipt.failed_instruction, receipt.events) == (Code.INVARIANT, None, ())
     assert receipt.reason is not None and receipt.reason.rule == rule

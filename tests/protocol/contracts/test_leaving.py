@@ -8,20 +8,11 @@ from protocol.contracts.members.errors import MembersError
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
-from tests.protocol.contracts.coop_world import SHARES, check_books
+from tests.protocol.calls import shares, voting
+from tests.protocol.contracts.coop_world import check_books
 from tests.protocol.contracts.test_shares import PAR, create
-from tests.protocol.contracts.test_voting import (
-    ABSTAIN,
-    NO,
-    PEOPLE,
-    TYPE,
-    VOTING,
-    YES,
-    Hall,
-    set_policy,
-    stored,
-)
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, NONE, Person
+from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, TYPE, YES, Hall, set_policy, stored
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person
 
 DAN, EVE = PEOPLE[3:]
 
@@ -33,7 +24,7 @@ class Split(Hall):
         super().__init__()
         self.gov(create(cap=cap), set_retention(retention_bp))
         for who in PEOPLE:
-            self.do(who, (SHARES, 3, 0, (who.address, 1, 10)))
+            self.do(who, shares.buy(who, class_=1, shares=10))
 
     def pass_against(self, *against: tuple[Person, int]) -> int:
         number = self.propose()
@@ -45,16 +36,16 @@ class Split(Hall):
 
 
 def set_retention(retention_bp: int) -> Value:
-    return (VOTING, 20, NONE, (TYPE, retention_bp))
+    return voting.set_retention(TYPE, retention_bp)
 
 
 def leave(who: Person, number: int) -> Value:
-    return (VOTING, 21, 0, (who.address, number))
+    return voting.leave(who, number)
 
 
 def test_who_voted_against_leaves_at_once_ahead_of_the_queue_and_its_cap() -> None:
     hall = Split(cap=0)
-    hall.do(CAROL, (SHARES, 8, 0, (CAROL.address, 1, 5)))  # waits, and the cap lets nobody through
+    hall.do(CAROL, shares.request(CAROL, class_=1, shares=5))  # waits, and the cap lets nobody through
     number = hall.pass_against((ALICE, NO), (BOB, ABSTAIN))
     for who in (ALICE, BOB):
         assert hall.do(who, leave(who, number)) == (v.PASSED,)
@@ -80,7 +71,7 @@ def test_one_more_than_the_terms_allow_ends_the_proposal() -> None:
 
 def test_capital_counts_as_well_as_members() -> None:
     hall = Split(retention_bp=2_500)
-    hall.do(ALICE, (SHARES, 3, 0, (ALICE.address, 1, 6)))  # 16 of 56 shares are more than a quarter
+    hall.do(ALICE, shares.buy(ALICE, class_=1, shares=6))  # 16 of 56 shares are more than a quarter
     number = hall.pass_against((ALICE, NO))
     assert hall.do(ALICE, leave(ALICE, number)) == (v.REJECTED,)
 
@@ -119,7 +110,9 @@ def test_a_second_reading_has_the_terms_of_the_first() -> None:
 
 def test_pledged_shares_stay_and_a_queued_request_is_paid_with_the_rest() -> None:
     hall = Split(cap=0)
-    hall.do(ALICE, (SHARES, 6, 0, (ALICE.address, 1, 3, BOB.address)), (SHARES, 8, 0, (ALICE.address, 1, 4)))
+    hall.do(
+        ALICE, shares.pledge(ALICE, class_=1, shares=3, keeper=BOB), shares.request(ALICE, class_=1, shares=4)
+    )
     number = hall.pass_against((ALICE, NO))
     hall.do(ALICE, leave(ALICE, number))
     assert hall.free(ALICE) == 1_000 - 3 * PAR
@@ -133,7 +126,7 @@ def test_pledged_shares_stay_and_a_queued_request_is_paid_with_the_rest() -> Non
 )
 def test_a_vote_never_lets_more_leave_before_it_fails(asked: int, code: int) -> None:
     hall = Split()
-    hall.gov(set_policy(methods=((VOTING, 20),)))
+    hall.gov(set_policy(methods=(voting.set_retention.key,)))
     number = hall.propose(ALICE, stored(set_retention(asked)))
     hall.vote(number, *[(who, YES) for who in PEOPLE])
     hall.run(seconds=1_000)

@@ -20,20 +20,11 @@ from protocol.transition import answer_query
 from protocol.types import Height, Seconds
 from protocol.vm.context import Context, Environment
 from protocol.vm.execute import Outcome, run_program
-from protocol.vm.program import parse_program
+from protocol.vm.program import acted_by, parse_program
 from protocol.vm.view import MemoryState, View
-from tests.protocol.ledger_world import (
-    ALICE,
-    BOB,
-    CAROL,
-    COOP,
-    LEDGER,
-    NONE,
-    Person,
-    World,
-    founding,
-    program,
-)
+from tests.protocol import calls
+from tests.protocol.calls import auth
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, World, founding, program
 
 A, B, C = (ledger.account_key(p.address, ledger.MEMBER_FREE, 1) for p in (ALICE, BOB, CAROL))
 NOW = 1_000_000
@@ -51,13 +42,12 @@ class Book:
     def environment(self, system: str | None = "gov") -> Environment:
         return Environment(Seconds(self.time), 0, Height(7), 3, bytes(32), (ALICE.address,), system)
 
-    def run(self, *calls: tuple[int, tuple[Value, ...]]) -> Outcome:
-        """Run methods of the ledger, given by number."""
-        value = ((), tuple((LEDGER, method, NONE, arguments) for method, arguments in calls))
+    def run(self, *calls: Value) -> Outcome:
+        value = ((), calls)
         return run_program(self.view, REGISTRY, self.environment(), parse_program(value, REGISTRY, 1))
 
-    def code(self, method: int, *arguments: Value) -> int:
-        return self.run((method, arguments)).code
+    def code(self, call: Value) -> int:
+        return self.run(call).code
 
     def set(self, name: bytes, flags: int = 0, counters: tuple[int, int, int, int] = (0, 0, 0, 0)) -> None:
         self.view.put(ledger.ACCOUNT.prefix + name, (1, flags, *counters, 0, bytes(32)))
@@ -72,12 +62,14 @@ def said(name: bytes) -> Value:
     return (0, *ledger.read_account_key(name))
 
 
-def leg(debit: bytes, credit: bytes, amount: int, at_most: int = 0) -> tuple[int, tuple[Value, ...]]:
-    return 2, (said(debit), said(credit), amount, at_most, 9, b"ref")
+def leg(debit: bytes, credit: bytes, amount: int, at_most: int = 0) -> Value:
+    return calls.ledger.leg(said(debit), said(credit), amount, at_most, code=9, ref=b"ref")
 
 
-def hold(amount: int, expires: int = 0, debit: bytes = A, credit: bytes = B) -> tuple[int, tuple[Value, ...]]:
-    return 3, (said(debit), said(credit), amount, 0, 0, expires, 9, b"")
+def hold(amount: int, expires: int = 0, debit: bytes = A, credit: bytes = B) -> Value:
+    return calls.ledger.hold(
+        said(debit), said(credit), amount, at_most=0, closing=0, expires=expires, code=9, ref=b""
+    )
 
 
 # --- names
@@ -115,15 +107,18 @@ def test_class_decides_side_and_flags(account_class: int, flags: int, balance: i
 def test_classes(account_class: int, is_class: int) -> None:
     assert ledger.is_account_class(account_class) == bool(is_class)
     name = (0, ALICE.address, account_class, 1, 0)
-    assert Book().code(1, name, None) == (Code.OK if is_class else Code.TYPE)
+    assert Book().code(calls.ledger.open(name, flags=None)) == (Code.OK if is_class else Code.TYPE)
 
 
 def test_open_flags_at_the_limit_and_beyond() -> None:
     book = Book()
-    assert book.code(1, (0, ALICE.address, 2010, 2, 0), 47) == Code.OK
-    assert book.code(1, (0, ALICE.address, 2010, 3, 0), ledger.CLOSED) == Code.LIMIT
-    assert book.code(1, (0, ALICE.address, 2010, 3, 0), 64) == Code.LIMIT
-    assert book.run((1, ((0, ALICE.address, 2010, 2, 0), 0))).results == (False,)
+    assert book.code(calls.ledger.open(account=(0, ALICE.address, 2010, 2, 0), flags=47)) == Code.OK
+    assert (
+        book.code(calls.ledger.open(account=(0, ALICE.address, 2010, 3, 0), flags=ledger.CLOSED))
+        == Code.LIMIT
+    )
+    assert book.code(calls.ledger.open(account=(0, ALICE.address, 2010, 3, 0), flags=64)) == Code.LIMIT
+    assert book.run(calls.ledger.open(account=(0, ALICE.address, 2010, 2, 0), flags=0)).results == (False,)
 
 
 # --- legs
@@ -145,7 +140,10 @@ def test_largest_journal_row_fits() -> None:
     book = Book()
     book.time = (1 << 48) - 1
     book.set(A, counters=(0, 0, 0, 0))
-    assert book.run((2, (said(A), said(B), AMOUNT_MAX, 0, 65_535, bytes(16)))).code == Code.OK
+    assert (
+        book.run(calls.ledger.leg(said(A), said(B), AMOUNT_MAX, at_most=0, code=65_535, ref=bytes(16))).code
+        == Code.OK
+    )
     assert all(len(row.raw) < JOURNAL_ROW_BYTES_MAX for row in book.view.journal)
 
 
@@ -201,7 +199,7 @@ def test_pending_of_a_class_at_the_largest_amount_and_one_beyond() -> None:
     book.view.put(ledger.TOTAL.key(1, 2010), (1, AMOUNT_MAX - 9, 0, AMOUNT_MAX - 9, 0))
     assert book.run(hold(10)).code == Code.OVERFLOW
     assert book.run(hold(9)).code == Code.OK
-    assert book.run((4, (1, None))).code == Code.OK
+    assert book.run(calls.ledger.capture(hold=1, amount=None)).code == Code.OK
 
 
 def test_account_without_history() -> None:
@@ -234,19 +232,23 @@ def test_leg_needs_authority_over_the_debited_owner() -> None:
 
 
 def test_methods_need_a_decision_of_the_coop() -> None:
-    compliance = program((2, 4, NONE, (BOB.address, ledger.COMPLIANCE)))
-    opened = program((1, 1, NONE, (said(A), None)))
+    compliance = program(auth.grant_role(BOB, ledger.COMPLIANCE))
+    opened = program(calls.ledger.open(said(A), flags=None))
     world = World((*founding(), compliance, opened))
-    for method, arguments in ((2, leg(A, B, 1)[1]), (6, (said(A), 4)), (7, (said(A), 4))):
-        assert world.failed(world.tx((LEDGER, method, 0, arguments), actors=(BOB,))).code == Code.ROLE
+    for call in (
+        leg(A, B, 1),
+        calls.ledger.freeze(said(A), flags=4),
+        calls.ledger.unfreeze(said(A), flags=4),
+    ):
+        assert world.failed(world.tx(acted_by(0, call), actors=(BOB,))).code == Code.ROLE
 
 
 def test_an_account_is_frozen_and_freed() -> None:
     book = Book()
     book.set(A, ledger.NONNEG_CREDIT)
-    outcome = book.run((6, (said(A), ledger.FROZEN_OUT)))
+    outcome = book.run(calls.ledger.freeze(said(A), ledger.FROZEN_OUT))
     assert outcome.results == (5,)
-    assert book.run((7, (said(A), 12))).results == (1,)
+    assert book.run(calls.ledger.unfreeze(said(A), flags=12)).results == (1,)
 
 
 # --- holds
@@ -259,14 +261,14 @@ def test_hold_reserves_then_captures_a_part() -> None:
     assert book.get(A) == (1, 7, 0, 0, 10) and book.get(B) == (0, 0, 0, 7, 0)
     assert book.run(leg(A, C, 4)).code == Code.FUNDS
     assert book.run(hold(3)).results == (2,)
-    assert book.run((4, (1, 8))).code == Code.EXCEEDS_HOLD
-    assert book.run((4, (1, 5))).results == (5,)
+    assert book.run(calls.ledger.capture(hold=1, amount=8)).code == Code.EXCEEDS_HOLD
+    assert book.run(calls.ledger.capture(hold=1, amount=5)).results == (5,)
     assert book.get(A) == (1, 3, 5, 0, 10) and book.get(B) == (0, 0, 0, 3, 5)
-    assert book.code(4, 1, None) == Code.HOLD_STATE
-    assert book.code(5, 1) == Code.HOLD_STATE
-    assert book.run((5, (2,))).results == (3,)
+    assert book.code(calls.ledger.capture(hold=1, amount=None)) == Code.HOLD_STATE
+    assert book.code(calls.ledger.release(hold=1)) == Code.HOLD_STATE
+    assert book.run(calls.ledger.release(hold=2)).results == (3,)
     assert book.get(A) == (1, 0, 5, 0, 10) and book.get(B) == (0, 0, 0, 0, 5)
-    assert book.code(5, 3) == Code.HOLD_STATE
+    assert book.code(calls.ledger.release(hold=3)) == Code.HOLD_STATE
 
 
 @pytest.mark.parametrize(
@@ -283,11 +285,14 @@ def test_expired_hold_is_gone_even_before_it_is_given_back() -> None:
     book.time = NOW + 9
     assert holds.expire_holds(book.view, book.time) == 0
     book.time = NOW + 10
-    assert book.code(4, 1, None) == Code.HOLD_EXPIRED and book.code(5, 1) == Code.HOLD_EXPIRED
+    assert (
+        book.code(calls.ledger.capture(hold=1, amount=None)) == Code.HOLD_EXPIRED
+        and book.code(calls.ledger.release(hold=1)) == Code.HOLD_EXPIRED
+    )
     assert holds.expire_holds(book.view, book.time) == 1
     assert book.get(A) == (0, 6, 0, 0, 0)
-    assert book.code(4, 1, None) == Code.HOLD_EXPIRED
-    assert book.run((4, (2, None))).results == (6,)
+    assert book.code(calls.ledger.capture(hold=1, amount=None)) == Code.HOLD_EXPIRED
+    assert book.run(calls.ledger.capture(hold=2, amount=None)).results == (6,)
     assert holds.expire_holds(book.view, NOW + 99) == 0
 
 
@@ -298,7 +303,7 @@ def test_expiry_stops_at_its_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     book.run(*[hold(1, NOW + 5) for _ in range(3)])
     book.time = NOW + 5
     assert holds.expire_holds(book.view, NOW + 5) == 2
-    assert book.code(4, 3, None) == Code.HOLD_EXPIRED
+    assert book.code(calls.ledger.capture(hold=3, amount=None)) == Code.HOLD_EXPIRED
     assert holds.expire_holds(book.view, NOW + 5) == 1
     assert book.get(A) == (0, 0, 0, 0, 0)
 
@@ -306,8 +311,8 @@ def test_expiry_stops_at_its_limit(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_hold_belongs_to_the_contract_that_made_it() -> None:
     book = Book()
     number = holds.hold(context(book, "assets", ALICE), A, B, 5, 0, 1)
-    assert book.code(4, number, None) == Code.HOLD_STATE
-    assert book.code(5, number) == Code.HOLD_STATE
+    assert book.code(calls.ledger.capture(number, amount=None)) == Code.HOLD_STATE
+    assert book.code(calls.ledger.release(number)) == Code.HOLD_STATE
     with pytest.raises(CallFailed):
         holds.release(context(book, "ledger", ALICE), number)
     assert holds.release(context(book, "assets", None), number) == 5
@@ -316,10 +321,10 @@ def test_hold_belongs_to_the_contract_that_made_it() -> None:
 def test_capture_into_an_account_frozen_meanwhile() -> None:
     book = Book()
     book.run(hold(5))
-    assert book.run((6, (said(B), ledger.FROZEN_IN))).code == Code.OK
-    assert book.code(4, 1, None) == Code.FROZEN
+    assert book.run(calls.ledger.freeze(said(B), ledger.FROZEN_IN)).code == Code.OK
+    assert book.code(calls.ledger.capture(hold=1, amount=None)) == Code.FROZEN
     assert book.get(A) == (0, 5, 0, 0, 0)
-    assert book.code(5, 1) == Code.OK
+    assert book.code(calls.ledger.release(hold=1)) == Code.OK
 
 
 # --- flags
@@ -327,18 +332,20 @@ def test_capture_into_an_account_frozen_meanwhile() -> None:
 
 def test_freeze_and_close() -> None:
     book = Book()
-    assert book.code(6, said(A), ledger.CLOSED) == Code.LIMIT
-    assert book.code(7, said(A), 16) == Code.LIMIT
+    assert book.code(calls.ledger.freeze(said(A), ledger.CLOSED)) == Code.LIMIT
+    assert book.code(calls.ledger.unfreeze(said(A), flags=16)) == Code.LIMIT
     nobody = (0, ALICE.address, 2010, 9, 0)
-    assert {book.code(6, nobody, 4), book.code(8, nobody)} == {Code.NO_ACCOUNT}
+    assert {book.code(calls.ledger.freeze(nobody, flags=4)), book.code(calls.ledger.close(nobody))} == {
+        Code.NO_ACCOUNT
+    }
     book.run(leg(A, B, 5))
-    assert book.code(8, said(A)) == Code.FUNDS
+    assert book.code(calls.ledger.close(said(A))) == Code.FUNDS
     book.run(leg(B, A, 5), hold(0))
     book.run(hold(1))
-    assert book.code(8, said(A)) == Code.FUNDS
-    book.run((5, (2,)))
-    assert book.code(8, said(A)) == Code.OK
-    assert book.code(8, said(A)) == Code.CLOSED
+    assert book.code(calls.ledger.close(said(A))) == Code.FUNDS
+    book.run(calls.ledger.release(hold=2))
+    assert book.code(calls.ledger.close(said(A))) == Code.OK
+    assert book.code(calls.ledger.close(said(A))) == Code.CLOSED
     assert book.run(leg(A, B, 0)).code == Code.CLOSED
 
 
@@ -358,7 +365,7 @@ def test_queries() -> None:
     assert ask(book, "account", (ALICE.address, 2010, 9, 0)) is None
     assert [row[:4] for row in ask(book, "accounts", BOB.address)] == [(2010, 1, 0, 5)]
     assert ask(book, "totals", COOP) == ((1, 2010, 3, 5, 3, 5, 0, 0),)
-    assert ask(book, "hold", 1) == (LEDGER, A, B, 3, 0, 0, 0, 9, b"")
+    assert ask(book, "hold", 1) == (calls.ledger.id, A, B, 3, 0, 0, 0, 9, b"")
     assert ask(book, "hold", 2) is None
     assert ask(book, "statement", ledger.read_account_key(A), None, 9) == ()
 

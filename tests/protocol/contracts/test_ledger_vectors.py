@@ -22,8 +22,9 @@ from protocol.params import AMOUNT_MAX
 from protocol.types import Address, Height, Seconds
 from protocol.vm.context import Environment
 from protocol.vm.execute import Outcome, run_program
-from protocol.vm.program import NO_ACTOR, parse_program
+from protocol.vm.program import parse_program
 from protocol.vm.view import MemoryState, View
+from tests.protocol import calls
 
 CASES = json.loads((Path(__file__).parents[2] / "vectors/ledger/two_phase_ledger.json").read_text())["cases"]
 ASSET = 1
@@ -72,7 +73,7 @@ class Ledger:
     def account(self, step: dict[str, Any]) -> None:
         flags = sum(FLAGS[flag] for flag in step["flags"])
         name = (owner(step["id"]), ledger.MEMBER_FREE, ASSET, 0)
-        assert self.run((ledger.ID, 1, NO_ACTOR, ((0, *name), flags))).code == Code.OK
+        assert self.run(calls.ledger.open(account=(0, *name), flags=flags)).code == Code.OK
 
     def setup(self, step: dict[str, Any]) -> None:
         key = ledger.ACCOUNT.key(owner(step["id"]), ledger.MEMBER_FREE, ASSET, 0)
@@ -109,16 +110,16 @@ class Ledger:
             if step["pending_id"] in earlier:
                 pending = (1, earlier.index(step["pending_id"]))
             if "VOI" in flags:
-                return (ledger.ID, 5, NO_ACTOR, (pending,))
-            return (ledger.ID, 4, NO_ACTOR, (pending, None if step["amount"] == "MAX" else amount))
+                return calls.ledger.release(pending)
+            return calls.ledger.capture(pending, amount=None if step["amount"] == "MAX" else amount)
         asset = 0 if step["ledger"] == "L0" else ASSET
         names: list[Value] = [
             (0, owner(step[side]), ledger.MEMBER_FREE, asset, 0) for side in ("debit", "credit")
         ]
         if "PEN" in flags:
             expires = self.time + step["timeout"] if step["timeout"] else 0
-            return (ledger.ID, 3, NO_ACTOR, (*names, amount, mark, closing, expires, 1, b""))
-        return None if closing else (ledger.ID, 2, NO_ACTOR, (*names, amount, mark, 1, b""))
+            return calls.ledger.hold(*names, amount, mark, closing, expires, code=1, ref=b"")
+        return None if closing else calls.ledger.leg(*names, amount, mark, code=1, ref=b"")
 
     def transfers(self, chain: list[dict[str, Any]]) -> None:
         """Run one transfer, or a linked chain, as one program."""

@@ -7,223 +7,20 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from protocol.codec import Value
-from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import Findings, find_referral, find_refusal
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.posting import OWN_CLASSES
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import Code
-from protocol.finance.allocation import DEFAULT_ORDER, FutureRule
-from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
-from protocol.finance.provisioning import DEFAULT_TABLE
-from protocol.finance.schedule import Method, PeriodUnit
-from protocol.vm.program import literal
+from protocol.finance.allocation import FutureRule
+from protocol.finance.day_count import DayCount
+from protocol.finance.schedule import Method
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, CAROL, COOP, NONE, TILL, Person, World, person
-
-LENDING = 31
-OFFICER = person("loan officer")
-COMMITTEE1, COMMITTEE2 = person("committee 1"), person("committee 2")
-PRODUCT: dict[str, Any] = {
-    "name": "Household loan",
-    "asset": COOP,
-    "principal_min": 2_000,
-    "principal_max": 1_000_000,
-    "rows_min": 1,
-    "rows_max": 60,
-    "rate_ppm": 120_000,
-    "method": int(Method.EQUAL_INSTALMENT),
-    "day_count": int(DayCount.THIRTY_E_360),
-    "period_unit": int(PeriodUnit.MONTHS),
-    "every": 1,
-    "instalment_unit": 1,
-    "grace_principal": 0,
-    "grace_interest": 0,
-    "interest_free": 0,
-    "balloon_bp": 0,
-    "early_rule": int(FutureRule.NEXT),
-    "order": tuple(int(bucket) for bucket in DEFAULT_ORDER),
-    "grace_days": 0,
-    "penalty_flat": 0,
-    "penalty_ppm": 0,
-    "cap_bp": 0,
-    "fee_flat": 0,
-    "fee_bp": 0,
-    "months_min": 0,
-    "shares_min": 0,
-    "loans_max": 3,
-    "savings_multiple_bp": 0,
-    "dsr_bp": 0,
-    "exposure_bp": 0,
-    "reserve_bp": 0,
-    "auto_max": 500_000,
-    "committee": "credit",
-    "approvals": 2,
-    "class_days": tuple(band.from_days for band in DEFAULT_TABLE),
-    "class_bp": tuple(band.allowance_bp for band in DEFAULT_TABLE),
-    "floor_bp": 3_500,
-    "suspend_days": 61,
-    "enforce_days": 0,
-    "charge_off_days": 366,
-    "waive_max": 1_000,
-    "guarantors_max": 3,
-    "coverage_bp": 0,
-    "score_min": 0,
-    "by_score": False,
-    "is_daily": False,
-    "is_smooth": False,
-    "custom_bp": (),
-    "spreads_fee": False,
-    "fund": 0,
-    "guarantors_min": 0,
-    "collateral": (),
-    "decided_by": 0,
-    "forgive_max": 0,
-}
-
-
-def product(**changes: Any) -> Value:
-    terms = {**PRODUCT, **changes}
-    return (LENDING, 1, NONE, tuple(literal(term) for term in terms.values()))
-
-
-def call(method: int, *arguments: Value) -> Value:
-    return (LENDING, method, 0, arguments)
-
-
-class Lender(Coop):
-    """A co-op with three members, a credit committee, money to lend, and one product."""
-
-    def __init__(self, money: int = 900_000, **changes: Any) -> None:
-        super().__init__()
-        self.numbers = {who: self.join(who, money) for who in (ALICE, BOB, CAROL)}
-        for who in (OFFICER, COMMITTEE1, COMMITTEE2):
-            self.gov((AUTH, 1, NONE, (who.address,)))
-        self.gov((AUTH, 4, NONE, (OFFICER.address, l.LOAN_OFFICER)))
-        for who in (COMMITTEE1, COMMITTEE2):
-            self.gov((AUTH, 4, NONE, (who.address, "credit")))
-        self.fund(5_000_000)
-        self.gov(product(**changes))
-        self.run()
-
-    def fund(self, amount: int) -> None:
-        """Let the co-op own cash that no member can ask for."""
-        reserve: Value = (0, TILL.address, 3020, COOP, 0)
-        self.gov((1, 1, NONE, (reserve, None)))
-        cash: Value = (0, TILL.address, 1020, COOP, 0)
-        self.gov((1, 2, NONE, (cash, reserve, amount, 0, 1, b"")))
-
-    @property
-    def day(self) -> int:
-        return int(self.time) // DAY
-
-    def days(self, count: int, step: int = 1) -> None:
-        for _ in range(0, count, step):
-            self.run(seconds=step * DAY - 2)
-            self.run(seconds=2)
-
-    def ask_for(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
-        (loan,) = self.do(who, call(3, who.address, number, principal, rows, 1_000_000, "Roof"))
-        assert type(loan) is int
-        return loan
-
-    def accept(self, who: Person, loan: int) -> Value:
-        (paid,) = self.do(who, call(8, who.address, loan, *self.terms(loan)))
-        return paid
-
-    def terms(self, loan: int) -> tuple[Value, Value]:
-        """Return the hash of the terms of today, and what they cost a year."""
-        offer = self.ask("lending", "offer", loan, self.day)
-        assert type(offer) is tuple
-        return offer[0], offer[2]
-
-    def borrow(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
-        loan = self.ask_for(who, principal, rows, number)
-        assert self.do(who, call(4, loan)) == (l.APPROVED,)
-        self.accept(who, loan)
-        return loan
-
-    def pay(self, who: Person, loan: int, amount: int) -> Value:
-        return self.do(who, call(10, who.address, loan, amount))[0]
-
-    def loan(self, number: int) -> l.Loan:
-        return l.get_loan(View(self.state), number)
-
-    def stored(self, number: int) -> l.State:
-        return l.get_state(View(self.state), number)
-
-    def now(self, number: int) -> tuple[Any, ...]:
-        found = self.ask("lending", "state", number)
-        assert type(found) is tuple
-        return found
-
-    def rows_of(self, number: int) -> tuple[tuple[int, ...], ...]:
-        found = self.ask("lending", "rows", number)
-        assert type(found) is tuple
-        return found  # type: ignore[return-value]
-
-    def balance(self, account_class: int, number: int = 1) -> int:
-        return find_balance(self, account_class, number)
-
-    def books(self, number: int = 1) -> dict[int, int]:
-        return {c: self.balance(c, number) for c in (*OWN_CLASSES, l.FEE_INCOME, l.RECOVERIES)}
-
-
-def find_balance(world: World, account_class: int, number: int) -> int:
-    """Return what an account of a product holds, a debit above 0."""
-    row = get_account(View(world.state), account_key(l.ADDRESS_OF, account_class, COOP, number))
-    return 0 if row is None else row[3] - row[5]
-
-
-def check_lending(world: Lender, number: int = 1) -> None:
-    """Check the sums of a product as `check_sums`, and all books."""
-    check_sums(world, number)
-    check_books(world)
-
-
-def check_sums(world: World, number: int = 1) -> None:
-    """Check the sums of a product against its loans, to the last part, and against its accounts."""
-    view = View(world.state)
-    kept = get_product(view, number)
-    total = l.TOTALS.get(view, l.TOTALS.key(number))
-    assert total is not None
-    exact = slope = principal = penalties = advances = fees = allowances = count = 0
-    for key, _ in l.LOANS.scan(view):
-        loan = l.get_loan(view, int(str(l.LOANS.parts(key)[0])))
-        if loan.product != number or loan.status not in (l.ACTIVE, l.CLOSED, l.CHARGED_OFF):
-            continue
-        state = l.get_state(view, int(str(l.LOANS.parts(key)[0])))
-        earns = 0 if state.is_suspended else state.slope
-        convention = DayCount(kept.day_count)
-        exact += state.accrued + earns * (position(total[4], convention) - position(state.as_of, convention))
-        slope += earns
-        principal += state.principal_out
-        penalties += state.penalty_booked
-        advances += state.advance
-        fees += state.fee_left
-        allowances += state.allowance
-        count += loan.status == l.ACTIVE
-        rows = [l.Instalment(*r[1:]) for _, r in l.INSTALMENTS.scan(view, int(str(l.LOANS.parts(key)[0])))]  # type: ignore[arg-type]
-        if not loan.reschedules:
-            assert sum(r.base_principal for r in rows) == loan.principal
-        assert all(r.principal_paid <= r.principal and r.interest_paid <= r.interest for r in rows)
-        if loan.status == l.ACTIVE:
-            assert sum(r.principal - r.principal_paid for r in rows) == state.principal_out
-        else:
-            assert not (state.principal_out or state.accrued or state.allowance or state.fee_left)
-    assert (exact, slope) == (l.read_exact(total[2]), l.read_exact(total[3]))
-    assert (principal, penalties, advances, count) == (total[1], total[6], total[7], total[8])
-    assert find_balance(world, l.PRINCIPAL, number) == principal
-    assert find_balance(world, l.INTEREST_RECEIVABLE, number) == total[5] == max(exact // ACCRUAL_UNIT, 0)
-    assert find_balance(world, l.PENALTY_RECEIVABLE, number) == penalties
-    assert find_balance(world, l.ADVANCES, number) == -advances
-    assert find_balance(world, l.UNEARNED, number) == -total[13] == -fees
-    assert find_balance(world, l.ALLOWANCE, number) == -allowances - total[11]
-
+from tests.protocol.calls import auth, lending, members, savings
+from tests.protocol.contracts.coop_world import BOARD1, HASH
+from tests.protocol.contracts.lending_world import COMMITTEE1, COMMITTEE2, OFFICER, Lender, check_lending
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person
 
 # --- borrowing
 
@@ -232,7 +29,7 @@ def test_a_loan_is_asked_for_decided_accepted_and_paid_out_in_one_block() -> Non
     bank = Lender(fee_flat=500, fee_bp=100)
     loan = bank.ask_for(ALICE)
     before = bank.free(ALICE)
-    assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     assert bank.accept(ALICE, loan) == 120_000 - 500 - 1_200
     assert bank.free(ALICE) == before + 120_000 - 1_700
     assert bank.balance(l.PRINCIPAL) == 120_000 and bank.balance(l.FEE_INCOME) == -1_700
@@ -267,9 +64,9 @@ def test_a_decision_can_be_made_again_from_its_record() -> None:
 def test_debt_is_what_is_out_of_other_loans_and_the_new_one() -> None:
     bank = Lender(auto_max=199_999)
     bank.borrow(ALICE, 100_000)
-    assert bank.code(ALICE, call(4, bank.ask_for(ALICE, 100_000))) == LendingError.COMMITTEE
+    assert bank.code(ALICE, lending.decide(bank.ask_for(ALICE, 100_000))) == LendingError.COMMITTEE
     loan = bank.ask_for(ALICE, 99_999)
-    assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     assert bank.ask("lending", "decision", loan)[4] == 199_999  # type: ignore[index]
 
 
@@ -284,7 +81,10 @@ def test_debt_is_what_is_out_of_other_loans_and_the_new_one() -> None:
 )
 def test_who_is_not_eligible_hears_why(changes: dict[str, Any], rule: str, limit: int) -> None:
     bank = Lender(**changes)
-    asked = bank.tx(call(3, ALICE.address, 1, 120_000, 12, 1_000_000, ""), actors=(ALICE,))
+    asked = bank.tx(
+        lending.apply(ALICE, product=1, principal=120_000, rows=12, income=1_000_000, purpose=""),
+        actors=(ALICE,),
+    )
     receipt = bank.failed(asked)
     assert receipt.code == LendingError.NOT_ELIGIBLE
     assert receipt.reason is not None and (receipt.reason.rule, receipt.reason.limit) == (rule, limit)
@@ -298,101 +98,112 @@ def test_eligible_at_the_limit() -> None:
 def test_as_many_loans_as_the_product_lets_and_one_more() -> None:
     bank = Lender(loans_max=1)
     bank.borrow(ALICE)
-    refused = call(3, ALICE.address, 1, 120_000, 12, 1_000_000, "")
+    refused = lending.apply(ALICE, product=1, principal=120_000, rows=12, income=1_000_000, purpose="")
     assert bank.code(ALICE, refused) == LendingError.NOT_ELIGIBLE
 
 
 def test_who_is_suspended_gets_no_new_loan() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
-    bank.do(BOARD1, (17, 8, 0, (bank.numbers[ALICE], HASH)))
-    assert bank.code(ALICE, call(3, ALICE.address, 1, 2_000, 12, 2_000, "")) == LendingError.NOT_ELIGIBLE
-    assert bank.code(ALICE, call(4, loan)) == LendingError.NOT_ELIGIBLE
+    bank.do(BOARD1, members.suspend(bank.numbers[ALICE], HASH))
+    assert (
+        bank.code(ALICE, lending.apply(ALICE, product=1, principal=2_000, rows=12, income=2_000, purpose=""))
+        == LendingError.NOT_ELIGIBLE
+    )
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.NOT_ELIGIBLE
 
 
 def test_who_owes_cannot_leave() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
-    bank.do(ALICE, (17, 13, 0, (ALICE.address,)))
-    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == MembersError.OBLIGED
+    bank.do(ALICE, members.exit(ALICE))
+    assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
     bank.pay(BOB, loan, 130_000)
-    bank.do(BOB, (17, 14, 0, (bank.numbers[ALICE],)))
+    bank.do(BOB, members.leave(bank.numbers[ALICE]))
 
 
 def test_beyond_the_policy_a_committee_decides_without_the_borrower() -> None:
     bank = Lender(auto_max=119_999)
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
-    assert bank.code(BOB, call(5, loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPLIED,)
-    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE2, call(5, loan)) == (l.APPROVED,)
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
+    assert bank.code(BOB, lending.approve(loan)) == LendingError.COMMITTEE
+    assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPLIED,)
+    assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
+    assert bank.do(COMMITTEE2, lending.approve(loan)) == (l.APPROVED,)
     bank.accept(ALICE, loan)
     assert bank.ask("lending", "decision", loan)[-1] is False  # type: ignore[index]
 
 
 def test_an_insider_is_decided_on_by_others() -> None:
     bank = Lender(approvals=1)
-    bank.gov((AUTH, 4, NONE, (ALICE.address, "credit")))
+    bank.gov(auth.grant_role(ALICE, "credit"))
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
-    assert bank.code(ALICE, call(5, loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPROVED,)
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
+    assert bank.code(ALICE, lending.approve(loan)) == LendingError.COMMITTEE
+    assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPROVED,)
 
 
 def test_own_savings_carry_what_the_policy_decides() -> None:
     bank = Lender(savings_multiple_bp=30_000)
     loan = bank.ask_for(ALICE, 3_000)
-    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
-    from tests.protocol.contracts.test_savings import product as savings_product
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
+    from tests.protocol.contracts.savings_world import product as savings_product
 
     bank.gov(savings_product())
-    bank.do(ALICE, (30, 3, 0, (ALICE.address, 1, 999)))
-    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
-    bank.do(ALICE, (30, 4, 0, (ALICE.address, 1, 1)))
-    assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+    bank.do(ALICE, savings.open(ALICE, product=1, amount=999))
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
+    bank.do(ALICE, savings.deposit(ALICE, account=1, amount=1))
+    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
 
 
 def test_rejected_and_taken_back() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
-    assert bank.code(BOB, call(6, loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE1, call(6, loan)) == (l.REJECTED,)
-    assert bank.code(ALICE, call(7, ALICE.address, loan)) == LendingError.STATUS
+    assert bank.code(BOB, lending.reject(loan)) == LendingError.COMMITTEE
+    assert bank.do(COMMITTEE1, lending.reject(loan)) == (l.REJECTED,)
+    assert bank.code(ALICE, lending.withdraw(ALICE, loan)) == LendingError.STATUS
     other = bank.ask_for(ALICE)
-    assert bank.code(BOB, call(7, BOB.address, other)) == LendingError.NO_LOAN
-    assert bank.do(ALICE, call(7, ALICE.address, other)) == (l.WITHDRAWN,)
+    assert bank.code(BOB, lending.withdraw(BOB, other)) == LendingError.NO_LOAN
+    assert bank.do(ALICE, lending.withdraw(ALICE, other)) == (l.WITHDRAWN,)
 
 
 def test_only_the_exact_terms_of_the_day_are_accepted() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     terms = bank.terms(loan)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, HASH, 1)) == LendingError.TERMS_CHANGED
+    assert bank.code(ALICE, lending.accept(ALICE, loan, HASH, annual_ppm=1)) == LendingError.TERMS_CHANGED
     bank.days(1)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == LendingError.TERMS_CHANGED
+    assert bank.code(ALICE, lending.accept(ALICE, loan, *terms)) == LendingError.TERMS_CHANGED
     bank.days(l.OFFER_DAYS, 10)
     terms = bank.terms(loan)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == LendingError.STATUS
+    assert bank.code(ALICE, lending.accept(ALICE, loan, *terms)) == LendingError.STATUS
 
 
 def test_no_more_is_lent_than_is_liquid() -> None:
     bank = Lender(principal_max=10_000_000, auto_max=10_000_000)
     loan = bank.ask_for(ALICE, 5_000_031)
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     terms = bank.terms(loan)
-    assert bank.code(ALICE, call(8, ALICE.address, loan, *terms)) == LendingError.NO_FUNDS
+    assert bank.code(ALICE, lending.accept(ALICE, loan, *terms)) == LendingError.NO_FUNDS
     bank.borrow(BOB, 5_000_030)
 
 
 def test_a_closed_product_and_what_a_product_does_not_lend() -> None:
     bank = Lender(cap_bp=100)
     for principal, rows in ((1_999, 12), (1_000_001, 12), (2_000, 61), (120_000, 12)):
-        assert bank.code(ALICE, call(3, ALICE.address, 1, principal, rows, 0, "")) == LendingError.TERMS
-    bank.gov((LENDING, 2, NONE, (1,)))
-    assert bank.code(ALICE, call(3, ALICE.address, 1, 2_000, 1, 0, "")) == LendingError.NO_PRODUCT
-    assert bank.code(ALICE, call(4, 1)) == LendingError.NO_LOAN
+        assert (
+            bank.code(
+                ALICE, lending.apply(ALICE, product=1, principal=principal, rows=rows, income=0, purpose="")
+            )
+            == LendingError.TERMS
+        )
+    bank.gov(lending.close_product(product=1))
+    assert (
+        bank.code(ALICE, lending.apply(ALICE, product=1, principal=2_000, rows=1, income=0, purpose=""))
+        == LendingError.NO_PRODUCT
+    )
+    assert bank.code(ALICE, lending.decide(loan=1)) == LendingError.NO_LOAN
 
 
 # --- paying
@@ -409,7 +220,7 @@ def test_every_instalment_on_its_day_closes_the_loan() -> None:
     assert bank.loan(loan).status == l.CLOSED
     assert -bank.balance(l.INTEREST_INCOME) == bank.loan(loan).interest
     assert all(not bank.balance(c) for c in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.ALLOWANCE))
-    assert bank.code(ALICE, call(10, ALICE.address, loan, 1)) == LendingError.STATUS
+    assert bank.code(ALICE, lending.repay(ALICE, loan, amount=1)) == LendingError.STATUS
 
 
 def test_interest_is_income_every_day() -> None:
@@ -430,9 +241,9 @@ def test_too_much_pays_it_off_and_the_rest_goes_back(rule: FutureRule) -> None:
     assert bank.loan(loan).status == l.CLOSED and bank.balance(l.ADVANCES) == -77
     check_lending(bank)
     before = bank.free(ALICE)
-    assert bank.do(ALICE, call(12, ALICE.address, loan)) == (77,)
+    assert bank.do(ALICE, lending.refund(ALICE, loan)) == (77,)
     assert bank.free(ALICE) == before + 77
-    assert bank.code(ALICE, call(12, ALICE.address, loan)) == LendingError.NOTHING
+    assert bank.code(ALICE, lending.refund(ALICE, loan)) == LendingError.NOTHING
     check_lending(bank)
 
 
@@ -471,11 +282,11 @@ def test_what_is_due_is_paid_as_far_as_there_is_money_and_no_more() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     row = bank.rows_of(loan)[0]
-    assert bank.do(ALICE, call(11, ALICE.address, loan, 50_000)) == (0,)
+    assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (0,)
     bank.days(row[0] - bank.day)
-    assert bank.do(ALICE, call(11, ALICE.address, loan, 1_000)) == (1_000,)
-    assert bank.do(ALICE, call(11, ALICE.address, loan, 50_000)) == (row[1] + row[2] - 1_000,)
-    assert bank.do(ALICE, call(11, ALICE.address, loan, 50_000)) == (0,)
+    assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=1_000)) == (1_000,)
+    assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (row[1] + row[2] - 1_000,)
+    assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (0,)
     check_lending(bank)
 
 
@@ -544,10 +355,10 @@ def test_penalties_are_forgiven_within_a_limit() -> None:
     bank = Lender(penalty_flat=1_500)
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0][0] - bank.day + 2)
-    assert bank.code(ALICE, call(13, loan, False, 1)) == Code.ROLE
-    assert bank.code(OFFICER, call(13, loan, False, 1_001)) == LendingError.TOO_MUCH
-    assert bank.do(OFFICER, call(13, loan, False, 1_000)) == (500,)
-    assert bank.code(OFFICER, call(13, loan, False, 501)) == LendingError.TOO_MUCH
+    assert bank.code(ALICE, lending.waive(loan, of_interest=False, amount=1)) == Code.ROLE
+    assert bank.code(OFFICER, lending.waive(loan, of_interest=False, amount=1_001)) == LendingError.TOO_MUCH
+    assert bank.do(OFFICER, lending.waive(loan, of_interest=False, amount=1_000)) == (500,)
+    assert bank.code(OFFICER, lending.waive(loan, of_interest=False, amount=501)) == LendingError.TOO_MUCH
     assert bank.balance(l.PENALTY_INCOME) == -500
     check_lending(bank)
 
@@ -570,7 +381,7 @@ def test_a_product_without_loans_runs_no_job() -> None:
     bank.pay(ALICE, loan, 125_000)
     bank.days(2)
     assert bank.ask("lending", "total", 1)[11] == 0  # type: ignore[index]
-    bank.do(OFFICER, call(14, loan, 1))
+    bank.do(OFFICER, lending.reverse(loan, event=1))
     assert bank.ask("lending", "total", 1)[11]  # type: ignore[index]
     check_lending(bank)
 
@@ -592,11 +403,11 @@ def test_a_reversal_gives_the_history_without_the_payment() -> None:
         world.days(40)
         world.pay(ALICE, loan, 5_000)
     before = bank.free(BOB)
-    bank.do(OFFICER, call(14, loan, 1))
+    bank.do(OFFICER, lending.reverse(loan, event=1))
     assert bank.free(BOB) == before + 10_662
     other.run()
-    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NO_EVENT
-    assert bank.code(OFFICER, call(14, loan, 9)) == LendingError.NO_EVENT
+    assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NO_EVENT
+    assert bank.code(OFFICER, lending.reverse(loan, event=9)) == LendingError.NO_EVENT
     for world in (bank, other):
         world.days(1)
     assert replace(bank.stored(loan), events=0, as_of=0, notices=0) == replace(
@@ -612,11 +423,11 @@ def test_the_payment_that_closed_a_loan_is_reversed() -> None:
     loan = bank.borrow(ALICE)
     bank.pay(BOB, loan, 125_000)
     assert bank.loan(loan).status == l.CLOSED
-    bank.do(ALICE, call(12, ALICE.address, loan))
-    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NOT_REVERSIBLE
+    bank.do(ALICE, lending.refund(ALICE, loan))
+    assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NOT_REVERSIBLE
     other = bank.borrow(BOB)
     bank.pay(BOB, other, 125_000)
-    bank.do(OFFICER, call(14, other, 1))
+    bank.do(OFFICER, lending.reverse(other, event=1))
     assert bank.loan(other).status == l.ACTIVE and bank.now(other)[2] == 120_000
     check_lending(bank)
 
@@ -693,7 +504,7 @@ def test_sums_are_those_of_all_loans_whatever_happens(
     for who, days, amount, is_reversed in steps:
         bank.days(days, 7)
         if amount:
-            bank.code(who, call(10, who.address, loans[who], amount))
+            bank.code(who, lending.repay(who, loans[who], amount))
         if is_reversed:
-            bank.code(OFFICER, call(14, loans[who], 1))
+            bank.code(OFFICER, lending.reverse(loans[who], event=1))
         check_lending(bank)

@@ -14,12 +14,12 @@ from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
 from protocol.money import add_months, days_from_date
 from protocol.vm.view import View
+from tests.protocol.calls import auth, lending, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
-from tests.protocol.contracts.test_lending import COMMITTEE1, OFFICER, Lender, call, check_lending
+from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.contracts.test_security import call as secure
 from tests.protocol.contracts.test_security import worth
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, NONE
+from tests.protocol.ledger_world import ALICE, BOB
 
 START = days_from_date(2031, 1, 15)
 INSTALMENT = 10_662
@@ -46,8 +46,8 @@ class Borrowed(Lender):
         self.pay(ALICE, 1, amount)
 
     def plan(self, rows: int) -> None:
-        self.do(ALICE, call(17, ALICE.address, 1, rows))
-        self.do(COMMITTEE1, call(18, 1))
+        self.do(ALICE, lending.ask_plan(ALICE, loan=1, rows=rows))
+        self.do(COMMITTEE1, lending.reschedule(loan=1))
 
     @property
     def payoff(self) -> int:
@@ -110,7 +110,7 @@ def test_collateral_is_free_when_interest_was_paid_last(version: int, expected: 
     if version == 2:
         bank.take(VERSION_2)
     bank.borrow(ALICE)
-    bank.do(ALICE, secure(8, ALICE, 1, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan=1, document=HASH))
     bank.run(seconds=10 * DAY)
     bank.pay(ALICE, 1, 120_000)
     bank.pay(ALICE, 1, bank.now(1)[2])
@@ -191,7 +191,12 @@ def test_also_by_smaller_instalments(version: int, expected: bool) -> None:
 @by_version(Code.OK, Code.LIMIT)
 def test_a_unit_above_the_instalment_is_refused(version: int, expected: int, principal: int) -> None:
     bank = Borrowed(version, instalment_unit=5_000)
-    assert bank.code(BOB, call(3, BOB.address, 1, principal, 12, 1_000_000, "")) == expected
+    assert (
+        bank.code(
+            BOB, lending.apply(BOB, product=1, principal=principal, rows=12, income=1_000_000, purpose="")
+        )
+        == expected
+    )
 
 
 @pytest.mark.parametrize("is_daily", [False, True])
@@ -259,7 +264,7 @@ def test_a_payment_counts_from_the_day_on_which_it_was_taken() -> None:
     for bank in (late, prompt):
         bank.pay_on(1, 2, 100)
     late.pay_on(1, 4, INSTALMENT)
-    late.do(OFFICER, call(20, 1, 0, late.day - 4))
+    late.do(OFFICER, lending.backdate(loan=1, event=0, day=late.day - 4))
     for bank in (late, prompt):
         bank.go(2)
     assert late.now(1) == prompt.now(1) and late.rows_of(1) == prompt.rows_of(1)
@@ -269,25 +274,25 @@ def test_a_payment_counts_from_the_day_on_which_it_was_taken() -> None:
 def test_a_payoff_that_is_dated_back_closes_the_loan() -> None:
     bank = Borrowed(2)
     bank.pay_on(0, 14, 120_400)
-    assert bank.do(OFFICER, call(20, 1, 1, START + 10)) == (0,)
+    assert bank.do(OFFICER, lending.backdate(loan=1, event=1, day=START + 10)) == (0,)
     assert bank.loan(1).status == l.CLOSED and bank.payoff == 0
 
 
 def test_who_dates_back_and_how_far() -> None:
     bank = Borrowed(2)
-    assert bank.code(OFFICER, call(20, 1, 0, START)) == LendingError.NO_EVENT
+    assert bank.code(OFFICER, lending.backdate(loan=1, event=0, day=START)) == LendingError.NO_EVENT
     bank.pay_on(0, 5, 100)
-    assert [bank.code(OFFICER, call(20, 1, 1, START + n)) for n in (-1, 6, 0)] == [
+    assert [bank.code(OFFICER, lending.backdate(loan=1, event=1, day=START + n)) for n in (-1, 6, 0)] == [
         LendingError.VALUE_DAY,
         LendingError.VALUE_DAY,
         0,
     ]
     bank.pay_on(2, 0, 100)
     first = bank.day - l.BACKDATE_DAYS_MAX
-    assert bank.code(BOB, call(20, 1, 2, first)) == Code.ROLE
-    bank.gov((AUTH, 4, NONE, (ALICE.address, l.LOAN_OFFICER)))
-    assert bank.code(ALICE, call(20, 1, 2, first)) == LendingError.COMMITTEE
-    assert [bank.code(OFFICER, call(20, 1, 2, day)) for day in (first, first - 1)] == [
+    assert bank.code(BOB, lending.backdate(loan=1, event=2, day=first)) == Code.ROLE
+    bank.gov(auth.grant_role(ALICE, l.LOAN_OFFICER))
+    assert bank.code(ALICE, lending.backdate(loan=1, event=2, day=first)) == LendingError.COMMITTEE
+    assert [bank.code(OFFICER, lending.backdate(loan=1, event=2, day=day)) for day in (first, first - 1)] == [
         0,
         LendingError.VALUE_DAY,
     ]
@@ -331,7 +336,7 @@ def test_a_reversal_does_each_day_over_by_the_version_of_that_day() -> None:
             bank.take(VERSION_2)
     before = bank.payoff, bank.rows_of(1), bank.books()
     bank.pay(BOB, 1, 5_000)
-    bank.do(OFFICER, call(14, 1, 7))
+    bank.do(OFFICER, lending.reverse(loan=1, event=7))
     assert (bank.payoff, bank.rows_of(1), bank.books()) == before
 
 
@@ -341,14 +346,14 @@ def test_nothing_is_done_over_on_a_loan_that_was_called_in(version: int, payment
     if version == 2:
         bank.take(VERSION_2)
     bank.ask_for(ALICE)
-    bank.do(ALICE, secure(8, ALICE, 1, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan=1, document=HASH))
     bank.do(BOARD2, worth(1, 1, 60_000))
-    bank.do(ALICE, call(4, 1))
+    bank.do(ALICE, lending.decide(loan=1))
     bank.accept(ALICE, 1)
     for _ in range(payments):
         bank.pay(ALICE, 1, 100)
     bank.do(BOARD2, worth(1, 1, 20_000))
     bank.days(MARGIN_DAYS + 1)
-    bank.do(OFFICER, call(19, 1))
+    bank.do(OFFICER, lending.call_in(loan=1))
     bank.pay(ALICE, 1, 100)
-    assert bank.code(OFFICER, call(14, 1, payments + 1)) == LendingError.NOT_REVERSIBLE
+    assert bank.code(OFFICER, lending.reverse(loan=1, event=payments + 1)) == LendingError.NOT_REVERSIBLE

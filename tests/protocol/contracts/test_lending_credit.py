@@ -8,10 +8,10 @@ from protocol.contracts.credit.parts import Facts
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
 from protocol.vm.view import View
+from tests.protocol.calls import lending, security
 from tests.protocol.contracts.coop_world import DAY, HASH
-from tests.protocol.contracts.test_lending import OFFICER, Lender, call, check_lending
+from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.contracts.test_security import call as secure
 from tests.protocol.ledger_world import ALICE, BOB
 
 
@@ -38,7 +38,7 @@ def test_what_is_paid_with_another_loan_counts_nothing(days: int, principal: int
     bank.pay(ALICE, loan, row[1] + row[2])
     assert len(marks(bank)) == counts
     assert bank.rows_of(loan)[0][10] is not counts
-    bank.do(OFFICER, call(14, loan, 1))
+    bank.do(OFFICER, lending.reverse(loan, event=1))
     assert not marks(bank)
     check_lending(bank)
 
@@ -63,7 +63,7 @@ def test_a_loss_counts_until_it_is_paid_and_as_late_as_it_was() -> None:
     assert lost.in_use == 1_000 and len(lost.marks) == 1
     low = bank.score(ALICE)
     assert low < before
-    bank.do(BOB, call(15, BOB.address, loan, 500_000))
+    bank.do(BOB, lending.recover(BOB, loan, amount=500_000))
     paid = facts(bank)
     assert paid.in_use == 0 and paid.marks == lost.marks
     check_lending(bank)
@@ -74,12 +74,12 @@ def test_a_loan_that_was_closed_with_security_is_not_opened_again() -> None:
     loan = bank.borrow_with((BOB, 6_000))
     bank.pay(BOB, loan, 130_000)
     assert bank.loan(loan).status == l.CLOSED
-    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NOT_REVERSIBLE
+    assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NOT_REVERSIBLE
     other = bank.ask_for(ALICE)
-    bank.do(ALICE, secure(8, ALICE, other, HASH))
-    bank.do(ALICE, call(4, other))
+    bank.do(ALICE, security.pledge_document(ALICE, other, HASH))
+    bank.do(ALICE, lending.decide(other))
     bank.accept(ALICE, other)
     bank.pay(BOB, other, 130_000)
-    bank.do(OFFICER, call(14, other, 1))
+    bank.do(OFFICER, lending.reverse(other, event=1))
     assert bank.loan(other).status == l.ACTIVE
     check_lending(bank)

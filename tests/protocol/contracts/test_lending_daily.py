@@ -23,7 +23,7 @@ from protocol.vm.context import Context, Environment
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import MemoryState, View
 from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.test_lending import Lender, check_lending
+from tests.protocol.contracts.lending_world import Lender, check_lending
 from tests.protocol.ledger_world import ALICE, COOP
 
 MANY = 10_000

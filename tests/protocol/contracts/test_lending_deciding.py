@@ -1,7 +1,5 @@
 """lending: what must stand for a loan, who decides beside the policy, and approvals that nobody accepts."""
 
-from typing import Any
-
 import pytest
 
 from protocol.contracts.lending import daily_job, expired_offers
@@ -14,25 +12,24 @@ from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX, KINDS_MAX, PAPER
 from protocol.errors import Rejected
 from protocol.vm.view import View
+from tests.protocol.calls import auth, lending, savings, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
-from tests.protocol.contracts.test_lending import (
+from tests.protocol.contracts.lending_world import (
     COMMITTEE1,
     COMMITTEE2,
     OFFICER,
     Lender,
-    call,
     check_lending,
     product,
 )
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.contracts.test_security import SECURITY, offer, worth
-from tests.protocol.contracts.test_security import call as secure
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, CAROL, COOP, NONE, Person, person
+from tests.protocol.contracts.test_security import offer, worth
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
 
 def accept(bank: Lender, who: Person, loan: int) -> tuple[int, str]:
     """Accept the terms of today; returns (code, rule)."""
-    asked = bank.tx(call(8, who.address, loan, *bank.terms(loan)), actors=(who,), gas=400_000)
+    asked = bank.tx(lending.accept(who, loan, *bank.terms(loan)), actors=(who,), gas=400_000)
     receipt = bank.run(asked).receipts[0]
     return receipt.code, "" if receipt.reason is None else receipt.reason.rule
 
@@ -48,9 +45,9 @@ def test_a_product_asks_for_so_many_guarantors() -> None:
     bank = Strict(guarantors_min=2)
     loan = bank.ask_for(ALICE)
     for who in (BOB, CAROL):
-        assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
+        assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
         bank.do(who, offer(who, bank.savings[who], 1, loan))
-    assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     assert accept(bank, ALICE, loan) == (0, "")
     record = bank.ask("lending", "decision", loan)
     assert type(record) is tuple and record[9:11] == (2, 2), "cover, and who gives it"
@@ -83,12 +80,12 @@ def test_nothing_is_secured_where_nothing_is_asked_for() -> None:
 def test_a_product_takes_the_collateral_that_it_names() -> None:
     bank = Strict(collateral=(COOP,))
     bank.gov(product(collateral=(PAPER, COOP)))
-    bank.gov((SECURITY, 2, NONE, (COOP, 0, 9_000)))
+    bank.gov(security.set_kind(COOP, haircut_bp=0, margin_bp=9_000))
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, secure(8, ALICE, loan, HASH)) == SecurityError.TERMS
-    bank.do(ALICE, secure(7, ALICE, loan, COOP, 500))
+    assert bank.code(ALICE, security.pledge_document(ALICE, loan, HASH)) == SecurityError.TERMS
+    bank.do(ALICE, security.pledge(ALICE, loan, COOP, amount=500))
     other = bank.ask_for(BOB, number=2)
-    bank.do(BOB, secure(8, BOB, other, HASH))
+    bank.do(BOB, security.pledge_document(BOB, other, HASH))
     many = tuple(range(KINDS_MAX))
     bank.gov(product(collateral=many))
     with pytest.raises(Rejected, match="TYPE"):
@@ -102,10 +99,10 @@ def test_a_guarantor_who_leaves_before_the_loan_takes_the_approval_with_him() ->
     bank = Strict(coverage_bp=5_000, approvals=1)
     loan = bank.ask_for(ALICE)
     bank.do(BOB, offer(BOB, bank.savings[BOB], 60_000, loan))
-    bank.do(ALICE, call(4, loan))
-    bank.do(BOB, secure(4, BOB, loan))
+    bank.do(ALICE, lending.decide(loan))
+    bank.do(BOB, security.withdraw_guarantee(BOB, loan))
     assert accept(bank, ALICE, loan) == (LendingError.COMMITTEE, "lending.coverage_bp")
-    assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPROVED,), "people can want it all the same"
+    assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPROVED,), "people can want it all the same"
     assert accept(bank, ALICE, loan) == (0, "")
     assert bank.ask("lending", "decision", loan)[-1] is False  # type: ignore[index]
     check_lending(bank)
@@ -115,7 +112,7 @@ def test_two_approvals_of_the_policy_are_not_twice_its_limit() -> None:
     bank = Lender(auto_max=150_000)
     loans = [bank.ask_for(ALICE, 100_000) for _ in range(2)]
     for loan in loans:
-        assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+        assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     assert accept(bank, ALICE, loans[0]) == (0, "")
     assert accept(bank, ALICE, loans[1]) == (LendingError.COMMITTEE, "lending.auto_max")
     bank.pay(ALICE, loans[0], 50_000 + 1_000)
@@ -129,13 +126,13 @@ def test_what_the_committee_has_seen_stands_there_as_the_loan_is_paid_out() -> N
     loan = bank.ask_for(ALICE)
     for who in (BOB, CAROL):
         bank.do(who, offer(who, bank.savings[who], 500, loan))
-    bank.do(ALICE, secure(8, ALICE, loan, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan, HASH))
     bank.do(BOARD2, worth(loan, 1, 1_000))
-    bank.do(COMMITTEE1, call(5, loan))
+    bank.do(COMMITTEE1, lending.approve(loan))
     bank.do(BOARD2, worth(loan, 1, 999))
     assert accept(bank, ALICE, loan) == (LendingError.NOT_ELIGIBLE, "lending.cover_seen")
     bank.do(BOARD2, worth(loan, 1, 2_000))
-    bank.do(BOB, secure(4, BOB, loan))
+    bank.do(BOB, security.withdraw_guarantee(BOB, loan))
     assert accept(bank, ALICE, loan) == (LendingError.NOT_ELIGIBLE, "lending.guarantors_seen")
     bank.do(BOB, offer(BOB, bank.savings[BOB], 1, loan))
     assert accept(bank, ALICE, loan) == (0, "")
@@ -158,26 +155,23 @@ def test_members_vote_on_what_the_product_leaves_to_them(
 ) -> None:
     bank = Lender(auto_max=1, approvals=2, decided_by=decided_by)
     if is_insider:
-        bank.gov((AUTH, 4, NONE, (ALICE.address, "board")))
+        bank.gov(auth.grant_role(ALICE, "board"))
     loan = bank.ask_for(ALICE)
-    for method in (5, 6):
+    for method in (lending.approve, lending.reject):
         if code:
-            assert bank.code(COMMITTEE1, call(method, loan)) == code
+            assert bank.code(COMMITTEE1, method(loan)) == code
     if not code:
-        assert bank.do(COMMITTEE1, call(5, loan)) == (l.APPLIED,)
-    assert bank.gov(vote_for(5, loan)) == (l.APPROVED,), "one vote is enough, and reaches every application"
+        assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPLIED,)
+    assert bank.gov(lending.approve(loan)) == (l.APPROVED,), (
+        "one vote is enough, and reaches every application"
+    )
     assert accept(bank, ALICE, loan) == (0, "")
     bank.days(40, 10)
-    bank.do(ALICE, call(17, ALICE.address, loan, 20))
-    assert bank.gov(vote_for(18, loan)) == (20,)
+    bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=20))
+    assert bank.gov(lending.reschedule(loan)) == (20,)
     other = bank.ask_for(BOB)
-    assert bank.gov(vote_for(6, other)) == (l.REJECTED,)
+    assert bank.gov(lending.reject(other)) == (l.REJECTED,)
     check_lending(bank)
-
-
-def vote_for(method: int, loan: int) -> tuple[Any, ...]:
-    """A call as a vote of the members makes it."""
-    return (l.ID, method, NONE, (loan,))
 
 
 def test_a_product_without_a_committee_is_decided_by_a_vote() -> None:
@@ -186,8 +180,8 @@ def test_a_product_without_a_committee_is_decided_by_a_vote() -> None:
     assert bank.gov_outcome(product(committee="", decided_by=INSIDERS_BY_VOTE)).code == LendingError.TERMS
     bank.gov(product(committee="", decided_by=BY_VOTE, auto_max=1))
     loan = bank.ask_for(ALICE, number=2)
-    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
-    bank.gov(vote_for(5, loan))
+    assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
+    bank.gov(lending.approve(loan))
     assert accept(bank, ALICE, loan) == (0, "")
 
 
@@ -198,7 +192,7 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
     bank = Strict()
     loan = bank.ask_for(ALICE)
     bank.do(BOB, offer(BOB, bank.savings[BOB], 500, loan))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.days(l.OFFER_DAYS, 10)
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.APPROVED, 500)
     told = [event for run in bank.run(seconds=DAY).job_receipts for event in run.events]
@@ -209,7 +203,7 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 0)
     assert (
         accept(bank, ALICE, loan)[0] == LendingError.STATUS
-        and bank.code(BOB, secure(4, BOB, loan)) == SecurityError.NO_GUARANTEE
+        and bank.code(BOB, security.withdraw_guarantee(BOB, loan)) == SecurityError.NO_GUARANTEE
     )
     assert bank.ask("lending", "loans", member) == ()
     bank.days(1)
@@ -221,7 +215,7 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
 def test_an_approval_is_accepted_on_its_last_day_and_never_lapses_then() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.days(l.OFFER_DAYS, 10)
     bank.accept(ALICE, loan)
     bank.days(3)
@@ -233,7 +227,7 @@ def test_approvals_lapse_a_few_in_a_run(monkeypatch: pytest.MonkeyPatch) -> None
     bank = Lender()
     loans = [bank.ask_for(who) for who in (ALICE, BOB, CAROL)]
     for loan in loans:
-        bank.do(ALICE, call(4, loan))
+        bank.do(ALICE, lending.decide(loan))
     monkeypatch.setattr(daily_job, "RUN_LOANS_MAX", 2)
     bank.days(l.OFFER_DAYS, 10)
     bank.run(seconds=DAY)
@@ -248,11 +242,11 @@ def test_what_cannot_be_given_back_as_an_approval_lapses_is_taken_back(
     bank = Strict()
     loan = bank.ask_for(ALICE)
     bank.do(BOB, offer(BOB, bank.savings[BOB], 500, loan))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     monkeypatch.setattr(expired_offers, "OFFER_GAS_MAX", 100)
     bank.days(l.OFFER_DAYS + 1, 10)
     assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 500)
-    bank.do(BOB, secure(4, BOB, loan))
+    bank.do(BOB, security.withdraw_guarantee(BOB, loan))
     assert locked(bank, BOB) == 0
 
 
@@ -260,25 +254,29 @@ def test_who_has_approved_cannot_renew_it_and_what_is_paid_out_is_decided() -> N
     bank = Lender(auto_max=1)
     loan = bank.ask_for(ALICE)
     for who in (COMMITTEE1, COMMITTEE2):
-        bank.do(who, call(5, loan))
-    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.COMMITTEE
+        bank.do(who, lending.approve(loan))
+    assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
     bank.accept(ALICE, loan)
-    assert bank.code(COMMITTEE1, call(5, loan)) == LendingError.STATUS == bank.code(COMMITTEE2, call(6, loan))
-    assert bank.code(OFFICER, call(5, loan)) == LendingError.STATUS
+    assert (
+        bank.code(COMMITTEE1, lending.approve(loan))
+        == LendingError.STATUS
+        == bank.code(COMMITTEE2, lending.reject(loan))
+    )
+    assert bank.code(OFFICER, lending.approve(loan)) == LendingError.STATUS
 
 
 def test_the_largest_approval_lapses_within_its_gas(monkeypatch: pytest.MonkeyPatch) -> None:
     bank = Strict(guarantors_max=GUARANTEES_MAX)
-    bank.gov((SECURITY, 2, NONE, (COOP, 0, 9_000)))
+    bank.gov(security.set_kind(COOP, haircut_bp=0, margin_bp=9_000))
     loan = bank.ask_for(ALICE)
     for number in range(GUARANTEES_MAX):
         who = person(f"guarantor {number}")
         bank.join(who, 200_000)
-        (bank.savings[who],) = bank.do(who, (30, 3, 0, (who.address, 1, 100_000)))  # type: ignore[assignment]
+        (bank.savings[who],) = bank.do(who, savings.open(who, product=1, amount=100_000))  # type: ignore[assignment]
         bank.do(who, offer(who, bank.savings[who], 5_000, loan))
     for _ in range(COLLATERAL_MAX):
-        bank.do(ALICE, secure(7, ALICE, loan, COOP, 500))
-    bank.do(ALICE, call(4, loan))
+        bank.do(ALICE, security.pledge(ALICE, loan, COOP, amount=500))
+    bank.do(ALICE, lending.decide(loan))
     free = bank.free(ALICE)
     monkeypatch.setattr(expired_offers, "OFFER_GAS_MAX", expired_offers.OFFER_GAS_MAX // 2)
     bank.days(l.OFFER_DAYS + 1, 10)

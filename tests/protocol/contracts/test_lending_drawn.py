@@ -14,19 +14,18 @@ from protocol.contracts.lending.product_records import get_product
 from protocol.finance.allocation import FutureRule
 from protocol.finance.schedule import PeriodUnit
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, TREASURY, check_books
-from tests.protocol.contracts.test_lending import (
+from tests.protocol.calls import lending, security, treasury
+from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
+from tests.protocol.contracts.lending_world import (
     COMMITTEE1,
     COMMITTEE2,
     OFFICER,
     Lender,
-    call,
     check_lending,
     check_sums,
     product,
 )
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.contracts.test_security import call as secure
 from tests.protocol.contracts.test_security import offer
 from tests.protocol.drawn_products import draw_product
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person
@@ -46,8 +45,8 @@ class Drawn(Strict):
         super().__init__()
         self.random = random
         self.done: dict[str, int] = {}
-        self.do(BOARD1, (TREASURY, 1, 0, ("Losses", "", COOP, True)))
-        self.do(BOB, (TREASURY, 3, 0, (BOB.address, 1, 60_000)))
+        self.do(BOARD1, treasury.create_fund("Losses", purpose="", asset=COOP, restricted=True))
+        self.do(BOB, treasury.contribute(BOB, fund=1, amount=60_000))
         for _ in PRODUCTS:
             self.gov(product(**self._draw()))
         self.is_ready = True
@@ -79,37 +78,45 @@ class Drawn(Strict):
             return self._lend(who, random.choice(PRODUCTS))
         loan, amount = random.randint(1, self.count_loans()), random.choice((1, 700, 9_000, 40_000, 300_000))
         made = {
-            "pay": (who, call(10, who.address, loan, amount)),
-            "due": (who, call(11, who.address, loan, 1 << 40)),
-            "refund": (who, call(12, who.address, loan)),
-            "waive": (officer, call(13, loan, random.random() < 0.5, random.choice((1, 20)))),
-            "reverse": (officer, call(14, loan, random.randint(1, 4))),
-            "recover": (who, call(15, who.address, loan, amount)),
-            "plan": (who, call(17, who.address, loan, random.randint(1, 12))),
+            "pay": (who, lending.repay(who, loan, amount)),
+            "due": (who, lending.pay_due(who, loan, at_most=1 << 40)),
+            "refund": (who, lending.refund(who, loan)),
+            "waive": (
+                officer,
+                lending.waive(loan, of_interest=random.random() < 0.5, amount=random.choice((1, 20))),
+            ),
+            "reverse": (officer, lending.reverse(loan, random.randint(1, 4))),
+            "recover": (who, lending.recover(who, loan, amount)),
+            "plan": (who, lending.ask_plan(who, loan, random.randint(1, 12))),
         }
         person, chosen = made[action]
         self._count(action, self.code(person, chosen))
         if action == "pay" and self.running.by_id[l.ID] is VERSION_2 and random.random() < 0.4:
-            self._count("backdate", self.code(OFFICER, call(20, loan, 0, self.day - random.randint(0, 20))))
+            self._count(
+                "backdate",
+                self.code(OFFICER, lending.backdate(loan, event=0, day=self.day - random.randint(0, 20))),
+            )
         if action == "plan":
-            self._count("reschedule", self.code(COMMITTEE1, call(18, loan)))
+            self._count("reschedule", self.code(COMMITTEE1, lending.reschedule(loan)))
 
     def _lend(self, who: Person, number: int) -> None:
         terms = get_product(View(self.state), number)
         rows = self.random.randint(terms.rows_min, terms.rows_max)
-        asked = call(3, who.address, number, self.random.randint(2_000, 400_000), rows, 1 << 40, "Roof")
+        asked = lending.apply(
+            who, number, self.random.randint(2_000, 400_000), rows, income=1 << 40, purpose="Roof"
+        )
         if self.code(who, asked):
             return
         loan = self.count_loans()
         if self.random.random() < 0.5 and who is not CAROL:
             self.code(CAROL, offer(CAROL, self.savings[CAROL], self.random.randint(1, 9_000), loan))
         if self.random.random() < 0.3:
-            self.code(who, secure(8, who, loan, HASH))
-        if self.code(who, call(4, loan)):
-            self.code(COMMITTEE1, call(5, loan))
-            self.code(COMMITTEE2, call(5, loan))
+            self.code(who, security.pledge_document(who, loan, HASH))
+        if self.code(who, lending.decide(loan)):
+            self.code(COMMITTEE1, lending.approve(loan))
+            self.code(COMMITTEE2, lending.approve(loan))
         terms_hash, annual_ppm = self.terms(loan)  # some cost more a year than a rate says
-        self._count("lend", self.code(who, call(8, who.address, loan, terms_hash, annual_ppm or 0)))
+        self._count("lend", self.code(who, lending.accept(who, loan, terms_hash, annual_ppm=annual_ppm or 0)))
 
     def count_loans(self) -> int:
         counted = l.COUNTER.get(View(self.state), l.COUNTER.key())
@@ -236,7 +243,7 @@ def reverse_one(random: Random) -> bool:
                 world.pay(ALICE, 1, paid)
     before = bank.free(BOB)
     events = [row[0] for row in bank.ask("lending", "events", 1, 0) if row[4] == BOB.address]  # type: ignore[union-attr, index]
-    bank.do(OFFICER, call(14, 1, events[0]))
+    bank.do(OFFICER, lending.reverse(loan=1, event=events[0]))
     other.run()
     assert bank.free(BOB) == before + amount
     if not is_open(bank, other):

@@ -17,12 +17,12 @@ from protocol.finance.schedule import ROWS_MAX
 from protocol.types import Height
 from protocol.vm.context import Context, Environment
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH, MEMBERS, check_books
-from tests.protocol.contracts.test_lending import OFFICER, Lender, call, check_lending
-from tests.protocol.contracts.test_savings import product as savings_product
-from tests.protocol.contracts.test_security import SECURITY, offer, worth
-from tests.protocol.contracts.test_security import call as secure
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, NONE, Person, person
+from tests.protocol.calls import lending, members, savings, security
+from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH, check_books
+from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
+from tests.protocol.contracts.savings_world import product as savings_product
+from tests.protocol.contracts.test_security import offer, worth
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
 
 
 class Strict(Lender):
@@ -33,12 +33,20 @@ class Strict(Lender):
         self.gov(savings_product((0,)))
         self.savings: dict[Person, int] = {}
         for who, amount in ((ALICE, 5_000), (BOB, 200_000), (CAROL, 200_000)):
-            (number,) = self.do(who, (30, 3, 0, (who.address, 1, amount)))
+            (number,) = self.do(who, savings.open(who, product=1, amount=amount))
             self.savings[who] = int(str(number))
         self.gov(
-            (MEMBERS, 18, NONE, (VALUER, "", "", 0, 0, 5, False)),
-            (MEMBERS, 19, NONE, (BOARD2.address, VALUER, 0)),
-            (SECURITY, 2, NONE, (PAPER, 0, 9_000)),
+            members.define_role(
+                VALUER,
+                admin="",
+                guardian="",
+                delay_seconds=0,
+                term_seconds_max=0,
+                holders_max=5,
+                members_only=False,
+            ),
+            members.grant_role(BOARD2, VALUER, term_seconds=0),
+            security.set_kind(PAPER, haircut_bp=0, margin_bp=9_000),
         )
 
     def saved(self, who: Person) -> int:
@@ -49,7 +57,7 @@ class Strict(Lender):
         loan = self.ask_for(ALICE, principal)
         for who, amount in guarantors:
             self.do(who, offer(who, self.savings[who], amount, loan))
-        assert self.do(ALICE, call(4, loan)) == (l.APPROVED,)
+        assert self.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
         self.accept(ALICE, loan)
         return loan
 
@@ -85,11 +93,11 @@ def test_notices_and_classes_are_told_on_their_days() -> None:
 def test_cover_is_asked_for_and_guarantors_are_freed_as_principal_is_paid() -> None:
     bank = Strict(coverage_bp=5_000)
     loan = bank.ask_for(ALICE)
-    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     bank.do(BOB, offer(BOB, bank.savings[BOB], 59_999, loan))
-    assert bank.code(ALICE, call(4, loan)) == LendingError.COMMITTEE
+    assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     bank.do(CAROL, offer(CAROL, bank.savings[CAROL], 1, loan))
-    assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     bank.accept(ALICE, loan)
     locked = s.get_savings(View(bank.state), bank.savings[BOB]).locked
     for row in bank.rows_of(loan)[:6]:
@@ -106,13 +114,13 @@ def test_an_application_that_ends_frees_its_guarantors() -> None:
     bank = Strict()
     loan = bank.ask_for(ALICE)
     bank.do(BOB, offer(BOB, bank.savings[BOB], 500, loan))
-    bank.do(ALICE, call(7, ALICE.address, loan))
+    bank.do(ALICE, lending.withdraw(ALICE, loan))
     assert s.get_savings(View(bank.state), bank.savings[BOB]).locked == 0
 
 
 def test_a_score_decides_and_grows_with_what_is_paid() -> None:
     bank = Strict(score_min=1_000)
-    assert bank.code(ALICE, call(4, bank.ask_for(ALICE))) == LendingError.COMMITTEE
+    assert bank.code(ALICE, lending.decide(bank.ask_for(ALICE))) == LendingError.COMMITTEE
     bank = Strict()
     loan = bank.borrow_with()
     late = Strict()
@@ -143,18 +151,18 @@ def test_own_savings_then_guarantors_pay_what_is_due() -> None:
 def test_collateral_is_sold_before_guarantors_are_asked() -> None:
     bank = Strict()
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, secure(8, ALICE, loan, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan, HASH))
     bank.do(BOARD2, worth(loan, 1, 50_000))
     bank.do(BOB, offer(BOB, bank.savings[BOB], 6_000, loan))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
     bank.wait_late(loan, 31)
     assert bank.saved(BOB) == 200_000
-    assert bank.code(BOB, call(16, loan)) == LendingError.NOTHING
+    assert bank.code(BOB, lending.collect(loan)) == LendingError.NOTHING
     owed = bank.now(loan)[1]
-    (price,) = bank.do(CAROL, secure(12, CAROL, loan, 1, 100_000))
+    (price,) = bank.do(CAROL, security.bid(CAROL, loan, piece=1, price_most=100_000))
     assert type(price) is int and price > owed
-    assert bank.do(BOB, call(16, loan)) == (owed,)
+    assert bank.do(BOB, lending.collect(loan)) == (owed,)
     assert bank.now(loan)[1] == 0 and bank.saved(BOB) == 200_000
     check_lending(bank)
 
@@ -174,15 +182,15 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     assert bank.balance(l.PROVISIONS) == 120_000
     assert bank.balance(l.INTEREST_INCOME) == bank.balance(l.PENALTY_INCOME) == 0
     check_lending(bank)
-    assert bank.code(ALICE, call(10, ALICE.address, loan, 1)) == LendingError.STATUS
-    assert bank.do(BOB, call(15, BOB.address, loan, 50_000)) == (50_000,)
+    assert bank.code(ALICE, lending.repay(ALICE, loan, amount=1)) == LendingError.STATUS
+    assert bank.do(BOB, lending.recover(BOB, loan, amount=50_000)) == (50_000,)
     assert bank.balance(l.RECOVERIES) == -50_000
-    bank.do(ALICE, (17, 13, 0, (ALICE.address,)))
-    bank.do(ALICE, (30, 8, 0, (ALICE.address, bank.savings[ALICE])))
-    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == MembersError.OBLIGED
-    assert bank.do(BOB, call(15, BOB.address, loan, 500_000)) == (claim[0] - 50_000,)
+    bank.do(ALICE, members.exit(ALICE))
+    bank.do(ALICE, savings.close(ALICE, bank.savings[ALICE]))
+    assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
+    assert bank.do(BOB, lending.recover(BOB, loan, amount=500_000)) == (claim[0] - 50_000,)
     assert bank.loan(loan).status == l.RECOVERED
-    bank.do(BOB, (17, 14, 0, (bank.numbers[ALICE],)))
+    bank.do(BOB, members.leave(bank.numbers[ALICE]))
     check_books(bank)
 
 
@@ -207,15 +215,15 @@ def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_
     assert all(paid.values())
     owed = bank.lost(loan)
     before = {who: bank.free(who) for who in (BOB, CAROL)}
-    assert bank.do(ALICE, call(15, ALICE.address, loan, owed)) == (owed,)
+    assert bank.do(ALICE, lending.recover(ALICE, loan, owed)) == (owed,)
     assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == l.CHARGED_OFF
     assert {who: bank.free(who) for who in (BOB, CAROL)} == before
     half = sum(paid.values()) // 2
-    assert bank.do(ALICE, call(15, ALICE.address, loan, half)) == (half,)
+    assert bank.do(ALICE, lending.recover(ALICE, loan, half)) == (half,)
     got = {who: bank.free(who) - before[who] for who in (BOB, CAROL)}
     assert sum(got.values()) == half and all(abs(got[who] * 2 - paid[who]) <= 2 for who in got)
     assert bank.loan(loan).status == l.CHARGED_OFF
-    assert bank.do(ALICE, call(15, ALICE.address, loan, 500_000)) == (sum(paid.values()) - half,)
+    assert bank.do(ALICE, lending.recover(ALICE, loan, amount=500_000)) == (sum(paid.values()) - half,)
     assert {who: bank.free(who) - before[who] for who in (BOB, CAROL)} == paid
     assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == l.RECOVERED
     assert s.get_savings(View(bank.state), bank.savings[BOB]).locked == 0
@@ -225,20 +233,20 @@ def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_
 def test_what_a_sale_brings_beyond_a_loss_is_the_borrowers() -> None:
     bank = Strict(enforce_days=0)
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, secure(8, ALICE, loan, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan, HASH))
     bank.do(BOARD2, worth(loan, 1, 500_000))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
     bank.wait_late(loan, 120)
     owed = bank.lost(loan)
-    bank.do(BOB, call(15, BOB.address, loan, owed - 40))
+    bank.do(BOB, lending.recover(BOB, loan, amount=owed - 40))
     view = View(bank.state)
     environment = Environment(bank.time, bank.day, Height(bank.height + 1), 0, bytes(32), ())
     api.auction(Context(view, REGISTRY, environment, REGISTRY.by_id[l.ID], None), loan, 100)
     bank.write(view.collect_writes())
-    bank.do(CAROL, secure(12, CAROL, loan, 1, 700_000))
+    bank.do(CAROL, security.bid(CAROL, loan, piece=1, price_most=700_000))
     before = bank.free(ALICE)
-    assert bank.do(BOB, call(16, loan)) == (40,)
+    assert bank.do(BOB, lending.collect(loan)) == (40,)
     assert bank.free(ALICE) == before + 60 and bank.loan(loan).status == l.RECOVERED
     check_books(bank)
 
@@ -247,11 +255,11 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
     """Nobody buys the collateral, so until then guarantors were asked for nothing."""
     bank = Strict()
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, secure(8, ALICE, loan, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan, HASH))
     bank.do(BOARD2, worth(loan, 1, 50_000))
     for who, amount in ((BOB, 60_000), (CAROL, 30_000)):
         bank.do(who, offer(who, bank.savings[who], amount, loan))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
     bank.wait_late(loan, 119)
     assert (bank.saved(BOB), bank.saved(CAROL)) == (200_000, 200_000)
@@ -275,7 +283,7 @@ def test_who_promised_all_of_a_loan_closes_it_as_it_is_called_in() -> None:
     bank.wait_late(loan, 120)
     assert bank.loan(loan).status == l.CLOSED and bank.ask("lending", "claim", loan) is None
     assert all(s.get_savings(View(bank.state), bank.savings[who]).locked == 0 for who in (BOB, CAROL))
-    assert bank.code(ALICE, call(14, loan, 1)) != 0
+    assert bank.code(ALICE, lending.reverse(loan, event=1)) != 0
     check_lending(bank)
 
 
@@ -290,23 +298,23 @@ def test_without_security_in_the_product_nothing_is_used_as_it_is_charged_off() 
 def test_a_loan_whose_margin_call_is_not_met_is_called_in_and_its_collateral_sold() -> None:
     bank = Strict(coverage_bp=4_000)
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, secure(8, ALICE, loan, HASH))
+    bank.do(ALICE, security.pledge_document(ALICE, loan, HASH))
     bank.do(BOARD2, worth(loan, 1, 60_000))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
     bank.days(10)
     bank.do(BOARD2, worth(loan, 1, 20_000))
     case = r.get_case(View(bank.state), loan)
     assert case.margin_day == bank.day + r.MARGIN_DAYS
     bank.days(r.MARGIN_DAYS)
-    assert bank.code(OFFICER, call(19, loan)) == LendingError.NOTHING
+    assert bank.code(OFFICER, lending.call_in(loan)) == LendingError.NOTHING
     bank.days(1)
     owed = bank.now(loan)[2]
-    assert bank.do(OFFICER, call(19, loan)) == (owed,)
+    assert bank.do(OFFICER, lending.call_in(loan)) == (owed,)
     assert bank.now(loan)[1:3] == (owed, owed) and bank.rows_of(loan)[0][0] == bank.day
     assert r.get_collateral(View(bank.state), loan, 1).state == r.FOR_SALE
     check_lending(bank)
-    assert bank.code(OFFICER, call(19, loan)) == 0, "nothing more becomes due by it"
+    assert bank.code(OFFICER, lending.call_in(loan)) == 0, "nothing more becomes due by it"
     assert bank.now(loan)[1] == owed
     bank.pay(BOB, loan, owed)
     assert bank.loan(loan).status == l.CLOSED
@@ -325,10 +333,10 @@ def test_the_largest_loan_is_charged_off_within_its_gas() -> None:
     for number in range(GUARANTEES_MAX):
         who = person(f"guarantor {number}")
         bank.join(who, 200_000)
-        (account,) = bank.do(who, (30, 3, 0, (who.address, 1, 100_000)))
+        (account,) = bank.do(who, savings.open(who, product=1, amount=100_000))
         assert type(account) is int
         bank.do(who, offer(who, account, 50_000, loan))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
     bank.days(bank.rows_of(loan)[0][0] + 119 - bank.day, 10)
     most = 0

@@ -7,7 +7,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import CONTRACT
 from protocol.vm.view import View
-from tests.protocol.contracts.test_lending import check_sums
+from tests.protocol.contracts.lending_world import check_sums
 from tests.protocol.drawn_programs import Drawer
 from tests.protocol.program_histories import PAUSES, History
 

@@ -16,7 +16,7 @@ from protocol.errors import CallFailed
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
-from tests.protocol.contracts.test_lending import PRODUCT
+from tests.protocol.contracts.lending_world import PRODUCT
 from tests.protocol.drawn_products import draw_product, draw_start
 
 HISTORIES = 150

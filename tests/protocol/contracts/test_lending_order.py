@@ -5,9 +5,10 @@ from protocol.contracts.lending import records as l
 from protocol.contracts.periods import DAYS
 from protocol.errors import Code
 from protocol.vm.program import literal
+from tests.protocol.calls import grants, lending
 from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.test_lending import LENDING, Lender, check_lending
-from tests.protocol.contracts.test_sched import GRANTS, create
+from tests.protocol.contracts.lending_world import Lender, check_lending
+from tests.protocol.contracts.test_sched import create
 from tests.protocol.ledger_world import ALICE, BOB, COOP, World
 
 GAS = 20_000
@@ -17,13 +18,16 @@ ONE_RUN = 11_000
 def order(bank: Lender, loan: int, at_most: int = ONE_RUN) -> int:
     """Let Alice's own job pay what is due every morning from the first due day on; returns the job."""
     limits: Value = ((COOP, at_most, 1 << 40),)
-    terms: tuple[Value, ...] = (ALICE.address, ALICE.address, ((LENDING, 11),), limits, ())
-    bank.do(ALICE, (GRANTS, 1, 0, (*[literal(term) for term in terms], None, 0, (0, 0, 1, 0), 0)))
+    terms: tuple[Value, ...] = (ALICE.address, ALICE.address, (lending.pay_due.key,), limits, ())
+    bank.do(
+        ALICE,
+        grants.create(*[literal(term) for term in terms], uses=None, expires=0, period=(0, 0, 1, 0), gas=0),
+    )
     rows = bank.rows_of(loan)
-    pay = (LENDING, 11, (0, 1), (ALICE.address, loan, 1 << 40))
+    pay = lending.pay_due(ALICE, loan, at_most=1 << 40, actor=(0, 1))
     morning = rows[0][0] * DAY + 600
     ends = (rows[-1][0] + 30) * DAY
-    pins: Value = ((LENDING, 1),)
+    pins: Value = ((lending.id, 1),)
     (job,) = bank.do(ALICE, create(ALICE, pay, due=morning, unit=DAYS, ends=ends, gas=GAS, pins=pins))
     bank.run(seconds=1_000)
     assert type(job) is int

@@ -20,27 +20,19 @@ from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
 from protocol.vm.program import literal
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, TREASURY
-from tests.protocol.contracts.test_lending import (
-    COMMITTEE1,
-    OFFICER,
-    Lender,
-    call,
-    check_lending,
-    product,
-)
+from tests.protocol.calls import assets, credit, lending, treasury
+from tests.protocol.contracts.coop_world import BOARD1, DAY
+from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending, product
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, COOP, NONE, Person
-
-CREDIT = 32
+from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE, Person
 
 
 def set_table(*bands: tuple[int, int, int], starter: int = 0) -> Value:
-    return (CREDIT, 1, NONE, (COOP, literal(bands), starter))
+    return credit.set_table(COOP, literal(bands), starter, actor=NONE)
 
 
 def accept_at(bank: Lender, who: Person, loan: int, annual_ppm: int) -> int:
-    return bank.code(who, call(8, who.address, loan, bank.terms(loan)[0], annual_ppm))
+    return bank.code(who, lending.accept(who, loan, bank.terms(loan)[0], annual_ppm))
 
 
 # --- what it costs a year
@@ -49,7 +41,7 @@ def accept_at(bank: Lender, who: Person, loan: int, annual_ppm: int) -> int:
 def test_what_a_loan_is_said_to_cost_is_checked() -> None:
     bank = Lender(fee_bp=100)
     loan = bank.ask_for(ALICE)
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     true = bank.terms(loan)[1]
     assert type(true) is int
     assert 120_000 < true < 160_000, "interest, compounded, and the fee"
@@ -62,7 +54,7 @@ def test_what_a_loan_is_said_to_cost_is_checked() -> None:
 def test_what_has_no_rate_cannot_be_accepted() -> None:
     bank = Lender(fee_flat=1_900, period_unit=1)
     loan = bank.ask_for(ALICE, 2_000, 1)
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     assert bank.terms(loan)[1] is None
     assert accept_at(bank, ALICE, loan, (1 << 32) - 1) == LendingError.TERMS
 
@@ -75,7 +67,7 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     bank.gov(set_table((0, 0, 50_000), (300, 20_000, 30_000), (700, 40_000, 0), starter=15_000))
     loan = bank.ask_for(ALICE, 15_000)
     assert bank.loan(loan).rate_ppm == 150_000
-    assert bank.do(ALICE, call(4, loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     record = bank.ask("lending", "decision", loan)
     assert type(record) is tuple
     found = Findings(*record[:-1])  # type: ignore[arg-type]
@@ -84,10 +76,10 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     assert find_referral(kept, 15_000, found) is None
     reason = find_referral(kept, 15_001, replace(found, debt=15_001))
     assert reason is not None and (reason.rule, reason.limit) == ("lending.score_limit", 15_000)
-    assert bank.code(ALICE, call(4, bank.ask_for(ALICE, 15_001))) == LendingError.COMMITTEE
+    assert bank.code(ALICE, lending.decide(bank.ask_for(ALICE, 15_001))) == LendingError.COMMITTEE
     # Savings carry more: twice 200,000.
     loan = bank.ask_for(BOB, 400_000)
-    assert bank.do(BOB, call(4, loan)) == (l.APPROVED,)
+    assert bank.do(BOB, lending.decide(loan)) == (l.APPROVED,)
 
 
 def test_the_rate_of_a_decision_stays_whatever_the_table_says_later() -> None:
@@ -95,7 +87,7 @@ def test_the_rate_of_a_decision_stays_whatever_the_table_says_later() -> None:
     bank.gov(set_table((0, 100_000, 10_000)))
     loan = bank.ask_for(ALICE, 12_000)
     bank.gov(set_table((0, 100_000, 20_000)))
-    bank.do(ALICE, call(4, loan))
+    bank.do(ALICE, lending.decide(loan))
     bank.gov(set_table((0, 100_000, 90_000)))
     bank.accept(ALICE, loan)
     assert bank.loan(loan).rate_ppm == 140_000
@@ -130,7 +122,7 @@ def test_daily_interest_follows_what_is_out() -> None:
     assert scheduled[2] == 110 * days
     assert by_day[2] == 120 * 10 + 110 * (days - 10), "ten days longer on what was not paid"
     for bank in banks.values():
-        bank.do(ALICE, call(10, ALICE.address, 1, bank.now(1)[2]))
+        bank.do(ALICE, lending.repay(ALICE, loan=1, amount=bank.now(1)[2]))
         assert bank.loan(1).status == l.CLOSED
         check_lending(bank)
 
@@ -158,7 +150,7 @@ def test_a_daily_loan_is_the_same_whoever_looks_and_after_a_reversal() -> None:
         bank.pay(ALICE, loan, 9_000)
         bank.days(30)
         if reverses:
-            bank.do(OFFICER, call(14, loan, 1))
+            bank.do(OFFICER, lending.reverse(loan, event=1))
         check_lending(bank)
         return bank.rows_of(loan), bank.now(loan)[:9]
 
@@ -188,7 +180,7 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
     if ends == "paid off":
         bank.pay(ALICE, loan, bank.now(loan)[2])
         assert bank.balance(l.FEE_INCOME) == -1_000
-        bank.do(OFFICER, call(14, loan, 1))
+        bank.do(OFFICER, lending.reverse(loan, event=1))
         assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (0, -1_000), "as if not paid"
     elif ends == "charged off":
         bank.wait_late(loan, 120)
@@ -196,8 +188,8 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
         assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (-1_000, 0)
     else:
         bank.wait_late(loan, 1)
-        bank.do(ALICE, call(17, ALICE.address, loan, 4))
-        bank.do(COMMITTEE1, call(18, loan))
+        bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=4))
+        bank.do(COMMITTEE1, lending.reschedule(loan))
         assert bank.balance(l.UNEARNED) == -917 == -bank.stored(loan).fee_left
         bank.days(bank.rows_of(loan)[0][0] + 1 - bank.day)
         assert bank.balance(l.UNEARNED) == -(917 - 917 // 4)
@@ -207,9 +199,9 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
 @pytest.mark.parametrize(("given", "borne"), [(119_999, 119_999), (120_000, 120_000), (120_001, 120_000)])
 def test_a_fund_bears_what_is_lost_as_far_as_it_reaches(given: int, borne: int) -> None:
     bank = Strict(enforce_days=0)
-    bank.do(BOARD1, (TREASURY, 1, 0, ("Losses", "", COOP, True)))
+    bank.do(BOARD1, treasury.create_fund("Losses", purpose="", asset=COOP, restricted=True))
     bank.gov(product(enforce_days=0, charge_off_days=120, fund=1))
-    bank.do(BOB, (TREASURY, 3, 0, (BOB.address, 1, given)))
+    bank.do(BOB, treasury.contribute(BOB, fund=1, amount=given))
     loan = bank.borrow(ALICE, number=2)
     surplus = find_books(list_balances(View(bank.state), COOP), 3050)
     bank.wait_late(loan, 120)
@@ -224,13 +216,16 @@ def test_a_fund_bears_what_is_lost_as_far_as_it_reaches(given: int, borne: int) 
 def test_a_fund_is_of_the_asset_of_its_product_and_keeps_what_its_lines_need() -> None:
     bank = Strict(enforce_days=0)
     assert bank.gov_outcome(product(fund=1)).code == TreasuryError.UNKNOWN_FUND
-    bank.gov((ASSETS, 1, NONE, ("GOLD", "", 2, 2, 1_000_000)))
+    bank.gov(assets.create("GOLD", name="", decimals=2, kind=2, cap=1_000_000))
     for name, asset in (("Other", COOP + 1), ("Losses", COOP)):
-        bank.do(BOARD1, (TREASURY, 1, 0, (name, "", asset, True)))
+        bank.do(BOARD1, treasury.create_fund(name, purpose="", asset=asset, restricted=True))
     assert bank.gov_outcome(product(fund=1)).code == LendingError.TERMS
     bank.gov(product(charge_off_days=120, fund=2))
-    bank.do(BOB, (TREASURY, 3, 0, (BOB.address, 2, 1_000)))
-    bank.do(BOARD1, (TREASURY, 5, 0, (2, "Courses", 400, 2026, False, "", False)))
+    bank.do(BOB, treasury.contribute(BOB, fund=2, amount=1_000))
+    bank.do(
+        BOARD1,
+        treasury.allot(fund=2, name="Courses", amount=400, year=2026, carry=False, owner="", deficit=False),
+    )
     loan = bank.borrow(ALICE, number=2)
     bank.wait_late(loan, 120)
     assert find_books(list_balances(View(bank.state), COOP), 3030) == 400

@@ -3,7 +3,8 @@
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
 from protocol.vm.view import View
-from tests.protocol.contracts.test_lending import COMMITTEE1, OFFICER, Lender, call, check_lending
+from tests.protocol.calls import lending
+from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending
 from tests.protocol.ledger_world import ALICE, BOB
 
 
@@ -11,13 +12,13 @@ def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
     bank = Lender(floor_bp=0)
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0][0] - bank.day + 65, 5)
-    assert bank.code(COMMITTEE1, call(18, loan)) == LendingError.NOTHING
-    assert bank.code(BOB, call(17, BOB.address, loan, 24)) == LendingError.NO_LOAN
-    assert bank.code(ALICE, call(17, ALICE.address, loan, 61)) == LendingError.TERMS
-    bank.do(ALICE, call(17, ALICE.address, loan, 24))
-    assert bank.code(ALICE, call(18, loan)) == LendingError.COMMITTEE
+    assert bank.code(COMMITTEE1, lending.reschedule(loan)) == LendingError.NOTHING
+    assert bank.code(BOB, lending.ask_plan(BOB, loan, rows=24)) == LendingError.NO_LOAN
+    assert bank.code(ALICE, lending.ask_plan(ALICE, loan, rows=61)) == LendingError.TERMS
+    bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=24))
+    assert bank.code(ALICE, lending.reschedule(loan)) == LendingError.COMMITTEE
     owed, income = bank.now(loan)[2], bank.balance(l.INTEREST_INCOME)
-    assert bank.do(COMMITTEE1, call(18, loan)) == (24,)
+    assert bank.do(COMMITTEE1, lending.reschedule(loan)) == (24,)
     assert bank.now(loan)[:3] == (0, 0, owed) and bank.balance(l.INTEREST_INCOME) == income
     assert bank.stored(loan).loan_class == 2 and bank.stored(loan).is_suspended
     rows = bank.rows_of(loan)
@@ -31,7 +32,7 @@ def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
         is_held = state.as_of < bank.loan(loan).restructured
         assert is_held == (n < 2) == (state.loan_class == 2) == state.is_suspended
         check_lending(bank)
-    bank.do(OFFICER, call(14, loan, 4))
+    bank.do(OFFICER, lending.reverse(loan, event=4))
     assert bank.now(loan)[1] == rows[3][1] + rows[3][2]
     check_lending(bank)
 
@@ -41,10 +42,10 @@ def test_as_many_schedules_as_a_loan_may_have_and_one_more() -> None:
     loan = bank.borrow(ALICE)
     bank.pay(ALICE, loan, 100)
     for n in range(l.RESCHEDULES_MAX):
-        bank.do(ALICE, call(17, ALICE.address, loan, 20 + n))
-        bank.do(COMMITTEE1, call(18, loan))
-    assert bank.code(ALICE, call(17, ALICE.address, loan, 20)) == LendingError.TOO_MUCH
-    assert bank.code(OFFICER, call(14, loan, 1)) == LendingError.NOT_REVERSIBLE
+        bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=20 + n))
+        bank.do(COMMITTEE1, lending.reschedule(loan))
+    assert bank.code(ALICE, lending.ask_plan(ALICE, loan, rows=20)) == LendingError.TOO_MUCH
+    assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NOT_REVERSIBLE
     check_lending(bank)
 
 
@@ -52,8 +53,8 @@ def test_the_class_is_held_for_so_many_days_and_not_one_more() -> None:
     bank = Lender(floor_bp=0, period_unit=1, every=120, rows_max=3)
     loan = bank.borrow(ALICE, rows=3)
     bank.days(bank.rows_of(loan)[0][0] - bank.day + 61, 5)
-    bank.do(ALICE, call(17, ALICE.address, loan, 3))
-    bank.do(COMMITTEE1, call(18, loan))
+    bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=3))
+    bank.do(COMMITTEE1, lending.reschedule(loan))
     first = bank.day
     bank.days(l.HELD_DAYS - 1)
     bank.pay(BOB, loan, 1)

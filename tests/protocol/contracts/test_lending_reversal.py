@@ -14,7 +14,8 @@ from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.vm.view import View
-from tests.protocol.contracts.test_lending import OFFICER, Lender, call, check_lending
+from tests.protocol.calls import lending
+from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
 from tests.protocol.ledger_world import ALICE, BOB
 
 steps = st.lists(st.tuples(st.integers(0, 50), st.integers(1, 25_000)), min_size=1, max_size=5)
@@ -57,7 +58,7 @@ def test_a_reversal_is_the_history_without_the_payment(
         for world in (bank, other):
             world.pay(ALICE, loan, paid)
     before = bank.free(BOB)
-    bank.do(OFFICER, call(14, loan, at + 1))
+    bank.do(OFFICER, lending.reverse(loan, event=at + 1))
     other.run()
     assert bank.free(BOB) == before + amount
     assume(bank.loan(loan).status == other.loan(loan).status == l.ACTIVE)
@@ -87,14 +88,21 @@ def test_so_much_is_done_over_and_no_more(above: int, code: int) -> None:
         l.EVENTS.put(view, l.EVENTS.key(loan, event), (*row[:5], True))
     l.put_state(view, loan, 1, state)
     bank.write(view.collect_writes())
-    assert bank.run(bank.tx(call(14, loan, 1), actors=(OFFICER,), gas=1_000_000)).receipts[0].code == code
+    assert (
+        bank.run(bank.tx(lending.reverse(loan, event=1), actors=(OFFICER,), gas=1_000_000)).receipts[0].code
+        == code
+    )
 
 
 def test_as_many_loans_are_open_as_a_member_may_have_and_not_one_more() -> None:
     bank = Lender(loans_max=l.LOANS_OPEN_MAX, reserve_bp=0)
     for _ in range(l.LOANS_OPEN_MAX):
         bank.ask_for(ALICE, 12_000)
-    one_more = bank.tx(call(3, ALICE.address, 1, 12_000, 12, 1_000_000, "Roof"), actors=(ALICE,), gas=400_000)
+    one_more = bank.tx(
+        lending.apply(ALICE, product=1, principal=12_000, rows=12, income=1_000_000, purpose="Roof"),
+        actors=(ALICE,),
+        gas=400_000,
+    )
     receipt = bank.run(one_more).receipts[0]
     assert receipt.code == LendingError.NOT_ELIGIBLE and receipt.reason is not None
     assert (receipt.reason.rule, receipt.reason.limit) == ("lending.open", l.LOANS_OPEN_MAX)
@@ -111,7 +119,7 @@ def test_a_row_that_is_paid_later_after_a_reversal_counts_as_later() -> None:
     for world in (bank, other):
         world.days(20)
         world.pay(BOB, loan, 10_662)
-    bank.do(OFFICER, call(14, loan, 1))
+    bank.do(OFFICER, lending.reverse(loan, event=1))
     other.run()
     assert bank.rows_of(loan)[0][9] == due + 20
     facts = [collect_facts(View(world.state), bank.numbers[ALICE], world.day) for world in (bank, other)]

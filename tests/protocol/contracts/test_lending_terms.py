@@ -15,7 +15,7 @@ from protocol.finance.annual_rate import RATE_MAX_PPM as ANNUAL_MAX_PPM
 from protocol.finance.annual_rate import TOLERANCE_PPM
 from protocol.finance.schedule import LEVEL_METHODS, Method
 from protocol.vm.view import MemoryState, View
-from tests.protocol.contracts.test_lending import PRODUCT
+from tests.protocol.contracts.lending_world import PRODUCT
 from tests.protocol.drawn_products import ADDONS_PPM, draw_loan, draw_product, draw_start
 
 LOANS = 100_000

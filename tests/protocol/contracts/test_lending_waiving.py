@@ -6,14 +6,15 @@ from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
 from protocol.errors import Code
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, TREASURY, check_books
-from tests.protocol.contracts.test_lending import OFFICER, Lender, call, check_lending, product
+from tests.protocol.calls import lending, treasury
+from tests.protocol.contracts.coop_world import BOARD1, check_books
+from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending, product
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE
 
 
 def forgive(loan: int, amount: int) -> tuple[int, int, int, tuple[int, bool, int]]:
-    return (l.ID, 13, 0, (loan, True, amount))
+    return lending.waive(loan, of_interest=True, amount=amount)
 
 
 def test_interest_that_is_due_is_forgiven_within_a_limit_and_is_income_no_more() -> None:
@@ -72,7 +73,7 @@ def test_what_was_forgiven_is_forgiven_once_more_after_a_reversal() -> None:
     other.run()
     for world in (bank, other):
         world.do(OFFICER, forgive(1, 1_150))
-    bank.do(OFFICER, call(14, 1, 1))
+    bank.do(OFFICER, lending.reverse(loan=1, event=1))
     other.run()
     assert bank.rows_of(1) == other.rows_of(1) and bank.books() == other.books()
     check_lending(bank)
@@ -80,9 +81,9 @@ def test_what_was_forgiven_is_forgiven_once_more_after_a_reversal() -> None:
 
 def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
     bank = Strict(enforce_days=0)
-    bank.do(BOARD1, (TREASURY, 1, 0, ("Losses", "", COOP, True)))
+    bank.do(BOARD1, treasury.create_fund("Losses", purpose="", asset=COOP, restricted=True))
     bank.gov(product(enforce_days=0, charge_off_days=120, fund=1))
-    bank.do(BOB, (TREASURY, 3, 0, (BOB.address, 1, 50_000)))
+    bank.do(BOB, treasury.contribute(BOB, fund=1, amount=50_000))
     loan = bank.borrow(ALICE, number=2)
     bank.wait_late(loan, 120)
     owed = bank.lost(loan)
@@ -90,7 +91,7 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
     held = []
     for amount in (30_000, 19_999, 2, 40_000):
         surplus = find_books(list_balances(View(bank.state), COOP), 3050)
-        bank.do(BOB, call(15, BOB.address, loan, amount))
+        bank.do(BOB, lending.recover(BOB, loan, amount))
         balances = list_balances(View(bank.state), COOP)
         held.append(find_books(balances, 3030))
         before = held[-2] if len(held) > 1 else 0
@@ -98,6 +99,6 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
         check_books(bank)
     assert held == [30_000, 49_999, 50_000, 50_000]
     assert bank.balance(l.RECOVERIES, 2) == -(30_000 + 19_999 + 2 + 40_000), "all of it is income"
-    bank.do(BOB, call(15, BOB.address, loan, 500_000))
+    bank.do(BOB, lending.recover(BOB, loan, amount=500_000))
     assert bank.loan(loan).status == l.RECOVERED
     check_lending(bank, 2)

@@ -13,8 +13,10 @@ from protocol.errors import Code, Rejected
 from protocol.params import PENDING_DELAY_SECONDS_MAX, QUERY_ITEMS_MAX
 from protocol.vm.program import literal
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, MEMBERS, REGISTRAR, Coop
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, CAROL, NONE, STRANGER, Person
+from tests.protocol import calls
+from tests.protocol.calls import members
+from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, REGISTRAR, Coop
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, STRANGER, Person
 
 TERM = 365 * DAY
 
@@ -27,19 +29,19 @@ def define(
     members_only: bool = False,
     admin: str = "board",
 ) -> Value:
-    return (MEMBERS, 18, NONE, (role, admin, "registrar", delay, term, holders, members_only))
+    return members.define_role(role, admin, "registrar", delay, term, holders, members_only)
 
 
 def grant(who: Person, role: str, term: int = 0) -> Value:
-    return (MEMBERS, 19, 0, (who.address, role, term))
+    return members.grant_role(who, role, term)
 
 
 def cancel(who: Person, role: str) -> Value:
-    return (MEMBERS, 20, 0, (who.address, role))
+    return members.cancel_role(who, role)
 
 
 def revoke(who: Person, role: str) -> Value:
-    return (MEMBERS, 21, 0, (who.address, role))
+    return members.revoke_role(who, role)
 
 
 def holds(coop: Coop, who: Person, role: str) -> bool:
@@ -126,7 +128,7 @@ def test_who_gives_and_who_takes(coop: Coop) -> None:
     assert not holds(coop, ALICE, "clerk")
     coop.gov(define("locked", admin=""))
     assert coop.code(BOARD1, grant(ALICE, "locked")) == Code.ROLE
-    coop.gov((MEMBERS, 19, NONE, (ALICE.address, "locked", 0)))
+    coop.gov(members.grant_role(ALICE, "locked", term_seconds=0))
     assert holds(coop, ALICE, "locked")
 
 
@@ -144,7 +146,7 @@ def test_a_member_who_is_suspended_loses_the_offices_of_members(coop: Coop) -> N
     assert coop.code(BOARD1, grant(ALICE, "chair")) == MembersError.NOT_ACTIVE
     coop.join(ALICE)
     coop.do(BOARD1, grant(ALICE, "chair"), grant(ALICE, "clerk"))
-    coop.do(BOARD1, (MEMBERS, 8, 0, (1, HASH)))
+    coop.do(BOARD1, members.suspend(member=1, document=HASH))
     assert not holds(coop, ALICE, "chair") and holds(coop, ALICE, "clerk")
 
 
@@ -153,7 +155,7 @@ def test_settling_is_bounded_and_goes_on(coop: Coop) -> None:
     people = [Person(ALICE.key, type(ALICE.address)(n.to_bytes(20, "big"))) for n in range(51)]
     for role in ("many", "more"):
         for who in people:
-            coop.gov((AUTH, 1, NONE, (who.address,)), (MEMBERS, 19, NONE, (who.address, role, 0)))
+            coop.gov(calls.auth.open(who), members.grant_role(who, role, term_seconds=0))
 
     def due(seconds: int = 0) -> int:
         return len(settle_due(View(coop.state), coop.height, coop.time + seconds)[1])
@@ -163,12 +165,12 @@ def test_settling_is_bounded_and_goes_on(coop: Coop) -> None:
     assert due() == 2 * len(people) - m.DUE_PER_BLOCK_MAX
     coop.run()
     assert due() == 0
-    assert coop.do(BOARD1, (MEMBERS, 22, 0, ())) == (0,)
+    assert coop.do(BOARD1, members.settle()) == (0,)
 
 
 def test_offices_are_listed_within_bounds(coop: Coop) -> None:
     for n in range(QUERY_ITEMS_MAX + 1):
-        coop.gov(define(f"r{n}"), (MEMBERS, 19, NONE, (ALICE.address, f"r{n}", 0)))
+        coop.gov(define(f"r{n}"), members.grant_role(ALICE, f"r{n}", term_seconds=0))
     offices = coop.ask("members", "offices", ALICE.address)
     assert type(offices) is tuple and len(offices) == QUERY_ITEMS_MAX
 
@@ -176,62 +178,67 @@ def test_offices_are_listed_within_bounds(coop: Coop) -> None:
 # --- offices that act with a delay
 
 
-MULTISIG = 21
-
-
 @pytest.fixture
 def slow(coop: Coop) -> Coop:
     """Found a co-op whose registrar acts with a delay of a day, guarded by the clerk, who is Carol."""
     coop.gov(
-        (MEMBERS, 18, NONE, ("registrar", "", "clerk", 0, 0, 3, False)),
-        (AUTH, 4, NONE, (CAROL.address, "clerk")),
-        (MEMBERS, 23, NONE, ("registrar", DAY)),
+        members.define_role(
+            "registrar",
+            admin="",
+            guardian="clerk",
+            delay_seconds=0,
+            term_seconds_max=0,
+            holders_max=3,
+            members_only=False,
+        ),
+        calls.auth.grant_role(CAROL, "clerk"),
+        members.delay_role("registrar", DAY),
     )
-    coop.ok(coop.tx((MULTISIG, 7, 0, (REGISTRAR.address, literal(single_key_policy(REGISTRAR.key))))))
+    coop.ok(coop.tx(calls.multisig.reveal(REGISTRAR, literal(single_key_policy(REGISTRAR.key)))))
     assert coop.ask("members", "role_delay", "registrar") == DAY
     return coop
 
 
 def propose(coop: Coop) -> Value:
-    raw = encode((((AUTH, 1),), ((AUTH, 1, 0, (STRANGER.address,)),)))
+    raw = encode((((calls.auth.id, 1),), (calls.auth.open(STRANGER),)))
     (done,) = coop.do(
-        REGISTRAR, (MULTISIG, 1, 0, (REGISTRAR.address, REGISTRAR.address, raw, coop.time + 5 * DAY))
+        REGISTRAR, calls.multisig.propose(REGISTRAR, REGISTRAR, raw, expires=coop.time + 5 * DAY)
     )
     return done
 
 
 def test_an_office_with_a_delay_acts_by_what_has_waited_alone(slow: Coop) -> None:
-    opening: Value = (AUTH, 1, 0, (STRANGER.address,))
+    opening: Value = calls.auth.open(STRANGER)
     receipt = slow.failed(slow.tx(opening, actors=(REGISTRAR,)))
     assert receipt.code == Code.ROLE and receipt.reason is not None
     assert receipt.reason.rule == "vm.role_delay" and receipt.reason.limit == "registrar"
     assert propose(slow) == (1, multisig.OPEN, Code.ROLE)
-    execute: Value = (MULTISIG, 5, 0, (REGISTRAR.address, 1))
+    execute: Value = calls.multisig.execute(REGISTRAR, pending=1)
     slow.wait(DAY - 3)
     assert slow.do(REGISTRAR, execute) == ((multisig.OPEN, Code.ROLE),)
     assert slow.do(REGISTRAR, execute) == ((multisig.EXECUTED, Code.OK),)
     assert auth.is_open(View(slow.state), STRANGER.address)
-    slow.gov((MEMBERS, 23, NONE, ("registrar", 0)))
+    slow.gov(members.delay_role("registrar", seconds=0))
     slow.do(REGISTRAR, opening)
 
 
 def test_the_guardian_stops_what_waits_and_nobody_else(slow: Coop) -> None:
     propose(slow)
     for who in (BOB, BOARD1):
-        assert slow.code(who, (MULTISIG, 4, 0, (who.address, 1))) == MultisigError.NOT_SIGNER
-    assert slow.do(CAROL, (MULTISIG, 4, 0, (CAROL.address, 1))) == ((multisig.CANCELLED, 0),)
+        assert slow.code(who, calls.multisig.cancel(who, pending=1)) == MultisigError.NOT_SIGNER
+    assert slow.do(CAROL, calls.multisig.cancel(CAROL, pending=1)) == ((multisig.CANCELLED, 0),)
     slow.wait(DAY)
-    assert slow.code(REGISTRAR, (MULTISIG, 5, 0, (REGISTRAR.address, 1))) == MultisigError.NOT_OPEN
+    assert slow.code(REGISTRAR, calls.multisig.execute(REGISTRAR, pending=1)) == MultisigError.NOT_OPEN
 
 
 def test_a_guardian_has_no_say_over_an_office_that_acts_at_once(slow: Coop) -> None:
     propose(slow)
-    slow.gov((MEMBERS, 23, NONE, ("registrar", 0)))
-    assert slow.code(CAROL, (MULTISIG, 4, 0, (CAROL.address, 1))) == MultisigError.NOT_SIGNER
+    slow.gov(members.delay_role("registrar", seconds=0))
+    assert slow.code(CAROL, calls.multisig.cancel(CAROL, pending=1)) == MultisigError.NOT_SIGNER
 
 
 def test_a_role_with_a_delay_meets_no_policy_and_no_check_inside_a_method(slow: Coop) -> None:
-    slow.gov(define("board", admin=""), (MEMBERS, 23, NONE, ("board", 1)))
+    slow.gov(define("board", admin=""), members.delay_role("board", seconds=1))
     assert slow.code(BOARD1, grant(ALICE, "clerk")) == Code.ROLE
     view = View(slow.state)
     assert auth.holds_role(view, BOARD1.address, "board")
@@ -241,8 +248,8 @@ def test_a_role_with_a_delay_meets_no_policy_and_no_check_inside_a_method(slow: 
 
 
 def test_delay_of_an_office_at_the_limit_and_one_beyond(coop: Coop) -> None:
-    coop.gov((MEMBERS, 23, NONE, ("clerk", PENDING_DELAY_SECONDS_MAX)))
+    coop.gov(members.delay_role("clerk", PENDING_DELAY_SECONDS_MAX))
     with pytest.raises(Rejected):
-        coop.gov((MEMBERS, 23, NONE, ("clerk", PENDING_DELAY_SECONDS_MAX + 1)))
+        coop.gov(members.delay_role("clerk", seconds=PENDING_DELAY_SECONDS_MAX + 1))
     with pytest.raises(AssertionError):
-        coop.gov((MEMBERS, 23, NONE, ("nothing", 1)))
+        coop.gov(members.delay_role("nothing", seconds=1))

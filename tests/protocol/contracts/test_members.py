@@ -13,43 +13,25 @@ from protocol.contracts.members import status as standing
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
+from protocol.vm.program import acted_by
 from protocol.vm.view import View
+from tests.protocol.calls import assets, auth, members
 from tests.protocol.contracts.coop_world import (
     BOARD1,
     BOARD2,
     DAY,
     HASH,
-    MEMBERS,
     REGISTRAR,
     Coop,
     attest,
     check_books,
     tag_of,
 )
-from tests.protocol.ledger_world import (
-    ALICE,
-    ASSETS,
-    BOB,
-    CAROL,
-    COOP,
-    NONE,
-    STRANGER,
-    Person,
-    World,
-    person,
-)
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, STRANGER, Person, World, person
 
 
 def apply_call(who: Person, referrer: int | None = None, kind: int = 1) -> Value:
-    return (MEMBERS, 2, 0, (kind, who.address, HASH, referrer))
-
-
-def call(method: int, *arguments: Value) -> Value:
-    return (MEMBERS, method, 0, arguments)
-
-
-def gov_call(method: int, *arguments: Value) -> Value:
-    return (MEMBERS, method, NONE, arguments)
+    return members.apply(kind, who, HASH, referrer)
 
 
 @pytest.fixture
@@ -64,9 +46,9 @@ def test_whoever_meets_the_rule_is_admitted(coop: Coop) -> None:
     (number,) = coop.do(ALICE, apply_call(ALICE))
     coop.ok(coop.cash_in(ALICE, 100))
     assert coop.do(REGISTRAR, attest(number, tag_of(ALICE))) == (m.APPLICANT,)
-    receipt = coop.ok(coop.tx(call(5, ALICE.address)))[0]
+    receipt = coop.ok(coop.tx(members.pay_fee(ALICE)))[0]
     assert receipt.results == (10,)
-    changed = [e.fields for e in receipt.events if (e.contract, e.event) == (MEMBERS, 3)]
+    changed = [e.fields for e in receipt.events if (e.contract, e.event) == (members.id, 3)]
     assert changed == [(number, m.APPLICANT, m.ACTIVE)]
     member = coop.member(1)
     assert (member.status, member.joined_height, member.fee_paid) == (m.ACTIVE, coop.height, 10)
@@ -87,24 +69,26 @@ def test_whoever_meets_the_rule_is_admitted(coop: Coop) -> None:
 def test_each_condition_at_its_limit_and_one_below(
     coop: Coop, rule: str, short: dict[str, int], enough: dict[str, int]
 ) -> None:
-    coop.gov(gov_call(1, COOP, 10, 500, 2, 0, False))
+    coop.gov(
+        members.set_rules(COOP, entry_fee=10, shares=500, kyc_level=2, probation_days=0, by_itself=False)
+    )
     coop.do(ALICE, apply_call(ALICE))
     full = replace(coop.member(1), kyc_level=2, kyc_until=20_454, fee_paid=10, shares_paid=500)
     coop.write_member(1, replace(full, **short))  # type: ignore[arg-type]
-    refused = coop.failed(coop.tx(call(6, 1), actors=(BOARD1,)))
+    refused = coop.failed(coop.tx(members.admit(member=1), actors=(BOARD1,)))
     assert (
         refused.code == MembersError.RULE_NOT_MET
         and refused.reason is not None
         and refused.reason.rule == rule
     )
     coop.write_member(1, replace(full, **enough))  # type: ignore[arg-type]
-    assert coop.do(BOARD1, call(6, 1)) == (m.ACTIVE,)
+    assert coop.do(BOARD1, members.admit(member=1)) == (m.ACTIVE,)
 
 
 def test_without_rules_nobody_is_admitted() -> None:
     world = World()
     world.ok(world.tx(apply_call(ALICE)))
-    receipt = world.failed(world.tx(call(5, ALICE.address)))
+    receipt = world.failed(world.tx(members.pay_fee(ALICE)))
     assert receipt.code == MembersError.RULE_NOT_MET
     member = m.find_member(View(world.state), 1)
     assert member is not None
@@ -114,7 +98,7 @@ def test_without_rules_nobody_is_admitted() -> None:
 
 
 def test_probation_ends_in_its_last_second(coop: Coop) -> None:
-    coop.gov(gov_call(1, COOP, 10, 0, 1, 30, True))
+    coop.gov(members.set_rules(COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=30, by_itself=True))
     number = coop.join(ALICE)
     assert coop.member(number).status == m.PROBATION
     coop.wait(30 * DAY - 2)
@@ -124,17 +108,30 @@ def test_probation_ends_in_its_last_second(coop: Coop) -> None:
 
 
 def test_probation_days_at_the_limit_and_one_beyond(coop: Coop) -> None:
-    coop.gov(gov_call(1, COOP, 10, 0, 1, m.PROBATION_DAYS_MAX, True))
+    coop.gov(
+        members.set_rules(
+            COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=m.PROBATION_DAYS_MAX, by_itself=True
+        )
+    )
     with pytest.raises(Rejected):
-        coop.gov(gov_call(1, COOP, 10, 0, 1, m.PROBATION_DAYS_MAX + 1, True))
+        coop.gov(
+            members.set_rules(
+                COOP,
+                entry_fee=10,
+                shares=0,
+                kyc_level=1,
+                probation_days=m.PROBATION_DAYS_MAX + 1,
+                by_itself=True,
+            )
+        )
 
 
 def test_one_application_for_each_account(coop: Coop) -> None:
     number = coop.join(ALICE)
     assert coop.code(ALICE, apply_call(ALICE)) == MembersError.HAS_APPLIED
-    coop.do(ALICE, call(13, ALICE.address))
+    coop.do(ALICE, members.exit(ALICE))
     assert coop.code(ALICE, apply_call(ALICE)) == MembersError.HAS_APPLIED
-    coop.do(BOB, call(14, number))
+    coop.do(BOB, members.leave(number))
     assert coop.do(ALICE, apply_call(ALICE)) == (number + 1,)
 
 
@@ -152,7 +149,7 @@ def test_the_same_person_twice(coop: Coop) -> None:
     first = coop.join(ALICE)
     (second,) = coop.do(BOB, apply_call(BOB))
     assert coop.code(REGISTRAR, attest(second, tag_of(ALICE))) == MembersError.DUPLICATE
-    coop.do(ALICE, call(13, ALICE.address), call(14, first))
+    coop.do(ALICE, members.exit(ALICE), members.leave(first))
     coop.do(REGISTRAR, attest(second, tag_of(ALICE)))
     coop.do(REGISTRAR, attest(second, tag_of(BOB)))  # a corrected tag gives the old one back
     (third,) = coop.do(CAROL, apply_call(CAROL))
@@ -170,10 +167,13 @@ def test_who_attests(coop: Coop) -> None:
 
 def test_other_data_must_be_attested_again(coop: Coop) -> None:
     number = coop.join(ALICE)
-    coop.do(ALICE, call(4, ALICE.address, bytes(32)))
+    coop.do(ALICE, members.update_kyc(ALICE, kyc_commit=bytes(32)))
     member = coop.member(number)
     assert (member.kyc_commit, member.kyc_level, member.status) == (bytes(32), 0, m.ACTIVE)
-    assert coop.code(STRANGER_OPEN, call(4, STRANGER_OPEN.address, bytes(32))) == MembersError.UNKNOWN_MEMBER
+    assert (
+        coop.code(STRANGER_OPEN, members.update_kyc(STRANGER_OPEN.address, kyc_commit=bytes(32)))
+        == MembersError.UNKNOWN_MEMBER
+    )
 
 
 STRANGER_OPEN = CAROL
@@ -183,13 +183,15 @@ STRANGER_OPEN = CAROL
 def test_fee_once_and_back_when_declined(coop: Coop) -> None:
     (number,) = coop.do(ALICE, apply_call(ALICE))
     coop.ok(coop.cash_in(ALICE, 9))
-    assert coop.code(ALICE, call(5, ALICE.address)) == Code.FUNDS
+    assert coop.code(ALICE, members.pay_fee(ALICE)) == Code.FUNDS
     coop.ok(coop.cash_in(ALICE, 1))
-    coop.do(ALICE, call(5, ALICE.address))
-    assert coop.code(ALICE, call(5, ALICE.address)) == MembersError.FEE_PAID
-    assert coop.code(BOB, call(7, number)) == Code.ROLE
-    coop.gov(gov_call(1, 7, 99, 0, 1, 0, True))  # other rules do not change what goes back
-    coop.do(BOARD1, call(7, number))
+    coop.do(ALICE, members.pay_fee(ALICE))
+    assert coop.code(ALICE, members.pay_fee(ALICE)) == MembersError.FEE_PAID
+    assert coop.code(BOB, members.decline(number)) == Code.ROLE
+    coop.gov(
+        members.set_rules(asset=7, entry_fee=99, shares=0, kyc_level=1, probation_days=0, by_itself=True)
+    )  # other rules do not change what goes back
+    coop.do(BOARD1, members.decline(number))
     assert coop.free(ALICE) == 10 and coop.member(1).status == m.DECLINED
     assert coop.code(REGISTRAR, attest(number, tag_of(ALICE))) == MembersError.STANDING
     check_books(coop)
@@ -198,7 +200,7 @@ def test_fee_once_and_back_when_declined(coop: Coop) -> None:
 def test_an_applicant_withdraws(coop: Coop) -> None:
     (number,) = coop.do(ALICE, apply_call(ALICE))
     coop.do(REGISTRAR, attest(number, tag_of(ALICE)))
-    coop.do(ALICE, call(7, number))
+    coop.do(ALICE, members.decline(number))
     assert coop.member(1).status == m.DECLINED
     (second,) = coop.do(ALICE, apply_call(ALICE))
     coop.do(REGISTRAR, attest(second, tag_of(ALICE)))
@@ -207,16 +209,16 @@ def test_an_applicant_withdraws(coop: Coop) -> None:
 # --- every step against every standing
 
 GOV_STEPS = {
-    "admit": gov_call(6, 1),
-    "decline": gov_call(7, 1),
-    "suspend": gov_call(8, 1, HASH),
-    "confirm": gov_call(9, 1, HASH),
-    "lift": gov_call(10, 1),
-    "expel": gov_call(12, 1),
-    "leave": gov_call(14, 1),
-    "report_death": gov_call(15, 1, HASH),
+    "admit": members.admit(member=1, actor=NONE),
+    "decline": members.decline(member=1, actor=NONE),
+    "suspend": members.suspend(member=1, document=HASH, actor=NONE),
+    "confirm": members.confirm_suspension(member=1, document=HASH, actor=NONE),
+    "lift": members.lift_suspension(member=1, actor=NONE),
+    "expel": members.expel(member=1),
+    "leave": members.leave(member=1, actor=NONE),
+    "report_death": members.report_death(member=1, document=HASH, actor=NONE),
 }
-OWN_STEPS = {"exit": call(13, ALICE.address), "refute_death": call(16, ALICE.address)}
+OWN_STEPS = {"exit": members.exit(ALICE), "refute_death": members.refute_death(ALICE)}
 
 
 @pytest.mark.parametrize("status", range(m.APPLICANT, m.DECLINED + 1))
@@ -228,7 +230,7 @@ def test_steps(coop: Coop, step: str, status: int) -> None:
     if step == "leave" and status == m.DECEASED:
         coop.write_member(1, replace(coop.member(1), until=0))
     if step == "expel" and status in standing.STEPS[step][0]:
-        coop.gov(gov_call(11, 1, HASH))
+        coop.gov(members.announce_expulsion(member=1, document=HASH))
         coop.run(seconds=m.HEARING_SECONDS)
     if step in OWN_STEPS:
         code = coop.code(ALICE, OWN_STEPS[step])
@@ -245,7 +247,7 @@ def test_steps(coop: Coop, step: str, status: int) -> None:
 
 def test_a_suspension_ends_unless_confirmed(coop: Coop) -> None:
     coop.join(ALICE)
-    (until,) = coop.do(BOARD1, call(8, 1, HASH))
+    (until,) = coop.do(BOARD1, members.suspend(member=1, document=HASH))
     assert until == coop.time - 1 + m.SUSPENSION_SECONDS
     coop.wait(m.SUSPENSION_SECONDS - 2)
     assert coop.member(1).status == m.SUSPENDED
@@ -255,28 +257,30 @@ def test_a_suspension_ends_unless_confirmed(coop: Coop) -> None:
 
 def test_a_second_person_confirms(coop: Coop) -> None:
     coop.join(ALICE)
-    coop.do(BOARD1, call(8, 1, HASH))
-    assert coop.code(BOARD1, call(9, 1, HASH)) == MembersError.SECOND_PERSON
-    assert coop.code(ALICE, call(9, 1, HASH)) == Code.ROLE
-    coop.do(BOARD2, call(9, 1, HASH))
+    coop.do(BOARD1, members.suspend(member=1, document=HASH))
+    assert (
+        coop.code(BOARD1, members.confirm_suspension(member=1, document=HASH)) == MembersError.SECOND_PERSON
+    )
+    assert coop.code(ALICE, members.confirm_suspension(member=1, document=HASH)) == Code.ROLE
+    coop.do(BOARD2, members.confirm_suspension(member=1, document=HASH))
     coop.wait(m.SUSPENSION_SECONDS + 1)
     assert coop.member(1).status == m.SUSPENDED
-    coop.do(BOARD2, call(10, 1))
+    coop.do(BOARD2, members.lift_suspension(member=1))
     assert coop.member(1).status == m.ACTIVE
 
 
 def test_expulsion_after_its_hearing(coop: Coop) -> None:
     coop.join(ALICE)
-    assert coop.gov_outcome(gov_call(12, 1)).code == MembersError.TOO_EARLY
-    (from_time,) = coop.do(BOARD1, call(11, 1, HASH))
+    assert coop.gov_outcome(members.expel(member=1)).code == MembersError.TOO_EARLY
+    (from_time,) = coop.do(BOARD1, members.announce_expulsion(member=1, document=HASH))
     assert coop.ask("members", "hearing", 1) == (from_time, HASH)
     assert type(from_time) is int
     coop.run(seconds=from_time - coop.time - 1)
-    assert coop.gov_outcome(gov_call(12, 1)).code == MembersError.TOO_EARLY
+    assert coop.gov_outcome(members.expel(member=1)).code == MembersError.TOO_EARLY
     coop.run()
-    coop.gov(gov_call(12, 1))
+    coop.gov(members.expel(member=1))
     assert coop.member(1).status == m.EXPELLED
-    assert coop.code(BOARD1, call(12, 1)) == Code.ROLE
+    assert coop.code(BOARD1, members.expel(member=1, actor=0)) == Code.ROLE
 
 
 # --- leaving
@@ -284,81 +288,89 @@ def test_expulsion_after_its_hearing(coop: Coop) -> None:
 
 def test_obligations_keep_a_member(coop: Coop) -> None:
     coop.join(ALICE)
-    coop.do(ALICE, call(13, ALICE.address))
+    coop.do(ALICE, members.exit(ALICE))
     view = View(coop.state)
     standing.bind(view, 1, 31)
     standing.bind(view, 1, 31)
     coop.state.apply(view.collect_writes())
     assert coop.ask("members", "obligations", 1) == ((31, 2),)
-    receipt = coop.failed(coop.tx(call(14, 1)))
+    receipt = coop.failed(coop.tx(members.leave(member=1)))
     assert receipt.code == MembersError.OBLIGED and receipt.reason is not None and receipt.reason.actual == 31
     view = View(coop.state)
     standing.unbind(view, 1, 31)
     standing.unbind(view, 1, 31)
     coop.state.apply(view.collect_writes())
-    coop.do(BOB, call(14, 1))
+    coop.do(BOB, members.leave(member=1))
     assert coop.member(1).status == m.EXITED
 
 
 def test_a_death_and_the_estate(coop: Coop) -> None:
     coop.join(ALICE)
-    coop.do(REGISTRAR, call(15, 1, HASH))
-    assert coop.code(ALICE, (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None))) == Code.FROZEN
-    assert coop.code(BOB, call(14, 1)) == MembersError.TOO_EARLY
+    coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
+    assert coop.code(ALICE, assets.transfer(ALICE, BOB, COOP, amount=1, memo=None)) == Code.FROZEN
+    assert coop.code(BOB, members.leave(member=1)) == MembersError.TOO_EARLY
     coop.run(seconds=m.ESTATE_SECONDS - 4)
-    estate = call(17, 1, CAROL.address, HASH)
+    estate = members.open_estate(member=1, executor=CAROL, document=HASH)
     assert coop.code(BOARD1, estate) == MembersError.TOO_EARLY
     assert coop.code(REGISTRAR, estate) == Code.ROLE
-    assert coop.code(BOARD1, call(17, 1, STRANGER.address, HASH)) == Code.NO_ACCOUNT
+    assert (
+        coop.code(BOARD1, members.open_estate(member=1, executor=STRANGER, document=HASH)) == Code.NO_ACCOUNT
+    )
     coop.do(BOARD1, estate)
     with pytest.raises(Rejected):  # the old key signs no more
         coop.run(coop.pay(ALICE, BOB, 1))
-    coop.ok(as_executor(coop, ASSETS, 7, ALICE.address, CAROL.address, COOP, 1_000, None))
+    coop.ok(as_executor(coop, assets.transfer(ALICE, CAROL, COOP, amount=1_000, memo=None)))
     assert coop.free(CAROL) == 1_000
-    assert coop.gov_outcome(gov_call(17, 1, CAROL.address, HASH)).code == MembersError.STANDING
-    coop.do(BOB, call(14, 1))
+    assert (
+        coop.gov_outcome(members.open_estate(member=1, executor=CAROL, document=HASH)).code
+        == MembersError.STANDING
+    )
+    coop.do(BOB, members.leave(member=1))
     assert coop.member(1).status == m.EXITED
     check_books(coop)
 
 
-def as_executor(coop: Coop, contract: int, method: int, *arguments: Value) -> SignedTransaction:
+def as_executor(coop: Coop, call: Value) -> SignedTransaction:
     ordered = sorted((ALICE, CAROL), key=lambda p: p.address)
-    tx = coop.tx((contract, method, ordered.index(ALICE), arguments), actors=(ALICE, CAROL))
+    tx = coop.tx(acted_by(ordered.index(ALICE), call), actors=(ALICE, CAROL))
     return coop.sign(tx.tx, (ordered.index(CAROL), CAROL.key))
 
 
 def test_the_living_say_so(coop: Coop) -> None:
     coop.join(ALICE)
-    coop.do(REGISTRAR, call(15, 1, HASH))
+    coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
     assert coop.ask("members", "eligible_at", coop.height) == 0
-    coop.do(ALICE, call(16, ALICE.address))
+    coop.do(ALICE, members.refute_death(ALICE))
     assert coop.member(1).status == m.ACTIVE
-    coop.do(ALICE, (ASSETS, 7, 0, (ALICE.address, BOB.address, COOP, 1, None)))
+    coop.do(ALICE, assets.transfer(ALICE, BOB, COOP, amount=1, memo=None))
 
 
 @pytest.mark.parametrize("before", [m.PROBATION, m.ACTIVE, m.SUSPENDED, m.EXITING])
 def test_a_refuted_death_gives_back_what_was(coop: Coop, before: int) -> None:
     coop.join(ALICE)
     coop.write_member(1, replace(coop.member(1), status=before))
-    coop.do(REGISTRAR, call(15, 1, HASH))
-    coop.do(ALICE, call(16, ALICE.address))
+    coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
+    coop.do(ALICE, members.refute_death(ALICE))
     assert coop.member(1).status == before
 
 
 def test_who_reported_the_death_does_not_open_the_estate(coop: Coop) -> None:
     coop.join(ALICE)
-    coop.gov((2, 4, NONE, (REGISTRAR.address, "board")))
-    coop.do(REGISTRAR, call(15, 1, HASH))
+    coop.gov(auth.grant_role(REGISTRAR, "board"))
+    coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
     coop.run(seconds=m.ESTATE_SECONDS)
-    assert coop.code(REGISTRAR, call(17, 1, CAROL.address, HASH)) == MembersError.SECOND_PERSON
+    assert (
+        coop.code(REGISTRAR, members.open_estate(member=1, executor=CAROL, document=HASH))
+        == MembersError.SECOND_PERSON
+    )
 
 
 def test_an_open_estate_is_not_refuted(coop: Coop) -> None:
     coop.join(ALICE)
-    coop.do(REGISTRAR, call(15, 1, HASH))
+    coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
     coop.run(seconds=m.ESTATE_SECONDS)
-    coop.do(BOARD1, call(17, 1, CAROL.address, HASH))
-    (receipt,) = coop.run(as_executor(coop, MEMBERS, 16, ALICE.address)).receipts
+    coop.do(BOARD1, members.open_estate(member=1, executor=CAROL, document=HASH))
+    (receipt,) = coop.run(as_executor(coop, members.refute_death(ALICE))).receipts
     assert receipt.code == MembersError.STANDING
 
 
@@ -371,9 +383,9 @@ def test_standing_at_a_height(coop: Coop) -> None:
     joined = coop.height
     for _ in range(3):
         coop.run()
-    coop.do(BOARD1, call(8, 1, HASH))
+    coop.do(BOARD1, members.suspend(member=1, document=HASH))
     suspended = coop.height
-    coop.do(BOARD1, call(10, 1))
+    coop.do(BOARD1, members.lift_suspension(member=1))
 
     def at(height: int) -> Value:
         return coop.ask("members", "standing_at", 1, height)
@@ -392,7 +404,7 @@ def test_lists_and_absences(coop: Coop) -> None:
     assert coop.ask("members", "rules") == (COOP, 10, 0, 1, 0, True)
     assert World().ask("members", "rules") is None
     for number in range(QUERY_ITEMS_MAX + 2):
-        coop.gov(gov_call(2, 1, person(f"m{number}").address, HASH, None))
+        coop.gov(members.apply(kind=1, account=person(f"m{number}").address, kyc_commit=HASH, referrer=None))
     first = coop.ask("members", "members", 0)
     assert type(first) is tuple and len(first) == QUERY_ITEMS_MAX
     last = coop.ask("members", "members", QUERY_ITEMS_MAX)
@@ -410,28 +422,33 @@ numbers = st.integers(1, 4)
 
 
 @st.composite
-def calls(draw: st.DrawFn) -> Value:
-    who, number = draw(st.sampled_from(PEOPLE)), draw(numbers)
-    method = draw(
-        st.sampled_from([2, 2, 3, 3, 3, 4, 5, 5, 5, 6, 7, 8, 9, 10, 11, 13, 14, 14, 15, 16, 17, 22])
-    )
-    arguments: dict[int, tuple[Value, ...]] = {
-        2: (1, who.address, HASH, None),
-        3: (number, 1, 1 << 31, HASH, tag_of(draw(st.sampled_from(PEOPLE)))),
-        4: (who.address, HASH),
-        5: (who.address,),
-        13: (who.address,),
-        16: (who.address,),
-        17: (number, draw(st.sampled_from(PEOPLE)).address, HASH),
-        22: (),
-    }
-    with_document = (number, HASH) if method in (8, 9, 11, 15) else (number,)
-    return call(method, *arguments.get(method, with_document))
+def drawn_calls(draw: st.DrawFn) -> Value:
+    who, other = draw(st.sampled_from(PEOPLE)), draw(st.sampled_from(PEOPLE))
+    number = draw(numbers)
+    choices = [
+        *[members.apply(kind=1, account=who, kyc_commit=HASH, referrer=None)] * 2,
+        *[members.attest_kyc(number, level=1, until=1 << 31, evidence=HASH, tag=tag_of(other))] * 3,
+        members.update_kyc(who, HASH),
+        *[members.pay_fee(who)] * 3,
+        members.admit(number),
+        members.decline(number),
+        members.suspend(number, HASH),
+        members.confirm_suspension(number, HASH),
+        members.lift_suspension(number),
+        members.announce_expulsion(number, HASH),
+        members.exit(who),
+        *[members.leave(number)] * 2,
+        members.report_death(number, HASH),
+        members.refute_death(who),
+        members.open_estate(number, other, HASH),
+        members.settle(),
+    ]
+    return draw(st.sampled_from(choices))
 
 
 @settings(max_examples=60, deadline=None)
 @given(
-    st.lists(st.tuples(actors, st.lists(calls(), min_size=1, max_size=2)), min_size=20, max_size=60),
+    st.lists(st.tuples(actors, st.lists(drawn_calls(), min_size=1, max_size=2)), min_size=20, max_size=60),
     st.sampled_from([1, 10 * DAY]),
 )
 def test_invariants(drafts: list[tuple[Person, list[Value]]], pause: int) -> None:

@@ -22,10 +22,10 @@ from protocol.params import (
 )
 from protocol.transition import simulate
 from protocol.types import Address, PublicKey
+from tests.protocol import calls
+from tests.protocol.calls import Call, assets, auth
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -39,10 +39,9 @@ from tests.protocol.ledger_world import (
     program,
 )
 
-MULTISIG = 21
 TWO_OF_THREE: Value = (2, ((0, ALICE.key, 1), (0, BOB.key, 1), (0, CAROL.key, 1)))
 CLUB = Person(PublicKey(b""), compute_address(TWO_OF_THREE))
-PINS: Value = ((ASSETS, 1),)
+PINS: Value = ((assets.id, 1),)
 HOUR = 3_600
 
 
@@ -56,10 +55,10 @@ def tagged(policy: Value) -> Value:
 def world_of(*accounts: Value, more: tuple[Value, ...] = ()) -> World:
     """Found a world with accounts of these policies, revealed, with 1,000 each."""
     addresses = [compute_address(policy) for policy in accounts]
-    opened = program(*[(AUTH, 1, NONE, (a,)) for a in (*addresses, STRANGER.address)])
+    opened = program(*[auth.open(a, actor=NONE) for a in (*addresses, STRANGER.address)])
     world = World((*founding(), opened, *more))
     for policy, address in zip(accounts, addresses, strict=True):
-        world.ok(world.tx((MULTISIG, 7, 0, (address, tagged(policy)))))
+        world.ok(world.tx(calls.multisig.reveal(address, tagged(policy))))
         world.ok(world.cash_in(Person(PublicKey(b""), address), 1_000))
     return world
 
@@ -73,7 +72,7 @@ def stored(*calls: Value, pins: Value = PINS) -> bytes:
 
 
 def pay(amount: int = 100, to: Person = CAROL, source: Address = CLUB.address) -> Value:
-    return (ASSETS, 7, 0, (source, to.address, COOP, amount, None))
+    return assets.transfer(source, to.address, COOP, amount, memo=None)
 
 
 PAY = stored(pay())
@@ -82,19 +81,19 @@ PAY = stored(pay())
 def propose(
     world: World, raw: bytes = PAY, by: Person = ALICE, account: Address = CLUB.address, lasts: int = HOUR
 ) -> Any:
-    return world.tx((MULTISIG, 1, 0, (by.address, account, raw, world.time + lasts)), actors=(by,))
+    return world.tx(calls.multisig.propose(by, account, raw, expires=world.time + lasts), actors=(by,))
 
 
 def approve(world: World, by: Person, number: int = 1, raw: bytes = PAY) -> Any:
-    return world.tx((MULTISIG, 2, 0, (by.address, number, crypto.sha256(raw))), actors=(by,))
+    return world.tx(calls.multisig.approve(by, number, crypto.sha256(raw)), actors=(by,))
 
 
-def simple(world: World, method: int, by: Person, number: int = 1) -> Any:
-    return world.tx((MULTISIG, method, 0, (by.address, number)), actors=(by,))
+def simple(world: World, method: Call, by: Person, number: int = 1) -> Any:
+    return world.tx(method(by, number), actors=(by,))
 
 
 def configure(world: World, veto: bool = False, needs_another: bool = False, delay: int = 0) -> None:
-    tx = world.tx((MULTISIG, 6, 0, (CLUB.address, veto, needs_another, delay)), actors=(CLUB,))
+    tx = world.tx(calls.multisig.configure(CLUB, veto, needs_another, delay), actors=(CLUB,))
     world.ok(world.sign(tx.tx, (0, ALICE.key), (0, BOB.key)))
 
 
@@ -126,15 +125,15 @@ def test_the_last_approval_runs_it() -> None:
     (receipt,) = world.ok(approve(world, BOB))
     assert receipt.results == ((EXECUTED, 0),)
     names = [(e.contract, e.event) for e in receipt.events]
-    assert names == [(MULTISIG, 2), (MULTISIG, 6), (ASSETS, 6), (MULTISIG, 4)]
+    assert names == [(calls.multisig.id, 2), (calls.multisig.id, 6), (assets.id, 6), (calls.multisig.id, 4)]
     assert (balance(world, CLUB.address), balance(world, CAROL.address)) == (900, 100)
     assert world.ask("multisig", "open", CLUB.address) == ()
     assert world.ask("multisig", "program", 1) is None
     for tx in (
         approve(world, CAROL),
-        simple(world, 5, ALICE),
-        simple(world, 3, ALICE),
-        simple(world, 4, ALICE),
+        simple(world, calls.multisig.execute, ALICE),
+        simple(world, calls.multisig.revoke, ALICE),
+        simple(world, calls.multisig.cancel, ALICE),
     ):
         assert world.failed(tx).code == MultisigError.NOT_OPEN
     assert balance(world, CLUB.address) == 900
@@ -152,7 +151,7 @@ def test_one_signature_can_be_enough() -> None:
 def test_accounts_and_roles_sign_too() -> None:
     body: Value = (2, ((1, BOB.address, 1), (2, "board", 1)))
     address = compute_address(body)
-    world = world_of(body, more=(program((AUTH, 4, NONE, (CAROL.address, "board"))),))
+    world = world_of(body, more=(program(auth.grant_role(CAROL, "board")),))
     raw = stored(pay(source=address))
     assert world.failed(propose(world, raw, by=ALICE, account=address)).code == MultisigError.NOT_SIGNER
     world.ok(propose(world, raw, by=BOB, account=address))
@@ -186,8 +185,8 @@ def test_strangers_sign_nothing() -> None:
     assert world.failed(propose(world, by=STRANGER)).code == MultisigError.NOT_SIGNER
     world.ok(propose(world))
     assert world.failed(approve(world, STRANGER)).code == MultisigError.NOT_SIGNER
-    assert world.failed(simple(world, 5, STRANGER)).code == MultisigError.NOT_SIGNER
-    call = (MULTISIG, 2, 0, (BOB.address, 1, crypto.sha256(PAY)))
+    assert world.failed(simple(world, calls.multisig.execute, STRANGER)).code == MultisigError.NOT_SIGNER
+    call = calls.multisig.approve(BOB, pending=1, hash=crypto.sha256(PAY))
     assert world.failed(world.tx(call, actors=(CAROL,))).code == Code.POLICY_UNMET
 
 
@@ -205,23 +204,29 @@ def test_nobody_counts_twice() -> None:
 
 def test_approvals_are_not_given_by_grant() -> None:
     world = club_world()
-    methods: Value = (0, *[(0, MULTISIG, n) for n in range(1, 7)])
+    methods: Value = (0, *[(0, calls.multisig.id, n) for n in range(1, 7)])
     terms = (ALICE.address, STRANGER.address, methods, (0,), (0,), None, 0, (0, 0, 1, 0), 0)
     world.ok(world.tx((6, 1, 0, terms)), propose(world, by=BOB))
     digest = crypto.sha256(PAY)
     for call, code in (
-        ((MULTISIG, 1, (0, 1), (ALICE.address, CLUB.address, PAY, world.time + 9)), MultisigError.NOT_SIGNER),
-        ((MULTISIG, 2, (0, 1), (ALICE.address, 1, digest)), MultisigError.NOT_SIGNER),
-        ((MULTISIG, 3, (0, 1), (ALICE.address, 1)), MultisigError.NOT_APPROVED),
-        ((MULTISIG, 4, (0, 1), (ALICE.address, 1)), MultisigError.NOT_SIGNER),
-        ((MULTISIG, 6, (0, 1), (ALICE.address, True, True, 0)), MultisigError.NOT_SIGNER),
+        (
+            calls.multisig.propose(ALICE, CLUB, PAY, expires=world.time + 9, actor=(0, 1)),
+            MultisigError.NOT_SIGNER,
+        ),
+        (calls.multisig.approve(ALICE, pending=1, hash=digest, actor=(0, 1)), MultisigError.NOT_SIGNER),
+        (calls.multisig.revoke(ALICE, pending=1, actor=(0, 1)), MultisigError.NOT_APPROVED),
+        (calls.multisig.cancel(ALICE, pending=1, actor=(0, 1)), MultisigError.NOT_SIGNER),
+        (
+            calls.multisig.configure(ALICE, veto=True, needs_another=True, delay=0, actor=(0, 1)),
+            MultisigError.NOT_SIGNER,
+        ),
     ):
         assert world.failed(world.tx(call, actors=(STRANGER,))).code == code
 
 
 def test_what_is_not_there() -> None:
     world = club_world()
-    for tx in (approve(world, BOB, 9), simple(world, 3, BOB, 9)):
+    for tx in (approve(world, BOB, 9), simple(world, calls.multisig.revoke, BOB, 9)):
         assert world.failed(tx).code == MultisigError.NO_PENDING
     assert world.failed(propose(world, account=TILL.address)).code == MultisigError.POLICY_UNKNOWN
     assert world.failed(propose(world, account=person("nobody").address)).code == Code.NO_ACCOUNT
@@ -232,8 +237,8 @@ def test_programs_that_are_refused_at_once() -> None:
     world = club_world()
     for raw, code in (
         (stored(pay(), pins=()), Code.VERSION_PIN),
-        (stored((ASSETS, 7, 0, ())), Code.TYPE),
-        (stored((ASSETS, 7, 1, ())), Code.TYPE),
+        (stored((assets.id, 7, 0, ())), Code.TYPE),
+        (stored((assets.id, 7, 1, ())), Code.TYPE),
         (stored(pay((2, 0))), MultisigError.TERMS),  # type: ignore[arg-type]
         (b"\xc1", Code.MALFORMED),
     ):
@@ -259,8 +264,8 @@ def test_time_to_expire_at_the_limit_and_one_beyond() -> None:
 def test_revoked_approvals_do_not_count() -> None:
     world = club_world()
     world.ok(propose(world))
-    assert world.failed(simple(world, 3, BOB)).code == MultisigError.NOT_APPROVED
-    assert result(world.ok(simple(world, 3, ALICE))) == (OPEN, 0)
+    assert world.failed(simple(world, calls.multisig.revoke, BOB)).code == MultisigError.NOT_APPROVED
+    assert result(world.ok(simple(world, calls.multisig.revoke, ALICE))) == (OPEN, 0)
     assert result(world.ok(approve(world, BOB))) == (OPEN, 0)
     assert result(world.ok(approve(world, ALICE))) == (EXECUTED, 0)
 
@@ -275,13 +280,15 @@ def test_expiry_at_the_limit_and_one_beyond() -> None:
         assert world.ask("multisig", "program", 1) is None
 
 
-@pytest.mark.parametrize("method", [2, 3, 4, 5])
-def test_a_change_of_policy_makes_it_void(method: int) -> None:
+@pytest.mark.parametrize(
+    "method", [calls.multisig.approve, calls.multisig.revoke, calls.multisig.cancel, calls.multisig.execute]
+)
+def test_a_change_of_policy_makes_it_void(method: Call) -> None:
     world = club_world()
     world.ok(propose(world))
-    change = world.tx((AUTH, 2, 0, (CLUB.address, tagged(TWO_OF_THREE))), actors=(CLUB,))
+    change = world.tx(auth.set_policy(CLUB, tagged(TWO_OF_THREE)), actors=(CLUB,))
     world.ok(world.sign(change.tx, (0, BOB.key), (0, CAROL.key)))
-    tx = approve(world, BOB) if method == 2 else simple(world, method, ALICE)
+    tx = approve(world, BOB) if method == calls.multisig.approve else simple(world, method, ALICE)
     assert result(world.ok(tx)) == (VOID, 0)
     assert state_of(world) == VOID and balance(world, CLUB.address) == 1_000
 
@@ -289,13 +296,13 @@ def test_a_change_of_policy_makes_it_void(method: int) -> None:
 def test_cancelling() -> None:
     world = club_world()
     world.ok(propose(world), propose(world), propose(world))
-    assert world.failed(simple(world, 4, BOB)).code == MultisigError.NOT_SIGNER
-    assert result(world.ok(simple(world, 4, ALICE))) == (CANCELLED, 0)
-    own = world.tx((MULTISIG, 4, 0, (CLUB.address, 2)), actors=(CLUB,))
+    assert world.failed(simple(world, calls.multisig.cancel, BOB)).code == MultisigError.NOT_SIGNER
+    assert result(world.ok(simple(world, calls.multisig.cancel, ALICE))) == (CANCELLED, 0)
+    own = world.tx(calls.multisig.cancel(CLUB, pending=2), actors=(CLUB,))
     assert result(world.ok(world.sign(own.tx, (0, BOB.key), (0, CAROL.key)))) == (CANCELLED, 0)
     configure(world, veto=True)
-    assert world.failed(simple(world, 4, STRANGER, 3)).code == MultisigError.NOT_SIGNER
-    assert result(world.ok(simple(world, 4, CAROL, 3))) == (CANCELLED, 0)
+    assert world.failed(simple(world, calls.multisig.cancel, STRANGER, 3)).code == MultisigError.NOT_SIGNER
+    assert result(world.ok(simple(world, calls.multisig.cancel, CAROL, 3))) == (CANCELLED, 0)
 
 
 # --- settings
@@ -305,11 +312,14 @@ def test_the_author_alone_is_not_enough_where_the_account_says_so() -> None:
     one = (1, ((0, ALICE.key, 1), (0, BOB.key, 1)))
     address = compute_address(one)
     world = world_of(one)
-    tx = world.tx((MULTISIG, 6, 0, (address, False, True, 0)), actors=(Person(PublicKey(b""), address),))
+    tx = world.tx(
+        calls.multisig.configure(address, veto=False, needs_another=True, delay=0),
+        actors=(Person(PublicKey(b""), address),),
+    )
     world.ok(world.sign(tx.tx, (0, BOB.key)))
     raw = stored(pay(source=address))
     assert result(world.ok(propose(world, raw, account=address))) == (1, OPEN, 0)
-    assert world.failed(simple(world, 5, ALICE)).code == MultisigError.NOT_READY
+    assert world.failed(simple(world, calls.multisig.execute, ALICE)).code == MultisigError.NOT_READY
     assert result(world.ok(approve(world, BOB, raw=raw))) == (EXECUTED, 0)
 
 
@@ -319,9 +329,9 @@ def test_the_delay_at_the_limit_and_one_below() -> None:
     assert world.ask("multisig", "settings", CLUB.address) == (False, False, 100)
     world.ok(propose(world))
     assert result(world.ok(approve(world, BOB))) == (OPEN, 0)
-    early = world.failed(simple(world, 5, CAROL), seconds=99)
+    early = world.failed(simple(world, calls.multisig.execute, CAROL), seconds=99)
     assert early.code == MultisigError.NOT_READY
-    assert result(world.ok(simple(world, 5, CAROL))) == (EXECUTED, 0)
+    assert result(world.ok(simple(world, calls.multisig.execute, CAROL))) == (EXECUTED, 0)
 
 
 def test_an_approval_taken_back_starts_the_delay_again() -> None:
@@ -329,14 +339,16 @@ def test_an_approval_taken_back_starts_the_delay_again() -> None:
     configure(world, delay=100)
     world.ok(propose(world))
     world.ok(approve(world, BOB))
-    world.ok(simple(world, 3, BOB), seconds=90)
+    world.ok(simple(world, calls.multisig.revoke, BOB), seconds=90)
     world.ok(approve(world, CAROL))
-    assert world.failed(simple(world, 5, CAROL), seconds=20).code == MultisigError.NOT_READY
+    assert (
+        world.failed(simple(world, calls.multisig.execute, CAROL), seconds=20).code == MultisigError.NOT_READY
+    )
 
 
 def test_settings_need_the_account_and_stay_in_bounds() -> None:
     world = club_world()
-    call = (MULTISIG, 6, 0, (CLUB.address, True, True, 0))
+    call = calls.multisig.configure(CLUB, veto=True, needs_another=True, delay=0)
     assert world.failed(world.tx(call)).code == Code.POLICY_UNMET
     configure(world, delay=PENDING_DELAY_SECONDS_MAX)
     with pytest.raises(Rejected):
@@ -344,14 +356,14 @@ def test_settings_need_the_account_and_stay_in_bounds() -> None:
 
 
 def test_only_the_policy_of_the_address_is_revealed() -> None:
-    world = World((*founding(), program((AUTH, 1, NONE, (CLUB.address,)))))
+    world = World((*founding(), program(auth.open(CLUB, actor=NONE))))
     other: Value = (1, ((0, ALICE.key, 1), (0, BOB.key, 1)))
     broken: Value = (9, ((0, ALICE.key, 1),))
-    assert world.failed(world.tx((MULTISIG, 7, 0, (CLUB.address, tagged(other))))).code == Code.POLICY_UNMET
-    assert world.failed(world.tx((MULTISIG, 7, 0, (CLUB.address, tagged(broken))))).code == Code.MALFORMED
+    assert world.failed(world.tx(calls.multisig.reveal(CLUB, tagged(other)))).code == Code.POLICY_UNMET
+    assert world.failed(world.tx(calls.multisig.reveal(CLUB, tagged(broken)))).code == Code.MALFORMED
     nobody = compute_address(other)
-    assert world.failed(world.tx((MULTISIG, 7, 0, (nobody, tagged(other))))).code == Code.NO_ACCOUNT
-    world.ok(world.tx((MULTISIG, 7, 0, (CLUB.address, tagged(TWO_OF_THREE)))))
+    assert world.failed(world.tx(calls.multisig.reveal(nobody, tagged(other)))).code == Code.NO_ACCOUNT
+    world.ok(world.tx(calls.multisig.reveal(CLUB, tagged(TWO_OF_THREE))))
     answer = world.ask("auth", "account", CLUB.address)
     assert type(answer) is tuple and answer[3] == TWO_OF_THREE
 
@@ -366,17 +378,17 @@ def test_a_failed_run_leaves_no_trace_and_can_be_tried_again() -> None:
     (receipt,) = world.ok(approve(world, BOB, raw=raw))
     assert receipt.results == ((OPEN, int(Code.FUNDS)),)
     assert receipt.events[-1].event == 5 and receipt.events[-1].fields == (1, CLUB.address, 51, 1)
-    assert not any(e.contract == ASSETS for e in receipt.events)
+    assert not any(e.contract == assets.id for e in receipt.events)
     assert (balance(world, CLUB.address), state_of(world)) == (1_000, OPEN)
     world.ok(world.cash_in(CLUB, 500))
-    assert result(world.ok(simple(world, 5, CAROL))) == (EXECUTED, 0)
+    assert result(world.ok(simple(world, calls.multisig.execute, CAROL))) == (EXECUTED, 0)
     assert balance(world, CLUB.address) == 300
 
 
 def test_a_run_without_gas_takes_the_approval_back_too() -> None:
     world = club_world()
     world.ok(propose(world))
-    call = (MULTISIG, 2, 0, (BOB.address, 1, crypto.sha256(PAY)))
+    call = calls.multisig.approve(BOB, pending=1, hash=crypto.sha256(PAY))
     used = simulate(world.state, world.rules, world.next_context(), world.tx(call, actors=(BOB,))).gas
     receipt = world.failed(world.tx(call, actors=(BOB,), gas=used - 200))
     assert receipt.code == Code.GAS
@@ -398,13 +410,15 @@ def test_nesting_at_the_limit_and_one_beyond(levels: int) -> None:
     world, addresses = nested_world(levels)
     raw, signer = stored(pay(source=addresses[-1])), addresses[-1]
     for below in reversed(addresses[:-1]):
-        call = (MULTISIG, 1, 0, (below, signer, raw, world.time + HOUR))
-        raw, signer = stored(call, pins=((MULTISIG, 1),)), below
+        call = calls.multisig.propose(below, signer, raw, expires=world.time + HOUR)
+        raw, signer = stored(call, pins=((calls.multisig.id, 1),)), below
     (receipt,) = world.run(propose(world, raw, account=signer)).receipts
     paid = balance(world, CAROL.address)
     if levels > PROGRAM_NESTING_MAX:
         assert receipt.is_ok and paid == 0
-        assert Code.LIMIT in [e.fields[2] for e in receipt.events if e.event == 5 and e.contract == MULTISIG]
+        assert Code.LIMIT in [
+            e.fields[2] for e in receipt.events if e.event == 5 and e.contract == calls.multisig.id
+        ]
     else:
         assert receipt.results == ((1, EXECUTED, 0),) and paid == 100
 
@@ -413,8 +427,8 @@ def test_a_program_that_approves_itself_runs_once() -> None:
     both: Value = (2, ((0, ALICE.key, 1), (0, BOB.key, 1)))
     address = compute_address(both)
     world = world_of(both)
-    again = (MULTISIG, 5, 0, (address, 1))
-    raw = stored(pay(source=address), again, pins=((ASSETS, 1), (MULTISIG, 1)))
+    again = calls.multisig.execute(address, pending=1)
+    raw = stored(pay(source=address), again, pins=((assets.id, 1), (calls.multisig.id, 1)))
     world.ok(propose(world, raw, account=address))
     assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, MultisigError.NOT_OPEN)
     assert balance(world, CAROL.address) == 0
@@ -435,38 +449,59 @@ def test_approvals_at_the_limit_and_one_beyond(monkeypatch: pytest.MonkeyPatch) 
 # --- whatever is tried
 
 people = st.sampled_from([ALICE, BOB, CAROL, STRANGER])
-steps = st.lists(st.tuples(st.sampled_from([1, 2, 2, 2, 3, 4, 5]), people, st.integers(1, 2)), max_size=12)
+steps = st.lists(
+    st.tuples(
+        st.sampled_from(
+            [
+                calls.multisig.propose,
+                calls.multisig.approve,
+                calls.multisig.approve,
+                calls.multisig.approve,
+                calls.multisig.revoke,
+                calls.multisig.cancel,
+                calls.multisig.execute,
+            ]
+        ),
+        people,
+        st.integers(1, 2),
+    ),
+    max_size=12,
+)
 
 
 @settings(max_examples=40)
 @given(steps, st.sampled_from([0, 30]), st.booleans())
 def test_a_program_runs_at_most_once_and_never_without_two_signers(
-    history: list[tuple[int, Person, int]], delay: int, veto: bool
+    history: list[tuple[Call, Person, int]], delay: int, veto: bool
 ) -> None:
     world = club_world()
     configure(world, veto=veto, delay=delay)
     signed: dict[int, set[Address]] = {}
     proposed = 0
     for method, who, number in history:
-        if method == 1:
+        if method == calls.multisig.propose:
             tx = propose(world, by=who)
         else:
-            tx = approve(world, who, number) if method == 2 else simple(world, method, who, number)
+            tx = (
+                approve(world, who, number)
+                if method == calls.multisig.approve
+                else simple(world, method, who, number)
+            )
         expected = simulate(world.state, world.rules, world.next_context(7), tx)
         before = balance(world, CLUB.address)
         (receipt,) = world.run(tx, seconds=7).receipts
         assert receipt == expected
-        if receipt.is_ok and method == 1:
+        if receipt.is_ok and method == calls.multisig.propose:
             proposed += 1
             signed[proposed] = {who.address}
-        elif receipt.is_ok and method == 2:
+        elif receipt.is_ok and method == calls.multisig.approve:
             signed[number].add(who.address)
-        elif receipt.is_ok and method == 3:
+        elif receipt.is_ok and method == calls.multisig.revoke:
             signed[number].discard(who.address)
         spent = before - balance(world, CLUB.address)
         assert spent in (0, 100)
         if spent:
-            assert method in (2, 5) and len(signed[number]) >= 2
+            assert method in (calls.multisig.approve, calls.multisig.execute) and len(signed[number]) >= 2
             assert STRANGER.address not in signed[number]
     executed = [n for n in range(1, proposed + 1) if state_of(world, n) == EXECUTED]
     assert balance(world, CLUB.address) == 1_000 - 100 * len(executed)
@@ -481,7 +516,9 @@ DAY = 24 * HOUR
 
 
 def set_rule(world: World, tier: int, most: int, delay: int, policy: Value) -> Any:
-    call = (MULTISIG, 8, 0, (STRICT, ASSETS, 7, tier, most, delay, tagged(policy)))
+    call = calls.multisig.set_rule(
+        STRICT, *assets.transfer.key, tier=tier, most=most, delay=delay, policy=tagged(policy)
+    )
     tx = world.tx(call, actors=(Person(PublicKey(b""), STRICT),), gas=200_000)
     return world.sign(tx.tx, (0, ALICE.key), (0, BOB.key), (0, CAROL.key))
 
@@ -513,13 +550,18 @@ def test_a_larger_one_needs_two_and_a_day() -> None:
     world.ok(propose(world, raw, account=STRICT, lasts=3 * DAY))
     assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, 0)
     world.run(seconds=DAY - 2)
-    assert world.failed(simple(world, 5, ALICE)).code == MultisigError.NOT_READY
-    assert result(world.ok(simple(world, 5, ALICE))) == (EXECUTED, 0)
+    assert world.failed(simple(world, calls.multisig.execute, ALICE)).code == MultisigError.NOT_READY
+    assert result(world.ok(simple(world, calls.multisig.execute, ALICE))) == (EXECUTED, 0)
 
 
 @pytest.mark.parametrize(
     "raw",
-    [spend(101), stored(pay(1, STRANGER, STRICT), (ASSETS, 8, 0, (STRICT, COOP, (0, (0, BOB.address, 1)))))],
+    [
+        spend(101),
+        stored(
+            pay(1, STRANGER, STRICT), assets.transfer_many(STRICT, COOP, payments=(0, (0, BOB.address, 1)))
+        ),
+    ],
 )
 def test_beyond_every_tier_and_with_other_calls_the_own_policy_counts(raw: bytes) -> None:
     world = strict_world()
@@ -534,11 +576,13 @@ def test_another_rule_voids_what_is_open_and_only_the_own_policy_sets_one() -> N
     world.ok(propose(world, raw, account=STRICT))
     world.ok(set_rule(world, 2, 100, 0, ANY))
     assert result(world.ok(approve(world, BOB, raw=raw))) == (VOID, 0)
-    rules = world.ask("multisig", "rules", STRICT, ASSETS, 7)
+    rules = world.ask("multisig", "rules", STRICT, *assets.transfer.key)
     assert rules == ((1, 10, 0, ANY), (2, 100, 0, ANY))
     world.ok(set_rule(world, 1, 0, 0, None))
     assert result(world.ok(propose(world, spend(100), account=STRICT))) == (2, EXECUTED, 0)
-    lone = world.tx((MULTISIG, 8, 0, (STRICT, ASSETS, 7, 1, 999, 0, tagged(ANY))))
+    lone = world.tx(
+        calls.multisig.set_rule(STRICT, *assets.transfer.key, tier=1, most=999, delay=0, policy=tagged(ANY))
+    )
     assert world.failed(lone).code == Code.POLICY_UNMET
     unmet: Value = (9, ((0, ALICE.key, 1),))
     assert world.failed(set_rule(world, 1, 9, 0, unmet)).code == Code.MALFORMED

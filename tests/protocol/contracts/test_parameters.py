@@ -19,13 +19,13 @@ from protocol.params import (
 )
 from protocol.transition import build_block
 from protocol.vm.contract import Parameter
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, NONE, Person, World, founding, program
-
-REGISTRY = 4
+from tests.protocol import calls
+from tests.protocol.calls import auth
+from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, program
 
 
 def _world(*founded: Value) -> World:
-    council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)), *founded)
+    council = program(auth.grant_role(ALICE, registry.COUNCIL), *founded)
     return World((*founding(), council))
 
 
@@ -33,7 +33,7 @@ def _set(
     world: World, name: str, value: int, from_height: int = 0, by: Person = ALICE, gas: int = 100_000
 ) -> Receipt:
     (receipt,) = world.run(
-        world.tx((REGISTRY, 6, 0, (name, value, from_height)), actors=(by,), gas=gas)
+        world.tx(calls.registry.set_parameter(name, value, from_height), actors=(by,), gas=gas)
     ).receipts
     return receipt
 
@@ -55,7 +55,7 @@ def test_a_value_stays_inside_its_bounds(parameter: Parameter) -> None:
         if value < 0:
             continue
         if parameter.is_founding:
-            founded = (REGISTRY, 6, NONE, (parameter.name, value, 0))
+            founded = calls.registry.set_parameter(parameter.name, value, from_height=0, actor=NONE)
             if code == Code.OK:
                 assert _value(_world(founded), parameter.name) == value
                 continue
@@ -118,7 +118,7 @@ def test_only_the_council_decides_and_only_what_there_is() -> None:
 
 
 def test_the_free_quota_follows_its_parameter() -> None:
-    world = _world((REGISTRY, 6, NONE, ("quota_gas_per_day", 20_000, 0)))
+    world = _world(calls.registry.set_parameter("quota_gas_per_day", value=20_000, from_height=0, actor=NONE))
 
     def free() -> int:
         account = world.ask("auth", "account", BOB.address)
@@ -135,7 +135,7 @@ def test_the_free_quota_follows_its_parameter() -> None:
 @pytest.mark.parametrize(("limit", "taken"), [(TX_GAS_MAX, 1), (2 * TX_GAS_MAX, 3)])
 def test_the_gas_of_a_block_follows_its_parameter(limit: int, taken: int) -> None:
     founded = (("quota_gas_per_day", 20_000_000, 0), ("block_gas", limit, 0))
-    world = _world(*[(REGISTRY, 6, NONE, arguments) for arguments in founded])
+    world = _world(*[calls.registry.set_parameter(*arguments, actor=NONE) for arguments in founded])
     world.ok(world.cash_in(ALICE, 10))
     payments = [world.pay(ALICE, BOB, 1, gas=TX_GAS_MAX) for _ in range(3)]
     _, found, _ = build_block(

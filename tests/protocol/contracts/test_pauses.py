@@ -13,27 +13,28 @@ from protocol.contracts.voting import contract as voting
 from protocol.errors import Code, Rejected
 from protocol.params import PAUSE_EXIT_SECONDS_MAX, PAUSE_REST_SECONDS, PAUSE_SECONDS_MAX
 from protocol.vm.contract import Contract
-from tests.protocol.ledger_world import ALICE, ASSETS, AUTH, BOB, CAROL, NONE, World, founding, program
-
-REGISTRY = 4
-TRANSFER = (ASSETS, 7)
+from tests.protocol import calls
+from tests.protocol.calls import auth
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, World, founding, program
 
 
 def council_world() -> World:
-    world = World((*founding(), program((AUTH, 4, NONE, (CAROL.address, registry.COUNCIL)))))
+    world = World((*founding(), program(auth.grant_role(CAROL, registry.COUNCIL))))
     world.ok(world.cash_in(ALICE, 1_000))
     return world
 
 
 def pause(contract: int, method: int, seconds: int = 100) -> Value:
-    return (REGISTRY, 4, 0, (contract, method, seconds))
+    return calls.registry.pause(contract, method, seconds)
 
 
 def test_a_paused_method_fails_until_the_pause_ends_by_itself() -> None:
     world = council_world()
-    (receipt,) = world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
+    (receipt,) = world.ok(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,)))
     until = world.time_ms // 1_000 + 100
-    assert receipt.results == (until,) and world.ask("registry", "paused") == ((*TRANSFER, until),)
+    assert receipt.results == (until,) and world.ask("registry", "paused") == (
+        (*calls.assets.transfer.key, until),
+    )
     failed = world.failed(world.pay(ALICE, BOB, 1), seconds=99)
     assert failed.code == Code.PAUSED and failed.reason is not None
     assert (failed.reason.rule, failed.reason.limit, failed.reason.actual) == (
@@ -47,15 +48,15 @@ def test_a_paused_method_fails_until_the_pause_ends_by_itself() -> None:
 
 def test_other_methods_go_on() -> None:
     world = council_world()
-    world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
+    world.ok(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,)))
     world.ok(world.cash_in(BOB, 5))
 
 
 def test_only_the_council_pauses_and_resumes() -> None:
     world = council_world()
-    assert world.failed(world.tx(pause(*TRANSFER))).code == Code.ROLE
-    world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
-    resume = (REGISTRY, 5, 0, TRANSFER)
+    assert world.failed(world.tx(pause(*calls.assets.transfer.key))).code == Code.ROLE
+    world.ok(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,)))
+    resume = calls.registry.resume(*calls.assets.transfer.key)
     assert world.failed(world.tx(resume)).code == Code.ROLE
     world.ok(world.tx(resume, actors=(CAROL,)))
     world.ok(world.pay(ALICE, BOB, 1))
@@ -65,10 +66,10 @@ def test_only_the_council_pauses_and_resumes() -> None:
 @pytest.mark.parametrize(
     "method, limit",
     [
-        (TRANSFER, PAUSE_SECONDS_MAX),
-        ((ASSETS, 5), PAUSE_EXIT_SECONDS_MAX),
-        ((AUTH, 3), 0),
-        ((multisig.ID, 4), 0),
+        (calls.assets.transfer.key, PAUSE_SECONDS_MAX),
+        (calls.assets.cash_out.key, PAUSE_EXIT_SECONDS_MAX),
+        (auth.rotate.key, 0),
+        (calls.multisig.cancel.key, 0),
     ],
 )
 def test_length_at_the_limit_and_one_beyond(method: tuple[int, int], limit: int) -> None:
@@ -86,17 +87,23 @@ def test_length_at_the_limit_and_one_beyond(method: tuple[int, int], limit: int)
 
 def test_no_pause_is_prolonged_and_the_next_waits() -> None:
     world = council_world()
-    world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
-    assert world.failed(world.tx(pause(*TRANSFER), actors=(CAROL,))).code == RegistryError.PAUSE_TERMS
+    world.ok(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,)))
+    assert (
+        world.failed(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,))).code
+        == RegistryError.PAUSE_TERMS
+    )
     until = world.time_ms // 1_000 + 99
     world.run(seconds=until + PAUSE_REST_SECONDS - 1 - world.time_ms // 1_000 - 1)
-    assert world.failed(world.tx(pause(*TRANSFER), actors=(CAROL,))).code == RegistryError.PAUSE_TERMS
-    world.ok(world.tx(pause(*TRANSFER), actors=(CAROL,)))
+    assert (
+        world.failed(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,))).code
+        == RegistryError.PAUSE_TERMS
+    )
+    world.ok(world.tx(pause(*calls.assets.transfer.key), actors=(CAROL,)))
 
 
 def test_a_method_that_is_not_there() -> None:
     world = council_world()
-    assert world.failed(world.tx(pause(ASSETS, 99), actors=(CAROL,))).code == Code.UNKNOWN_METHOD
+    assert world.failed(world.tx(pause(calls.assets.id, 99), actors=(CAROL,))).code == Code.UNKNOWN_METHOD
 
 
 @pytest.mark.parametrize(
@@ -128,7 +135,7 @@ def test_what_lets_money_out_stops_something_or_gives_it_back(
 
 def test_cash_that_was_asked_for_is_paid_after_three_days_at_the_latest() -> None:
     world = council_world()
-    confirm = (ASSETS, 6)
+    confirm = calls.assets.confirm_cash.key
     refused = world.failed(world.tx(pause(*confirm, PAUSE_EXIT_SECONDS_MAX + 1), actors=(CAROL,)))
     assert refused.code == RegistryError.PAUSE_TERMS and refused.reason is not None
     assert refused.reason.limit == PAUSE_EXIT_SECONDS_MAX

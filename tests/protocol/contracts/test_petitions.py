@@ -2,8 +2,9 @@
 
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import BOARD1, DAY
-from tests.protocol.contracts.test_voting import PEOPLE, VOTING, YES, Hall, vote
+from tests.protocol.contracts.voting_world import PEOPLE, YES, Hall, vote
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
 
 DAN, EVE = PEOPLE[3:]
@@ -13,7 +14,7 @@ class Square(Hall):
     """A hall in which three signatures put a text to discussion."""
 
     def add_signature(self, who: Person, number: int) -> int:
-        return self.code(who, (VOTING, 3, 0, (who.address, number)))
+        return self.code(who, voting.sponsor(who, number))
 
 
 def make_square(**changes: int) -> Square:
@@ -65,7 +66,7 @@ def test_one_member_signs_once_and_nobody_else_signs() -> None:
     number = square.propose(program=b"")
     assert square.add_signature(EVE, number) == 0
     assert square.add_signature(EVE, number) == VotingError.SPONSORED
-    assert square.code(BOARD1, (VOTING, 3, 0, (BOARD1.address, number))) != 0
+    assert square.code(BOARD1, voting.sponsor(BOARD1, number)) != 0
     assert square.field(number, 11) == 1
 
 

@@ -7,8 +7,9 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import HASH
-from tests.protocol.contracts.test_voting import TYPE, VOTING, Hall, vote
+from tests.protocol.contracts.voting_world import TYPE, Hall, vote
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person
 
 NAMES = ("roof", "well", "school")
@@ -16,13 +17,13 @@ NAMES = ("roof", "well", "school")
 
 def call(hall: Hall, credit_count: int = 100) -> int:
     terms: Value = (ALICE.address, TYPE, "what first", HASH, (0, *NAMES), credit_count)
-    (number,) = hall.do(ALICE, (VOTING, 18, 0, terms))
+    (number,) = hall.do(ALICE, voting.call_priorities(*terms))
     assert type(number) is int
     return number
 
 
 def spread(who: Person, number: int, *wanted: tuple[int, int]) -> Value:
-    return (VOTING, 19, 0, (who.address, number, (0, *[(0, *pair) for pair in wanted])))
+    return voting.spread(who, number, spread=(0, *[(0, *pair) for pair in wanted]))
 
 
 def ranking(hall: Hall, number: int) -> Any:
@@ -82,4 +83,4 @@ def test_priorities_are_not_voted_on_and_proposals_not_ranked() -> None:
 def test_not_every_type_ranks(changes: dict[str, Any]) -> None:
     hall = Hall(**changes)
     terms: Value = (ALICE.address, TYPE, "what first", HASH, (0, *NAMES), 10)
-    assert hall.code(ALICE, (VOTING, 18, 0, terms)) == VotingError.NOT_ALLOWED
+    assert hall.code(ALICE, voting.call_priorities(*terms)) == VotingError.NOT_ALLOWED

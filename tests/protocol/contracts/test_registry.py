@@ -24,18 +24,19 @@ from protocol.params import (
 )
 from protocol.transition import next_due_time
 from protocol.vm.contract import Role
-from tests.protocol.contracts.test_multisig import CLUB, MULTISIG, TWO_OF_THREE, approve, stored, tagged
+from tests.protocol import calls
+from tests.protocol.calls import assets, auth
+from tests.protocol.contracts.test_multisig import CLUB, TWO_OF_THREE, approve, stored, tagged
 from tests.protocol.contracts.test_multisig import propose as propose_program
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, NONE, Person, World, founding, person, program
+from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, person, program
 
-REGISTRY = 4
 VALIDATORS = [person(f"validator{i}") for i in range(5)]
 NODES = [person(f"node{i}") for i in range(5)]
 
 
 def _world() -> World:
-    council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
-    opened = program(*[(AUTH, 1, NONE, (node.address,)) for node in NODES])
+    council = program(auth.grant_role(ALICE, registry.COUNCIL))
+    opened = program(*[auth.open(node.address, actor=NONE) for node in NODES])
     return World((*founding(), council, opened))
 
 
@@ -55,7 +56,7 @@ def _ready(
     who = NODES[index] if node is None else node
     name = f"op{index}" if operator is None else operator
     key, proof = VALIDATORS[index].key, _prove(index, who)
-    call = (REGISTRY, 1, 0, (who.address, who.key, key, proof, name, "1.0", engines, synced_height))
+    call = calls.registry.ready(who, who.key, key, proof, name, "1.0", engines, synced_height)
     return _one(world, call, who)
 
 
@@ -74,11 +75,11 @@ def _propose(
     not_before: int = 0,
 ) -> Receipt:
     keys: Value = (0, *[VALIDATORS[i].key for i in indexes])
-    return _one(world, (REGISTRY, 2, 0, (int(engine), keys, seal_height, not_before)), by)
+    return _one(world, calls.registry.propose(int(engine), keys, seal_height, not_before), by)
 
 
 def _cancel(world: World) -> Receipt:
-    return _one(world, (REGISTRY, 3, 0, ()), ALICE)
+    return _one(world, calls.registry.cancel(), ALICE)
 
 
 def _idle(world: World) -> EpochRecord | None:
@@ -116,7 +117,7 @@ def test_a_change_can_be_cancelled_until_its_seal() -> None:
     _propose(world, EngineKind.RAFT, (0,))
     for _ in range(EPOCH_DELAY_BLOCKS - 1):
         _idle(world)
-    late = world.run(world.tx((REGISTRY, 3, 0, ()), actors=(ALICE,)))
+    late = world.run(world.tx(calls.registry.cancel(), actors=(ALICE,)))
     assert late.next_record is not None, "at its seal a change is final"
     assert late.receipts[0].code == RegistryError.NO_CHANGE
 
@@ -132,7 +133,7 @@ def test_only_the_council_decides() -> None:
     world = _world()
     _ready(world, 0)
     assert _propose(world, EngineKind.RAFT, (0,), by=BOB).code == Code.ROLE
-    assert _one(world, (REGISTRY, 3, 0, ()), BOB).code == Code.ROLE
+    assert _one(world, calls.registry.cancel(), BOB).code == Code.ROLE
 
 
 def test_bft_needs_four() -> None:
@@ -175,7 +176,7 @@ def test_readiness_is_said_under_both_keys() -> None:
     proof = _prove(0, node)
 
     def say(who: Person, actor: Person, proof: bytes) -> int:
-        call = (REGISTRY, 1, 0, (actor.address, node.key, VALIDATORS[0].key, proof, *rest))
+        call = calls.registry.ready(actor.address, node.key, VALIDATORS[0].key, proof, *rest)
         return _one(world, call, who).code
 
     assert say(other, other, proof) == RegistryError.OTHER_KEY, "the account is not that of the node key"
@@ -241,7 +242,9 @@ def run_bft(world: World) -> None:
 
 
 def go_back(seal_height: int = 0, not_before: int = 0, actor: int = 0) -> Value:
-    return (REGISTRY, 10, actor, ((0, VALIDATORS[0].key), seal_height, not_before))
+    return calls.registry.return_to_raft(
+        consensus_keys=(0, VALIDATORS[0].key), seal_height=seal_height, not_before=not_before, actor=actor
+    )
 
 
 def _on_bft() -> World:
@@ -273,28 +276,28 @@ def test_the_way_back_has_a_door_of_its_own_and_so_has_its_cancelling() -> None:
     _ready(world, 0)
     assert _one(world, go_back(), ALICE).code == RegistryError.WAY_BACK, "nothing to go back from"
     assert _propose(world, EngineKind.RAFT, (0,)).is_ok
-    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).code == RegistryError.WAY_BACK
+    assert _one(world, calls.registry.cancel_return(), ALICE).code == RegistryError.WAY_BACK
     world = _on_bft()
     assert _propose(world, EngineKind.RAFT, (0,)).code == RegistryError.WAY_BACK
-    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).code == RegistryError.NO_CHANGE
+    assert _one(world, calls.registry.cancel_return(), ALICE).code == RegistryError.NO_CHANGE
     assert _one(world, go_back(), BOB).code == Code.ROLE
     assert _one(world, go_back(), ALICE).is_ok
     assert _cancel(world).code == RegistryError.WAY_BACK
-    assert _one(world, (REGISTRY, 11, 0, ()), BOB).code == Code.ROLE
-    assert _one(world, (REGISTRY, 11, 0, ()), ALICE).is_ok
+    assert _one(world, calls.registry.cancel_return(), BOB).code == Code.ROLE
+    assert _one(world, calls.registry.cancel_return(), ALICE).is_ok
     assert world.ask("registry", "pending") is None
 
 
 def test_the_delay_of_the_way_back_binds_a_program_that_waited_as_well() -> None:
     """What a board of several keys signs one after the other knows the epoch that it runs in."""
-    council = program((AUTH, 1, NONE, (CLUB.address,)), (AUTH, 4, NONE, (CLUB.address, registry.COUNCIL)))
-    opened = program(*[(AUTH, 1, NONE, (node.address,)) for node in NODES])
+    council = program(auth.open(CLUB, actor=NONE), auth.grant_role(CLUB, registry.COUNCIL))
+    opened = program(*[auth.open(node.address, actor=NONE) for node in NODES])
     world = World((*founding(), council, opened))
     _ready(world, 0)
     run_bft(world)
-    world.ok(world.tx((MULTISIG, 7, 0, (CLUB.address, tagged(TWO_OF_THREE)))))
+    world.ok(world.tx(calls.multisig.reveal(CLUB, tagged(TWO_OF_THREE))))
     soon = int(world.time) + RAFT_RETURN_SECONDS
-    raw = stored(go_back(not_before=soon), pins=((REGISTRY, 1),))
+    raw = stored(go_back(not_before=soon), pins=((calls.registry.id, 1),))
     world.ok(propose_program(world, raw))
     (approved,) = world.run(approve(world, BOB, raw=raw)).receipts
     assert approved.results == ((multisig.OPEN, RegistryError.SEAL_TERMS),), "two blocks too early"
@@ -309,34 +312,40 @@ COUNCIL_DOORS = (2, 3, 4, 5, 6, 7, 8, 10, 11, 16)
 
 @pytest.mark.parametrize("method", COUNCIL_DOORS)
 def test_what_members_took_over_the_council_has_no_part_in_for_good(method: int) -> None:
-    calls: dict[int, tuple[Value, ...]] = {
-        2: (int(EngineKind.RAFT), (0, VALIDATORS[0].key), 0, 0),
-        4: (16, 7, 60),
-        5: (16, 7),
-        6: ("block_gas", 20_000_000, 0),
-        7: (16, 2, bytes(32), "", 0),
-        8: (16,),
-        10: ((0, VALIDATORS[0].key), 0, 0),
-        16: ("south",),
-    }
+    keys = (0, VALIDATORS[0].key)
+    of_council = (
+        calls.registry.propose(int(EngineKind.RAFT), keys, seal_height=0, not_before=0),
+        calls.registry.cancel(),
+        calls.registry.pause(*assets.transfer.key, seconds=60),
+        calls.registry.resume(*assets.transfer.key),
+        calls.registry.set_parameter("block_gas", value=20_000_000, from_height=0),
+        calls.registry.upgrade(assets.id, version=2, fingerprint=bytes(32), package="", first_height=0),
+        calls.registry.cancel_upgrade(assets.id),
+        calls.registry.return_to_raft(keys, seal_height=0, not_before=0),
+        calls.registry.cancel_return(),
+        calls.registry.lift("south"),
+    )
+    by_method = {call[1]: call for call in of_council}
     world = _world()
-    call = (REGISTRY, method, 0, calls.get(method, ()))
+    call = by_method[method]
     assert _one(world, call, ALICE).code not in (Code.ROLE, RegistryError.FOR_MEMBERS)
-    taken = program((REGISTRY, 12, NONE, (method,)))
-    council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
+    taken = program(calls.registry.take_over(method))
+    council = program(auth.grant_role(ALICE, registry.COUNCIL))
     world = World((*founding(), council, taken))
     assert _one(world, call, ALICE).code == RegistryError.FOR_MEMBERS
     others = [door for door in COUNCIL_DOORS if door != method]
-    codes = [_one(world, (REGISTRY, door, 0, calls.get(door, ())), ALICE).code for door in others]
+    codes = [_one(world, by_method[door], ALICE).code for door in others]
     assert RegistryError.FOR_MEMBERS not in codes
-    assert _one(world, (REGISTRY, 12, 0, (method,)), ALICE).code == Code.ROLE
+    assert _one(world, calls.registry.take_over(method, actor=0), ALICE).code == Code.ROLE
     assert world.ask("registry", "taken_over") == (method,)
 
 
-@pytest.mark.parametrize("method", [1, 9, 12, 13])
+@pytest.mark.parametrize(
+    "method", [calls.registry.ready.id, calls.registry.installed.id, calls.registry.take_over.id, 13]
+)
 def test_only_doors_of_the_council_can_be_taken_over(method: int) -> None:
     with pytest.raises(Rejected) as refused:
-        World((*founding(), program((REGISTRY, 12, NONE, (method,)))))
+        World((*founding(), program(calls.registry.take_over(method))))
     assert refused.value.code == Code.UNKNOWN_METHOD
 
 

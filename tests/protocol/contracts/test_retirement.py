@@ -22,7 +22,8 @@ from protocol.vm.contract import RETIRED, Contract, Method, Query, Registry, Sig
 from protocol.vm.kinds import U63, Field
 from protocol.vm.tables import Table
 from protocol.vm.view import View
-from tests.protocol.ledger_world import ALICE, AUTH, COOP, NONE, Person, World, founding, person, program
+from tests.protocol.calls import auth
+from tests.protocol.ledger_world import ALICE, COOP, NONE, Person, World, founding, person, program
 
 NUMBER = 4
 JAR = ContractId(PLUGIN_ID_MIN)
@@ -60,8 +61,8 @@ def install(monkeypatch: pytest.MonkeyPatch) -> Callable[..., None]:
 def world(install: Callable[..., None]) -> World:
     """A chain that runs the first version of the jar."""
     install(_jar(1), _jar(2))
-    council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
-    made = World((*founding(), council, program((AUTH, 1, NONE, (NORTH.address,)))))
+    council = program(auth.grant_role(ALICE, registry.COUNCIL))
+    made = World((*founding(), council, program(auth.open(NORTH, actor=NONE))))
     _bring(made, _jar(1))
     return made
 

@@ -16,99 +16,18 @@ from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.errors import SavingsError
-from protocol.contracts.savings.interest import compute_more
 from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
 from protocol.contracts.savings.rates import list_bands
 from protocol.errors import CallFailed, Code
-from protocol.finance.day_count import ACCRUAL_UNIT, DayCount
+from protocol.finance.day_count import DayCount
 from protocol.money import date_from_days, days_from_date
 from protocol.transition import answer_query
 from protocol.types import Seconds
-from protocol.vm.context import Context, Environment
-from protocol.vm.program import literal
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, Person, person
-
-SAVINGS = 30
-YEAR = 365
-PRODUCT: dict[str, Any] = {
-    "name": "Savings book",
-    "asset": COOP,
-    "kind": s.DEMAND,
-    "day_count": int(DayCount.ACT_365F),
-    "floors": (0,),
-    "minimum": 0,
-    "notice_days": 0,
-    "term_days": 0,
-    "break_bp": 0,
-    "posting_months": 12,
-    "withholding_bp": 0,
-    "reserve_bp": 0,
-    "daily_free": 0,
-    "basis": s.DAILY,
-    "monthly": 0,
-}
-
-
-def product(rates: tuple[int, ...] = (100_000,), **changes: Any) -> Value:
-    terms = {**PRODUCT, **changes}
-    return (SAVINGS, 1, NONE, (literal(rates), *[literal(term) for term in terms.values()]))
-
-
-class Bank(Coop):
-    """A co-op with three savers and one product."""
-
-    def __init__(self, rates: tuple[int, ...] = (100_000,), money: int = 900_000, **changes: Any) -> None:
-        super().__init__()
-        self.numbers = {who: self.join(who, money) for who in (ALICE, BOB, CAROL)}
-        self.gov(product(rates, **changes))
-        self.run()
-
-    def open(self, who: Person, amount: int, number: int = 1) -> int:
-        (account,) = self.do(who, call(3, who, number, amount))
-        assert type(account) is int
-        return account
-
-    def days(self, count: int, step: int = 1) -> None:
-        """Let days pass, with a block at least every so many of them, so that jobs run."""
-        for _ in range(0, count, step):
-            self.run(seconds=step * DAY - 2)
-            self.run(seconds=2)  # what a job has scheduled for the next second
-
-    def account(self, number: int) -> s.Account:
-        return s.get_savings(View(self.state), number)
-
-    def balance(self, number: int) -> int:
-        view = View(self.state)
-        return s.find_balance(view, number, s.get_product(view, s.get_savings(view, number).product))
-
-    def exact(self, number: int) -> Fraction:
-        """Return what an account has earned up to its product's day, in minor units."""
-        view = View(self.state)
-        account = s.get_savings(view, number)
-        kept = s.get_product(view, account.product)
-        total = s.TOTALS.get(view, s.TOTALS.key(account.product))
-        assert total is not None
-        more, _, _ = compute_more(view, account, kept, self.balance(number), total[3])
-        return Fraction(s.read_exact(account.earned) + more, ACCRUAL_UNIT)
-
-    def exact_total(self, number: int = 1) -> Fraction:
-        total = s.TOTALS.get(View(self.state), s.TOTALS.key(number))
-        assert total is not None
-        return Fraction(s.read_exact(total[2]), ACCRUAL_UNIT)
-
-    def context(self) -> Context:
-        from protocol.builtins import REGISTRY
-        from protocol.types import Height
-
-        environment = Environment(self.time, int(self.time) // DAY, Height(self.height + 1), 0, bytes(32), ())
-        return Context(View(self.state), REGISTRY, environment, REGISTRY.by_name["savings"], None)
-
-
-def call(method: int, who: Person, *arguments: Value) -> Value:
-    return (SAVINGS, method, 0, (who.address, *arguments))
-
+from tests.protocol.calls import members, savings
+from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
+from tests.protocol.contracts.savings_world import YEAR, Bank, product
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
 # --- money in and out
 
@@ -116,13 +35,13 @@ def call(method: int, who: Person, *arguments: Value) -> Value:
 def test_money_goes_in_and_comes_back() -> None:
     bank = Bank()
     account = bank.open(ALICE, 300)
-    assert bank.do(ALICE, call(4, ALICE, account, 200)) == (500,)
-    assert bank.do(ALICE, call(5, ALICE, account, 100)) == (400,)
+    assert bank.do(ALICE, savings.deposit(ALICE, account, amount=200)) == (500,)
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=100)) == (400,)
     assert bank.free(ALICE) == 900_000 - 400
-    assert bank.code(ALICE, call(5, ALICE, account, 401)) == SavingsError.NOT_FREE
-    assert bank.code(BOB, call(5, BOB, account, 1)) == SavingsError.NO_ACCOUNT
-    assert bank.code(ALICE, call(5, ALICE, account + 1, 1)) == SavingsError.NO_ACCOUNT
-    assert bank.do(ALICE, call(8, ALICE, account)) == (400,)
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=401)) == SavingsError.NOT_FREE
+    assert bank.code(BOB, savings.withdraw(BOB, account, amount=1)) == SavingsError.NO_ACCOUNT
+    assert bank.code(ALICE, savings.withdraw(ALICE, account=account + 1, amount=1)) == SavingsError.NO_ACCOUNT
+    assert bank.do(ALICE, savings.close(ALICE, account)) == (400,)
     assert bank.ask("savings", "account", account) is None
     check_books(bank)
 
@@ -130,37 +49,39 @@ def test_money_goes_in_and_comes_back() -> None:
 def test_who_saves_cannot_leave_before_the_account_is_closed() -> None:
     bank = Bank()
     account = bank.open(ALICE, 300)
-    bank.do(ALICE, (17, 13, 0, (ALICE.address,)))
-    assert bank.code(BOB, (17, 14, 0, (bank.numbers[ALICE],))) == MembersError.OBLIGED
-    bank.do(ALICE, call(8, ALICE, account))
-    bank.do(BOB, (17, 14, 0, (bank.numbers[ALICE],)))
+    bank.do(ALICE, members.exit(ALICE))
+    assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
+    bank.do(ALICE, savings.close(ALICE, account))
+    bank.do(BOB, members.leave(bank.numbers[ALICE]))
 
 
 def test_the_minimum_stays_unless_all_is_taken() -> None:
     bank = Bank(minimum=100)
-    assert bank.code(ALICE, call(3, ALICE, 1, 99)) == SavingsError.BELOW_MINIMUM
+    assert bank.code(ALICE, savings.open(ALICE, product=1, amount=99)) == SavingsError.BELOW_MINIMUM
     account = bank.open(ALICE, 100)
-    bank.do(ALICE, call(4, ALICE, account, 1))
-    assert bank.code(ALICE, call(5, ALICE, account, 2)) == SavingsError.BELOW_MINIMUM
-    assert bank.do(ALICE, call(5, ALICE, account, 1)) == (100,)
-    assert bank.do(ALICE, call(5, ALICE, account, 100)) == (0,)
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=1))
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=2)) == SavingsError.BELOW_MINIMUM
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=1)) == (100,)
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=100)) == (0,)
 
 
 def test_notice_is_given_waited_for_and_used_up() -> None:
     bank = Bank(kind=s.NOTICE, notice_days=30)
     account = bank.open(ALICE, 1_000)
-    assert bank.code(ALICE, call(5, ALICE, account, 1)) == SavingsError.NO_NOTICE
-    (day,) = bank.do(ALICE, call(6, ALICE, account, 400))
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=1)) == SavingsError.NO_NOTICE
+    (day,) = bank.do(ALICE, savings.give_notice(ALICE, account, amount=400))
     bank.run(seconds=28 * DAY)
-    assert bank.code(ALICE, call(5, ALICE, account, 400)) == SavingsError.NO_NOTICE
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=400)) == SavingsError.NO_NOTICE
     bank.run(seconds=DAY)
     bank.run(seconds=DAY)
     assert type(day) is int and int(bank.time) // DAY >= day
-    assert bank.code(ALICE, call(5, ALICE, account, 401)) == SavingsError.NO_NOTICE
-    assert bank.do(ALICE, call(5, ALICE, account, 300)) == (700,)
-    assert bank.code(ALICE, call(5, ALICE, account, 101)) == SavingsError.NO_NOTICE
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=401)) == SavingsError.NO_NOTICE
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=300)) == (700,)
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=101)) == SavingsError.NO_NOTICE
     demand = Bank()
-    assert demand.code(ALICE, call(6, ALICE, demand.open(ALICE, 5), 1)) == SavingsError.KIND
+    assert (
+        demand.code(ALICE, savings.give_notice(ALICE, demand.open(ALICE, 5), amount=1)) == SavingsError.KIND
+    )
 
 
 def test_what_is_locked_stays_and_earns() -> None:
@@ -172,37 +93,40 @@ def test_what_is_locked_stays_and_earns() -> None:
         lock(ctx, account, 401)
     assert caught.value.code == SavingsError.NOT_FREE
     bank.state.apply(ctx.view.collect_writes())
-    assert bank.code(ALICE, call(5, ALICE, account, 401)) == SavingsError.NOT_FREE
-    assert bank.do(ALICE, call(5, ALICE, account, 400)) == (600,)
+    assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=401)) == SavingsError.NOT_FREE
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=400)) == (600,)
     ctx = bank.context()
     unlock(ctx, account, 600)
     bank.state.apply(ctx.view.collect_writes())
-    assert bank.do(ALICE, call(5, ALICE, account, 600)) == (0,)
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=600)) == (0,)
 
 
 def test_accounts_of_a_member_at_the_limit_and_one_beyond() -> None:
     bank = Bank()
     for _ in range(s.ACCOUNTS_MAX):
         bank.open(ALICE, 1)
-    assert bank.code(ALICE, call(3, ALICE, 1, 1)) == SavingsError.TERMS
+    assert bank.code(ALICE, savings.open(ALICE, product=1, amount=1)) == SavingsError.TERMS
     assert len(bank.ask("savings", "accounts", bank.numbers[ALICE])) == s.ACCOUNTS_MAX  # type: ignore[arg-type]
 
 
 def test_an_applicant_does_not_save() -> None:
     bank = Bank()
     stranger = person("applicant")
-    assert bank.code(ALICE, call(3, ALICE, 9, 1)) == SavingsError.NO_PRODUCT
+    assert bank.code(ALICE, savings.open(ALICE, product=9, amount=1)) == SavingsError.NO_PRODUCT
     bank.ok(bank.cash_in(stranger, 100))
-    assert bank.code(stranger, call(3, stranger, 1, 1)) == MembersError.UNKNOWN_MEMBER
+    assert (
+        bank.code(stranger, savings.open(stranger.address, product=1, amount=1))
+        == MembersError.UNKNOWN_MEMBER
+    )
 
 
 def test_who_is_suspended_keeps_saving_but_opens_nothing() -> None:
     bank = Bank()
     account = bank.open(ALICE, 100)
-    bank.do(BOARD1, (17, 8, 0, (bank.numbers[ALICE], HASH)))
-    assert bank.code(ALICE, call(3, ALICE, 1, 1)) == SavingsError.STANDING
-    bank.do(ALICE, call(4, ALICE, account, 10))
-    assert bank.do(ALICE, call(5, ALICE, account, 60)) == (50,)
+    bank.do(BOARD1, members.suspend(bank.numbers[ALICE], HASH))
+    assert bank.code(ALICE, savings.open(ALICE, product=1, amount=1)) == SavingsError.STANDING
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=10))
+    assert bank.do(ALICE, savings.withdraw(ALICE, account, amount=60)) == (50,)
 
 
 @pytest.mark.parametrize(
@@ -229,7 +153,7 @@ def test_products_that_contradict_themselves(changes: dict[str, Any]) -> None:
 
 def test_a_rate_for_each_band() -> None:
     bank = Bank()
-    assert bank.gov_outcome((SAVINGS, 2, NONE, (1, (0, 1, 2)))).code == SavingsError.TERMS
+    assert bank.gov_outcome(savings.set_rates(product=1, rates=(0, 1, 2))).code == SavingsError.TERMS
 
 
 # --- interest
@@ -243,7 +167,7 @@ def test_a_year_at_ten_per_cent() -> None:
     assert bank.exact(account) == (int(bank.time - 1) // DAY - start) * 100
     bank.days(YEAR, 5)
     assert bank.balance(account) > 365_000  # credited on the first of January
-    (back,) = bank.do(ALICE, call(8, ALICE, account))
+    (back,) = bank.do(ALICE, savings.close(ALICE, account))
     held = int(bank.time - 1) // DAY - start
     assert type(back) is int and back > 365_000 + held * 100  # interest on interest since January
     assert bank.free(ALICE) == 900_000 - 365_000 + back
@@ -254,7 +178,7 @@ def test_bands_earn_each_their_own_rate_from_the_day_it_is_set() -> None:
     bank = Bank((10_000, 100_000), floors=(0, 1_000), day_count=int(DayCount.ACT_360), posting_months=12)
     account = bank.open(ALICE, 3_000)
     bank.days(10)
-    bank.gov((SAVINGS, 2, NONE, (1, (0, 20_000, 0))))
+    bank.gov(savings.set_rates(product=1, rates=(0, 20_000, 0)))
     bank.days(10)
     days = bank.account(account).as_of
     total = s.TOTALS.get(View(bank.state), s.TOTALS.key(1))
@@ -294,21 +218,21 @@ def test_more_accounts_than_one_run_credits() -> None:
 def test_a_term_deposit_earns_to_its_end_and_loses_a_part_when_broken() -> None:
     bank = Bank(kind=s.TERM, term_days=90, break_bp=5_000, day_count=int(DayCount.ACT_360))
     kept, broken = bank.open(ALICE, 360_000), bank.open(BOB, 360_000)
-    assert bank.code(ALICE, call(4, ALICE, kept, 1)) == SavingsError.KIND
-    assert bank.code(ALICE, call(5, ALICE, kept, 1)) == SavingsError.KIND
-    assert bank.code(ALICE, call(8, ALICE, kept)) == SavingsError.KIND
+    assert bank.code(ALICE, savings.deposit(ALICE, kept, amount=1)) == SavingsError.KIND
+    assert bank.code(ALICE, savings.withdraw(ALICE, kept, amount=1)) == SavingsError.KIND
+    assert bank.code(ALICE, savings.close(ALICE, kept)) == SavingsError.KIND
     start = bank.account(kept).opened
     bank.days(50)
-    (back,) = bank.do(BOB, call(7, BOB, broken))
+    (back,) = bank.do(BOB, savings.end_term(BOB, broken))
     held = int(bank.time - 1) // DAY - start
     assert back == 360_000 + held * 100 // 2
     bank.days(45)
-    (back,) = bank.do(ALICE, call(7, ALICE, kept))
+    (back,) = bank.do(ALICE, savings.end_term(ALICE, kept))
     held = int(bank.time - 1) // DAY - start
     assert held >= 90 and back == 360_000 + held * 100
     assert bank.exact_total() == 0
     demand = Bank()
-    assert demand.code(ALICE, call(7, ALICE, demand.open(ALICE, 5))) == SavingsError.KIND
+    assert demand.code(ALICE, savings.end_term(ALICE, demand.open(ALICE, 5))) == SavingsError.KIND
     check_books(bank)
 
 
@@ -346,11 +270,13 @@ def test_the_lowest_balance_of_a_period_earns_over_all_of_it() -> None:
     assert (
         bank.exact(account) == bank.exact_total() == Fraction(credited * 10, 3_600) + bank_rest(bank, account)
     )
-    bank.do(ALICE, call(4, ALICE, account, 50_000))  # more does not earn before the next period
-    bank.do(ALICE, call(5, ALICE, account, 50_000))
+    bank.do(
+        ALICE, savings.deposit(ALICE, account, amount=50_000)
+    )  # more does not earn before the next period
+    bank.do(ALICE, savings.withdraw(ALICE, account, amount=50_000))
     until(bank, year, month, 21)
     assert bank.exact(account) == Fraction(credited * 20, 3_600) + bank_rest(bank, account)
-    bank.do(ALICE, call(5, ALICE, account, credited - 36_000))
+    bank.do(ALICE, savings.withdraw(ALICE, account, amount=credited - 36_000))
     assert bank.exact(account) == bank.exact_total() == 36_000 * 20 // 3_600 + bank_rest(bank, account)
     until(bank, year + month // 12, month % 12 + 1, 1)
     assert bank.balance(account) == 36_000 + 300
@@ -372,7 +298,7 @@ def test_who_closes_an_account_loses_what_its_lowest_balance_earned_in_the_perio
     bank.days(40, 10)
     bank.run(seconds=2)
     kept = bank.balance(account)
-    assert bank.do(ALICE, call(8, ALICE, account)) == (kept,)
+    assert bank.do(ALICE, savings.close(ALICE, account)) == (kept,)
     assert bank.exact_total() == 0
     check_books(bank)
 
@@ -381,7 +307,7 @@ def test_the_first_period_of_an_account_begins_when_it_is_opened() -> None:
     bank = Bank(basis=s.MINIMUM, posting_months=12)
     account = bank.open(ALICE, 730_000)
     bank.run(seconds=3 * DAY)
-    bank.do(ALICE, call(5, ALICE, account, 365_000))
+    bank.do(ALICE, savings.withdraw(ALICE, account, amount=365_000))
     held = bank.account(account).as_of - bank.account(account).opened
     assert held == 3 and bank.exact(account) == bank.exact_total() == held * 100
 
@@ -391,10 +317,10 @@ def test_on_the_first_day_of_a_period_every_movement_counts() -> None:
     account = bank.open(ALICE, 1_000)
     year, month = first_of_next_month(bank)
     until(bank, year, month, 1)
-    bank.do(ALICE, call(4, ALICE, account, 9_000))
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=9_000))
     assert bank.account(account).base == bank.balance(account)
     until(bank, year, month, 2)
-    bank.do(ALICE, call(4, ALICE, account, 9_000))
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=9_000))
     assert bank.account(account).base == bank.balance(account) - 9_000
 
 
@@ -402,17 +328,17 @@ def test_a_month_of_regular_saving_earns_once_its_deposit_is_complete() -> None:
     bank = Bank(kind=s.REGULAR, monthly=100, posting_months=12, day_count=int(DayCount.ACT_365F))
     account = bank.open(ALICE, 99)
     assert bank.account(account).base == 0
-    bank.do(ALICE, call(4, ALICE, account, 1))
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=1))
     assert bank.account(account).base == 100
-    bank.do(ALICE, call(5, ALICE, account, 1))
+    bank.do(ALICE, savings.withdraw(ALICE, account, amount=1))
     assert bank.account(account).base == 0
-    bank.do(ALICE, call(4, ALICE, account, 36_401))
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=36_401))
     year, month = first_of_next_month(bank)
     until(bank, year, month, 1)
     before, balance = bank.exact(account), bank.balance(account)
     until(bank, year, month, 11)
     assert bank.exact(account) == bank.exact_total() == before  # nothing yet in this month
-    bank.do(ALICE, call(4, ALICE, account, 100))
+    bank.do(ALICE, savings.deposit(ALICE, account, amount=100))
     until(bank, year, month, 21)
     assert bank.exact(account) == before + Fraction((balance + 100) * 10, 3_650)
     after = first_of_next_month(bank)
@@ -425,7 +351,7 @@ def test_a_month_of_regular_saving_earns_once_its_deposit_is_complete() -> None:
 
 def test_only_a_group_saves_as_a_group() -> None:
     bank = Bank(kind=s.GROUP)
-    assert bank.code(ALICE, call(3, ALICE, 1, 100)) == SavingsError.KIND
+    assert bank.code(ALICE, savings.open(ALICE, product=1, amount=100)) == SavingsError.KIND
     key = m.MEMBERS.key(bank.numbers[BOB])
     view = View(bank.state)
     m.put_member(view, bank.numbers[BOB], replace(m.get_member(view, bank.numbers[BOB]), kind=m.GROUP))
@@ -460,11 +386,15 @@ def test_interest_does_not_ask_on_which_days_there_were_blocks(kind: str, months
     accounts = {who: number for who in people for number in {bank.open(who, 20_000) for bank in banks}}
     for _ in range(16):
         days, gaps = random.randint(1, 70), random.randint(1, 3)
-        who, amount, method = random.choice(people), random.randint(1, 25_000), random.choice((4, 5, 6))
+        who, amount, method = (
+            random.choice(people),
+            random.randint(1, 25_000),
+            random.choice((savings.deposit, savings.withdraw, savings.give_notice)),
+        )
         for bank, steps in zip(banks, ([1] * days, _split(random, days, gaps)), strict=True):
             for step in steps:
                 bank.run(seconds=step * DAY)
-            bank.code(who, call(method, who, accounts[who], amount))
+            bank.code(who, method(who, accounts[who], amount))
             assert sum((bank.exact(a) for a in accounts.values()), Fraction()) == bank.exact_total()
     for bank in banks:
         bank.run(seconds=DAY)
@@ -515,7 +445,7 @@ def test_whoever_comes_before_the_chain_credits_his_account_himself() -> None:
     until(bank, year, month, 1, second=-7_200)
     until(bank, year, month, 1, second=10)
     assert bank.balance(account) == 100_000, "the job of the day comes a minute after midnight"
-    (balance,) = bank.do(ALICE, call(5, ALICE, account, 1))
+    (balance,) = bank.do(ALICE, savings.withdraw(ALICE, account, amount=1))
     assert type(balance) is int and balance > 100_000 and balance == bank.balance(account)
     until(bank, year, month, 2)
     assert bank.balance(account) == balance and bank.exact(account) == bank.exact_total()
@@ -538,8 +468,8 @@ def test_the_sum_is_what_all_accounts_have_earned_whatever_happens(
     accounts = {who: bank.open(who, 20_000) for who in (ALICE, BOB, CAROL)}
     for who, amount, days in steps:
         bank.days(days, 7)
-        method = 4 if amount > 0 else 5
-        bank.code(who, call(method, who, accounts[who], abs(amount) or 1))
+        method = savings.deposit if amount > 0 else savings.withdraw
+        bank.code(who, method(who, accounts[who], abs(amount) or 1))
     bank.run(seconds=2 * DAY)
     bank.run(seconds=2 * DAY)
     assert sum((bank.exact(a) for a in accounts.values()), Fraction()) == bank.exact_total()
@@ -565,10 +495,10 @@ def test_over_five_years_the_sum_is_what_all_accounts_have_earned(convention: Da
     while int(bank.time) < ends:
         bank.days(random.randint(20, 60), random.choice((1, 7, 20)))
         who, amount = random.choice(list(accounts)), random.randint(1, 25_000)
-        bank.code(who, call(random.choice((4, 5)), who, accounts[who], amount))
+        bank.code(who, random.choice((savings.deposit, savings.withdraw))(who, accounts[who], amount))
         if random.random() < 0.1:
             changed = [random.randint(0, 90_000) for _ in rates]
-            bank.gov((SAVINGS, 2, NONE, (1, (0, *changed))))
+            bank.gov(savings.set_rates(product=1, rates=(0, *changed)))
         assert sum((bank.exact(a) for a in accounts.values()), Fraction()) == bank.exact_total()
     bank.run(seconds=2 * DAY)
     bank.run(seconds=2 * DAY)
@@ -590,8 +520,8 @@ def test_bands_are_the_whole_balance(floors: tuple[int, ...], balance: int) -> N
 
 def test_only_the_chain_credits_and_runs_the_day() -> None:
     bank = Bank()
-    for method, arguments in ((12, (1,)), (13, (1, 0))):
-        assert bank.code(ALICE, (SAVINGS, method, 0, arguments)) == Code.ROLE
+    for call in (savings.run_day(product=1), savings.credit_some(product=1, after=0)):
+        assert bank.code(ALICE, call) == Code.ROLE
 
 
 def test_a_product_in_which_nobody_saves_costs_nothing() -> None:
@@ -610,10 +540,10 @@ def test_a_product_in_which_nobody_saves_costs_nothing() -> None:
     bank.open(BOB, 100_000)
     bank.days(3)
     assert job_of() == awake
-    bank.do(ALICE, call(8, ALICE, first))
+    bank.do(ALICE, savings.close(ALICE, first))
     bank.days(2)
     assert job_of() == awake
-    bank.do(BOB, call(8, BOB, first + 1))
+    bank.do(BOB, savings.close(BOB, account=first + 1))
     bank.days(2)
     assert job_of() == 0 and sched.get_job(View(bank.state), awake) is None
     account = bank.open(CAROL, 365_000)

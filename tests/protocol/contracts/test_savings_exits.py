@@ -13,9 +13,10 @@ from protocol.contracts.savings.exits import compute_budget
 from protocol.contracts.savings.methods import lock
 from protocol.errors import CallFailed
 from protocol.vm.view import View
+from tests.protocol.calls import ledger, savings
 from tests.protocol.contracts.coop_world import DAY, check_books
-from tests.protocol.contracts.test_savings import Bank, call
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, TILL, Person
+from tests.protocol.contracts.savings_world import Bank
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, TILL, Person
 
 
 def short_bank() -> tuple[Bank, dict[Person, int]]:
@@ -24,7 +25,7 @@ def short_bank() -> tuple[Bank, dict[Person, int]]:
     accounts = {who: bank.open(who, 1_000) for who in (ALICE, BOB, CAROL)}
     # Two thirds of the cash leave as an expense: what is liquid falls to about a third of savings.
     out: Value = ((0, TILL.address, 5020, COOP, 0), None)
-    bank.gov((1, 1, NONE, out))
+    bank.gov(ledger.open(*out))
     held = bank.ask("assets", "cashier", TILL.address, COOP)
     assert type(held) is tuple and type(held[-1]) is int
     spend: Value = (
@@ -35,7 +36,7 @@ def short_bank() -> tuple[Bank, dict[Person, int]]:
         1,
         b"",
     )
-    bank.gov((1, 2, NONE, spend))
+    bank.gov(ledger.leg(*spend))
     return bank, accounts
 
 
@@ -43,14 +44,14 @@ def test_short_of_cash_a_little_is_free_and_the_rest_waits_in_equal_parts() -> N
     bank, accounts = short_bank()
     budget = compute_budget(View(bank.state), COOP, 2_000)
     assert budget == (10_000 * 700 - 2_000 * 3_000) // 8_000 == 125
-    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 126)) == SavingsError.LIQUIDITY
-    bank.do(ALICE, call(9, ALICE, accounts[ALICE], 600))
-    bank.do(BOB, call(9, BOB, accounts[BOB], 300))
-    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 401)) == SavingsError.NOT_FREE
+    assert bank.code(ALICE, savings.withdraw(ALICE, accounts[ALICE], amount=126)) == SavingsError.LIQUIDITY
+    bank.do(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=600))
+    bank.do(BOB, savings.queue_exit(BOB, accounts[BOB], amount=300))
+    assert bank.code(ALICE, savings.withdraw(ALICE, accounts[ALICE], amount=401)) == SavingsError.NOT_FREE
     # While others wait, Carol has what is free in a day, and no more.
-    assert bank.code(CAROL, call(5, CAROL, accounts[CAROL], 51)) == SavingsError.LIQUIDITY
-    bank.do(CAROL, call(5, CAROL, accounts[CAROL], 50))
-    assert bank.code(CAROL, call(5, CAROL, accounts[CAROL], 1)) == SavingsError.LIQUIDITY
+    assert bank.code(CAROL, savings.withdraw(CAROL, accounts[CAROL], amount=51)) == SavingsError.LIQUIDITY
+    bank.do(CAROL, savings.withdraw(CAROL, accounts[CAROL], amount=50))
+    assert bank.code(CAROL, savings.withdraw(CAROL, accounts[CAROL], amount=1)) == SavingsError.LIQUIDITY
     before = {who: bank.free(who) for who in (ALICE, BOB)}
     bank.run(seconds=DAY)
     bank.run(seconds=DAY)
@@ -62,9 +63,16 @@ def test_short_of_cash_a_little_is_free_and_the_rest_waits_in_equal_parts() -> N
 
 def test_who_waits_is_paid_whole_when_enough_is_liquid_again() -> None:
     bank, accounts = short_bank()
-    bank.do(ALICE, call(9, ALICE, accounts[ALICE], 600))
+    bank.do(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=600))
     bank.gov(
-        (1, 2, NONE, ((0, TILL.address, 1020, COOP, 0), (0, TILL.address, 5020, COOP, 0), 2_000, 0, 1, b""))
+        ledger.leg(
+            debit=(0, TILL.address, 1020, COOP, 0),
+            credit=(0, TILL.address, 5020, COOP, 0),
+            amount=2_000,
+            at_most=0,
+            code=1,
+            ref=b"",
+        )
     )
     bank.run(seconds=2 * DAY)
     bank.run(seconds=DAY)
@@ -75,24 +83,24 @@ def test_who_waits_is_paid_whole_when_enough_is_liquid_again() -> None:
 
 def test_what_waits_is_not_locked_and_what_is_free_in_a_day_is_of_the_member() -> None:
     bank, accounts = short_bank()
-    bank.do(ALICE, call(5, ALICE, accounts[ALICE], 40))
+    bank.do(ALICE, savings.withdraw(ALICE, accounts[ALICE], amount=40))
     second = bank.open(ALICE, 20)
-    bank.do(BOB, call(9, BOB, accounts[BOB], 300))
+    bank.do(BOB, savings.queue_exit(BOB, accounts[BOB], amount=300))
     ctx = bank.context()
     lock(ctx, accounts[BOB], 700)
     with pytest.raises(CallFailed) as caught:
         lock(ctx, accounts[BOB], 1)
     assert caught.value.code == SavingsError.NOT_FREE
-    bank.do(ALICE, call(5, ALICE, accounts[ALICE], 40))
-    assert bank.code(ALICE, call(5, ALICE, second, 11)) == SavingsError.LIQUIDITY
-    bank.do(ALICE, call(5, ALICE, second, 10))
-    assert bank.code(ALICE, call(5, ALICE, accounts[ALICE], 1)) == SavingsError.LIQUIDITY
+    bank.do(ALICE, savings.withdraw(ALICE, accounts[ALICE], amount=40))
+    assert bank.code(ALICE, savings.withdraw(ALICE, second, amount=11)) == SavingsError.LIQUIDITY
+    bank.do(ALICE, savings.withdraw(ALICE, second, amount=10))
+    assert bank.code(ALICE, savings.withdraw(ALICE, accounts[ALICE], amount=1)) == SavingsError.LIQUIDITY
 
 
 def test_who_cannot_be_paid_holds_up_nobody() -> None:
     bank, accounts = short_bank()
     for who in (ALICE, BOB):
-        bank.do(who, call(9, who, accounts[who], 300))
+        bank.do(who, savings.queue_exit(who, accounts[who], amount=300))
     key = account_key(ALICE.address, MEMBER_FREE, COOP)
     row = get_account(View(bank.state), key)
     assert row is not None
@@ -108,7 +116,7 @@ def test_who_cannot_be_paid_holds_up_nobody() -> None:
 
 def test_who_needs_more_gas_than_one_payment_may_use_waits_on(monkeypatch: pytest.MonkeyPatch) -> None:
     bank, accounts = short_bank()
-    bank.do(ALICE, call(9, ALICE, accounts[ALICE], 300))
+    bank.do(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=300))
     product = s.get_product(View(bank.state), 1)
 
     def is_paid(gas_max: int) -> bool:
@@ -126,7 +134,7 @@ def test_when_more_wait_than_a_day_pays_they_take_turns(monkeypatch: pytest.Monk
     monkeypatch.setattr(exits, "EXITS_PER_DAY_MAX", 1)
     bank, accounts = short_bank()
     for who in (ALICE, BOB):
-        bank.do(who, call(9, who, accounts[who], 300))
+        bank.do(who, savings.queue_exit(who, accounts[who], amount=300))
     before = {who: bank.free(who) for who in (ALICE, BOB)}
     bank.run(seconds=DAY)
     for days in (1, 2):
@@ -139,25 +147,25 @@ def test_when_more_wait_than_a_day_pays_they_take_turns(monkeypatch: pytest.Monk
 def test_a_term_deposit_whose_end_has_come_waits_like_others() -> None:
     bank = Bank(money=10_000, kind=s.TERM, term_days=10, reserve_bp=2_000)
     account = bank.open(ALICE, 1_000)
-    assert bank.code(ALICE, call(9, ALICE, account, 400)) == SavingsError.KIND
+    assert bank.code(ALICE, savings.queue_exit(ALICE, account, amount=400)) == SavingsError.KIND
     bank.run(seconds=8 * DAY)
-    assert bank.code(ALICE, call(9, ALICE, account, 400)) == SavingsError.KIND
+    assert bank.code(ALICE, savings.queue_exit(ALICE, account, amount=400)) == SavingsError.KIND
     bank.run(seconds=2 * DAY)
-    bank.do(ALICE, call(9, ALICE, account, 400))
-    assert bank.code(ALICE, call(7, ALICE, account)) == SavingsError.NOT_FREE
+    bank.do(ALICE, savings.queue_exit(ALICE, account, amount=400))
+    assert bank.code(ALICE, savings.end_term(ALICE, account)) == SavingsError.NOT_FREE
     before = bank.free(ALICE)
     bank.run(seconds=DAY)
     bank.run(seconds=DAY)
     assert bank.free(ALICE) == before + 400
-    (rest,) = bank.do(ALICE, call(7, ALICE, account))
+    (rest,) = bank.do(ALICE, savings.end_term(ALICE, account))
     assert type(rest) is int and rest >= 600 and bank.exact_total() == 0
     check_books(bank)
 
 
 def test_waiting_is_taken_back_and_never_more_than_there_is() -> None:
     bank, accounts = short_bank()
-    assert bank.code(ALICE, call(9, ALICE, accounts[ALICE], 1_001)) == SavingsError.NOT_FREE
-    assert bank.code(ALICE, call(9, ALICE, accounts[ALICE], 0)) == SavingsError.QUEUED
-    bank.do(ALICE, call(9, ALICE, accounts[ALICE], 1_000))
-    assert bank.do(ALICE, call(9, ALICE, accounts[ALICE], 0)) == (0,)
-    assert bank.code(BOB, call(9, BOB, accounts[ALICE], 1)) == SavingsError.NO_ACCOUNT
+    assert bank.code(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=1_001)) == SavingsError.NOT_FREE
+    assert bank.code(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=0)) == SavingsError.QUEUED
+    bank.do(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=1_000))
+    assert bank.do(ALICE, savings.queue_exit(ALICE, accounts[ALICE], amount=0)) == (0,)
+    assert bank.code(BOB, savings.queue_exit(BOB, accounts[ALICE], amount=1)) == SavingsError.NO_ACCOUNT

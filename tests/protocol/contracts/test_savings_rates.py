@@ -11,13 +11,14 @@ from protocol.contracts.savings.contract import VERSION_2
 from protocol.contracts.savings.methods import CODE_WITHDRAW, lock, seize
 from protocol.vm.program import literal
 from protocol.vm.view import View
+from tests.protocol.calls import savings
 from tests.protocol.contracts.coop_world import check_books
-from tests.protocol.contracts.test_savings import SAVINGS, YEAR, Bank, call
-from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE
+from tests.protocol.contracts.savings_world import YEAR, Bank
+from tests.protocol.ledger_world import ALICE, BOB, COOP
 
 
 def set_rates(bank: Bank, *rates: int) -> None:
-    bank.gov((SAVINGS, 2, NONE, (1, literal(rates))))
+    bank.gov(savings.set_rates(product=1, rates=literal(rates)))
 
 
 @pytest.mark.parametrize(
@@ -41,7 +42,7 @@ def test_a_deposit_keeps_its_rate_for_its_term(taken: str, rate: int, days: int,
         bank.take(VERSION_2)
     set_rates(bank, rate)
     bank.days(days - 1, days - 1)
-    assert bank.do(ALICE, call(7, ALICE, account)) == (back,)
+    assert bank.do(ALICE, savings.end_term(ALICE, account)) == (back,)
     assert bank.exact_total() == 0
     check_books(bank)
 
@@ -52,7 +53,7 @@ def test_money_on_demand_follows_the_rate() -> None:
     account = bank.open(ALICE, 100_000)
     set_rates(bank, 20_000)
     bank.days(73, 73)
-    assert bank.do(ALICE, call(8, ALICE, account)) == (100_400,)
+    assert bank.do(ALICE, savings.close(ALICE, account)) == (100_400,)
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -80,7 +81,7 @@ def test_accounts_and_books_agree_with_a_plain_model(seed: int) -> None:
         elif step == "end" and earned:
             number = chance.choice(list(earned))
             back = bank.balance(number) + round(earned.pop(number))
-            assert bank.do(ALICE, call(7, ALICE, number)) == (back,)
+            assert bank.do(ALICE, savings.end_term(ALICE, number)) == (back,)
         elif step == "wait":
             days = chance.choice((1, 1, 2, 7))
             bank.run(seconds=60)  # the daily job is due a minute after midnight

@@ -35,10 +35,10 @@ from protocol.vm.context import Context
 from protocol.vm.contract import Contract, Method, Registry, Signed, System
 from protocol.vm.kinds import U8, U32, Field
 from protocol.vm.program import literal
+from tests.protocol import calls
+from tests.protocol.calls import assets, grants
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -50,21 +50,20 @@ from tests.protocol.ledger_world import (
     program,
 )
 
-SCHED, GRANTS = 3, 6
 START = START_MS // 1_000
 DAY = 86_400
 GAS = 20_000
-PINS: Value = ((ASSETS, 1),)
+PINS: Value = ((assets.id, 1),)
 EMPTY = encode(())
 
 
 def transfer(owner: Person, amount: Value = 10, to: Person = CAROL, grant: int = 1) -> Value:
-    return (ASSETS, 7, (0, grant), (owner.address, to.address, COOP, amount, None))
+    return assets.transfer(owner, to.address, COOP, amount, memo=None, actor=(0, grant))
 
 
 def create(
     owner: Person,
-    *calls: Value,
+    *instructions: Value,
     due: int,
     parameters: tuple[Value, ...] = (),
     unit: int = ONCE,
@@ -75,18 +74,24 @@ def create(
     pins: Value = PINS,
     raw: bytes | None = None,
 ) -> Value:
-    stored = encode((pins, calls)) if raw is None else raw
+    stored = encode((pins, instructions)) if raw is None else raw
     filled = encode(parameters)
-    return (SCHED, 1, 0, (owner.address, stored, filled, due, unit, every, ends, catches_up, gas))
+    return calls.sched.create(owner, stored, filled, due, unit, every, ends, catches_up, gas)
 
 
 def saver_world() -> World:
     """Found a world where Alice and Bob each let themselves pay by job: grants 1 and 2."""
-    world = World((*founding(), program((AUTH, 4, NONE, (CAROL.address, sched.SCHEDULER)))))
+    world = World((*founding(), program(calls.auth.grant_role(CAROL, sched.SCHEDULER))))
     world.ok(world.cash_in(ALICE, 10_000), world.cash_in(BOB, 10_000))
     for who in (ALICE, BOB):
-        terms: tuple[Value, ...] = (who.address, who.address, ((ASSETS, 7),), ((COOP, 1_000, 1 << 40),), ())
-        call = (GRANTS, 1, 0, (*[literal(t) for t in terms], None, 0, (0, 0, 1, 0), 0))
+        terms: tuple[Value, ...] = (
+            who.address,
+            who.address,
+            (assets.transfer.key,),
+            ((COOP, 1_000, 1 << 40),),
+            (),
+        )
+        call = grants.create(*[literal(t) for t in terms], uses=None, expires=0, period=(0, 0, 1, 0), gas=0)
         world.ok(world.tx(call, actors=(who,)))
     return world
 
@@ -103,7 +108,7 @@ def only(execution: Execution) -> Receipt:
 
 def told(receipt: Receipt) -> tuple[int, tuple[Value, ...]]:
     """Return number and fields of what sched says of a run."""
-    assert receipt.events[-1].contract == SCHED
+    assert receipt.events[-1].contract == calls.sched.id
     return receipt.events[-1].event, receipt.events[-1].fields
 
 
@@ -251,8 +256,8 @@ def test_the_end_at_the_limit_and_one_beyond() -> None:
 
 def doomed_world(**options: Any) -> World:
     world = saver_world()
-    calls = (transfer(ALICE, 5), (0, 0, 0, 1, 2, 7))
-    world.ok(world.tx(create(ALICE, *calls, due=START + 100, **options)))
+    instructions = (transfer(ALICE, 5), (0, 0, 0, 1, 2, 7))
+    world.ok(world.tx(create(ALICE, *instructions, due=START + 100, **options)))
     return world
 
 
@@ -268,7 +273,7 @@ def test_back_off_then_quarantine_then_help() -> None:
     assert told(only(at(world, now))) == (sched.QUARANTINE.id, (1, ALICE.address, 8))
     assert next_due_time(world.state) is None
     assert at(world, now + 30 * DAY).job_receipts == ()
-    retry = (SCHED, 3, 0, (ALICE.address, 1))
+    retry = calls.sched.retry(ALICE, job=1)
     assert world.failed(world.tx(retry, actors=(BOB,))).code == Code.POLICY_UNMET
     world.ok(world.tx(retry, actors=(CAROL,)))
     run = only(world.run())
@@ -337,7 +342,7 @@ def test_gas_of_a_run_is_bounded_by_its_own_limit() -> None:
 def test_a_pin_that_holds_no_more(monkeypatch: pytest.MonkeyPatch) -> None:
     world = saver_world()
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 50)))
-    newer = tuple(replace(c, version=2) if c.id == ASSETS else c for c in BUILTINS)
+    newer = tuple(replace(c, version=2) if c.id == assets.id else c for c in BUILTINS)
     monkeypatch.setattr(transition, "REGISTRY", Registry(newer, REGISTRY.has_role, REGISTRY.grants))
     assert only(at(world, START + 50)).code == Code.VERSION_PIN
 
@@ -347,7 +352,7 @@ def test_a_pin_that_holds_no_more(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_full_power_is_not_for_jobs() -> None:
     world = saver_world()
-    call = (ASSETS, 7, 0, (ALICE.address, CAROL.address, COOP, 1, None))
+    call = assets.transfer(ALICE, CAROL, COOP, amount=1, memo=None)
     assert world.failed(world.tx(create(ALICE, call, due=START + 90))).code == SchedError.FULL_POWER
     assert world.failed(world.tx(create(ALICE, transfer(ALICE), due=START + 90), actors=(BOB,))).code == (
         Code.POLICY_UNMET
@@ -356,13 +361,15 @@ def test_full_power_is_not_for_jobs() -> None:
 
 def test_a_members_job_has_no_authority_of_the_kernel() -> None:
     world = saver_world()
-    calls: tuple[Value, ...] = (
-        (ASSETS, 1, NONE, ("NEW", "New", 2, 1, 5)),
-        (SCHED, 3, NONE, (BOB.address, 1)),
-        (ASSETS, 7, NONE, (BOB.address, ALICE.address, COOP, 1, None)),
+    instructions: tuple[Value, ...] = (
+        assets.create("NEW", "New", decimals=2, kind=1, cap=5),
+        calls.sched.retry(BOB, job=1, actor=NONE),
+        assets.transfer(BOB, ALICE, COOP, amount=1, memo=None, actor=NONE),
     )
-    for call in calls:
-        world.ok(world.tx(create(ALICE, call, due=world.time + 5, pins=((SCHED, 1), (ASSETS, 1)))))
+    for call in instructions:
+        world.ok(
+            world.tx(create(ALICE, call, due=world.time + 5, pins=((calls.sched.id, 1), (assets.id, 1))))
+        )
     codes = [r.code for r in world.run(seconds=10).job_receipts]
     assert codes == [Code.ROLE, Code.POLICY_UNMET, Code.POLICY_UNMET]
 
@@ -426,7 +433,7 @@ def test_ill_formed_programs_and_parameters() -> None:
 def test_cancelling() -> None:
     world = saver_world()
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 90)))
-    cancel = (SCHED, 2, 0, ((3, "actor", 0), 1))
+    cancel = calls.sched.cancel(owner=(3, "actor", 0), job=1)
     assert world.failed(world.tx(cancel, actors=(BOB,))).code == SchedError.NO_JOB
     assert world.ask("sched", "by_owner", ALICE.address) == (1,)
     world.ok(world.tx(cancel))
@@ -442,9 +449,9 @@ ROBOT = ContractId(900)
 
 def _arm(ctx: Context, count: int) -> Value:
     """Schedule so many jobs, each of which arms the robot again."""
-    calls = ((ROBOT, 2, 0, (1,)),)
+    instructions = ((ROBOT, 2, 0, (1,)),)
     for _ in range(count):
-        sched.schedule(ctx, ((), calls), (), ctx.environment.time + 10, gas=50_000)
+        sched.schedule(ctx, ((), instructions), (), ctx.environment.time + 10, gas=50_000)
     return count
 
 
@@ -520,7 +527,7 @@ def test_a_contracts_recurring_job_follows_its_upgrade_and_a_members_stays_pinne
     world.ok(world.tx((ROBOT, 7, 0, ())))
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + DAY, unit=DAYS)))
     assert [run.code for run in at(world, START + DAY).job_receipts] == [Code.OK, Code.OK]
-    newer = [replace(one, version=2) if one.id == ASSETS else one for one in BUILTINS]
+    newer = [replace(one, version=2) if one.id == assets.id else one for one in BUILTINS]
     second = replace(ROBOT_CONTRACT, version=2)
     registry = Registry((*newer, second), REGISTRY.has_role, REGISTRY.grants)
     monkeypatch.setattr(transition, "REGISTRY", registry)

@@ -23,13 +23,11 @@ from protocol.contracts.security.contract import CONTRACT
 from protocol.contracts.security.errors import SecurityError
 from protocol.errors import CallFailed, Code
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, MEMBERS, Coop, check_books
-from tests.protocol.contracts.test_savings import call as save
-from tests.protocol.contracts.test_savings import product
+from tests.protocol.calls import assets, auth, members, savings, security
+from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
+from tests.protocol.contracts.savings_world import product
 from tests.protocol.ledger_world import (
     ALICE,
-    ASSETS,
-    AUTH,
     BOB,
     CAROL,
     COOP,
@@ -41,43 +39,44 @@ from tests.protocol.ledger_world import (
     program,
 )
 
-SECURITY = 33
 DAN, EVE, VALUER1, VALUER2 = (person(name) for name in ("dan", "eve", "valuer1", "valuer2"))
 GOLD = 2
 LOAN = 7
 PAID_TO = account_key(person("lending").address, MEMBER_FREE, COOP)
 
 
-def call(method: int, who: Person, *arguments: Value) -> Value:
-    return (SECURITY, method, 0, (who.address, *arguments))
-
-
 def offer(who: Person, account: int, amount: int, loan: int = LOAN) -> Value:
-    return call(3, who, loan, account, amount)
+    return security.offer_guarantee(who, loan, account, amount)
 
 
 def worth(loan: int, piece: int, value: int) -> Value:
-    return (SECURITY, 11, 0, (loan, piece, value, HASH))
+    return security.value(loan, piece, value, HASH)
 
 
 class Vault(Coop):
     """Alice asks for a loan; Bob, Carol, Dan and Eve save 1,000 each; two valuers value; gold can be had."""
 
     def __init__(self) -> None:
-        opened = program(*[(AUTH, 1, NONE, (p.address,)) for p in (DAN, EVE, VALUER1, VALUER2)])
-        roles = program(*[(AUTH, 4, NONE, (p.address, r.VALUER)) for p in (VALUER1, VALUER2)])
-        till = program((ASSETS, 3, NONE, (TILL.address, GOLD, 1 << 50, 1 << 50, 1_000_000)))
+        opened = program(*[auth.open(p, actor=NONE) for p in (DAN, EVE, VALUER1, VALUER2)])
+        roles = program(*[auth.grant_role(p, r.VALUER) for p in (VALUER1, VALUER2)])
+        till = program(
+            assets.set_cashier(
+                TILL, GOLD, float_limit=1 << 50, daily_limit=1 << 50, four_eyes_limit=1_000_000
+            )
+        )
         super().__init__(opened, roles, create_asset("GOLD"), till)
         people = (ALICE, BOB, CAROL, DAN, EVE)
         self.numbers = {who: self.join(who, 10_000) for who in people}
-        self.gov(product((0,)), (SECURITY, 2, NONE, (GOLD, 2_000, 9_000)))
-        self.gov((SECURITY, 2, NONE, (r.PAPER, 5_000, 0)))
+        self.gov(product((0,)), security.set_kind(GOLD, haircut_bp=2_000, margin_bp=9_000))
+        self.gov(security.set_kind(r.PAPER, haircut_bp=5_000, margin_bp=0))
         self.run()
-        self.savings = {who: int(str(self.do(who, save(3, who, 1, 1_000))[0])) for who in people}
+        self.savings = {
+            who: int(str(self.do(who, savings.open(who, product=1, amount=1_000))[0])) for who in people
+        }
         with self.door() as ctx:
             open_account(ctx.view, PAID_TO)
         self.ask_loan(LOAN, ALICE)
-        gold = (ASSETS, 4, 0, (TILL.address, ALICE.address, GOLD, 1_000, b"gold"))
+        gold = assets.cash_in(TILL, ALICE, GOLD, amount=1_000, ref=b"gold")
         self.ok(self.tx(gold, actors=(TILL,)))
 
     def ask_loan(self, loan: int, who: Person, most: int = 5) -> None:
@@ -132,8 +131,8 @@ def test_an_offer_is_locked_bound_shrunk_and_released() -> None:
     assert (
         vault.ask("security", "guarantees", LOAN) == vault.ask("security", "given", vault.numbers[BOB]) == ()
     )
-    vault.do(BOB, (MEMBERS, 13, 0, (BOB.address,)), save(8, BOB, vault.savings[BOB]))
-    vault.do(CAROL, (MEMBERS, 14, 0, (vault.numbers[BOB],)))
+    vault.do(BOB, members.exit(BOB), savings.close(BOB, vault.savings[BOB]))
+    vault.do(CAROL, members.leave(vault.numbers[BOB]))
     check_books(vault)
 
 
@@ -141,14 +140,18 @@ def test_an_offer_can_be_taken_back_or_declined_until_it_binds() -> None:
     vault = Vault()
     for who in (BOB, CAROL, DAN):
         vault.do(who, offer(who, vault.savings[who], 100))
-    assert vault.do(BOB, call(4, BOB, LOAN)) == (100,)
-    assert vault.code(EVE, call(5, EVE, LOAN, vault.numbers[CAROL])) == SecurityError.STANDING
-    assert vault.do(ALICE, call(5, ALICE, LOAN, vault.numbers[CAROL])) == (100,)
+    assert vault.do(BOB, security.withdraw_guarantee(BOB, LOAN)) == (100,)
+    assert (
+        vault.code(EVE, security.decline_guarantee(EVE, LOAN, vault.numbers[CAROL])) == SecurityError.STANDING
+    )
+    assert vault.do(ALICE, security.decline_guarantee(ALICE, LOAN, vault.numbers[CAROL])) == (100,)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.locked(DAN)) == (0, 0, 100)
     vault.bind()
-    assert vault.code(DAN, call(4, DAN, LOAN)) == SecurityError.STATE
-    assert vault.code(ALICE, call(5, ALICE, LOAN, vault.numbers[DAN])) == SecurityError.STATE
-    assert vault.code(BOB, call(4, BOB, LOAN)) == SecurityError.NO_GUARANTEE
+    assert vault.code(DAN, security.withdraw_guarantee(DAN, LOAN)) == SecurityError.STATE
+    assert (
+        vault.code(ALICE, security.decline_guarantee(ALICE, LOAN, vault.numbers[DAN])) == SecurityError.STATE
+    )
+    assert vault.code(BOB, security.withdraw_guarantee(BOB, LOAN)) == SecurityError.NO_GUARANTEE
 
 
 def test_who_may_stand_for_a_loan() -> None:
@@ -158,11 +161,11 @@ def test_who_may_stand_for_a_loan() -> None:
     assert vault.code(BOB, offer(BOB, vault.savings[CAROL], 1)) == SavingsError.NO_ACCOUNT
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
     assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == SecurityError.STATE
-    vault.do(BOARD1, (MEMBERS, 8, 0, (vault.numbers[CAROL], HASH)))
+    vault.do(BOARD1, members.suspend(vault.numbers[CAROL], HASH))
     assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 1)) == SecurityError.STANDING
     vault.gov(product((0,), asset=GOLD))
-    vault.ok(vault.tx((ASSETS, 4, 0, (TILL.address, DAN.address, GOLD, 10, b"dan")), actors=(TILL,)))
-    (other,) = vault.do(DAN, save(3, DAN, 2, 10))
+    vault.ok(vault.tx(assets.cash_in(TILL, DAN, GOLD, amount=10, ref=b"dan"), actors=(TILL,)))
+    (other,) = vault.do(DAN, savings.open(DAN, product=2, amount=10))
     assert vault.code(DAN, offer(DAN, int(str(other)), 1)) == SecurityError.TERMS
 
 
@@ -187,7 +190,17 @@ def test_a_loan_that_is_bound_takes_no_more_than_the_most() -> None:
 
 def test_as_many_guarantees_as_a_member_may_give_and_no_more_than_he_saves() -> None:
     vault = Vault()
-    vault.gov((SECURITY, 1, NONE, (2, 5_000, 3, 12_000, 6_000, 3_600, 48)))
+    vault.gov(
+        security.set_limits(
+            guarantees_max=2,
+            factor_bp=5_000,
+            ring_length=3,
+            start_bp=12_000,
+            floor_bp=6_000,
+            step_seconds=3_600,
+            steps=48,
+        )
+    )
     vault.ask_loan(8, CAROL)
     vault.ask_loan(9, DAN)
     assert vault.code(BOB, offer(BOB, vault.savings[BOB], 501)) == SecurityError.TOO_MUCH
@@ -235,7 +248,17 @@ def test_rings_of_two_and_three_are_refused_whichever_way_they_turn() -> None:
 
 def test_a_coop_may_allow_rings_and_can_tell_them() -> None:
     vault = Vault()
-    vault.gov((SECURITY, 1, NONE, (5, 10_000, 2, 12_000, 6_000, 3_600, 48)))
+    vault.gov(
+        security.set_limits(
+            guarantees_max=5,
+            factor_bp=10_000,
+            ring_length=2,
+            start_bp=12_000,
+            floor_bp=6_000,
+            step_seconds=3_600,
+            steps=48,
+        )
+    )
     vault.ask_loan(8, BOB)
     vault.do(BOB, offer(BOB, vault.savings[BOB], 10))
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 10, 8))
@@ -253,12 +276,12 @@ def test_another_takes_a_guarantors_place_with_as_much() -> None:
     with vault.door() as ctx:
         api.shrink(ctx, LOAN, 1, 2)
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 299))
-    by = call(6, BOB, LOAN, vault.numbers[CAROL])
+    by = security.substitute(BOB, LOAN, vault.numbers[CAROL])
     assert vault.code(BOB, by) == SecurityError.TOO_MUCH
-    vault.do(CAROL, call(4, CAROL, LOAN))
+    vault.do(CAROL, security.withdraw_guarantee(CAROL, LOAN))
     assert vault.code(BOB, by) == SecurityError.NO_GUARANTEE
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 400))
-    assert vault.code(CAROL, call(6, CAROL, LOAN, vault.numbers[BOB])) == SecurityError.STATE
+    assert vault.code(CAROL, security.substitute(CAROL, LOAN, vault.numbers[BOB])) == SecurityError.STATE
     assert vault.do(BOB, by) == (300,)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (0, 300, 300)
     with vault.door() as ctx:
@@ -315,34 +338,36 @@ def test_what_is_locked_is_what_guarantees_hold(amounts: list[int], steps: list[
 
 def test_an_asset_is_pledged_valued_topped_up_and_taken_back() -> None:
     vault = Vault()
-    assert vault.code(ALICE, call(7, ALICE, LOAN, r.PAPER, 1)) == SecurityError.TERMS
-    assert vault.code(ALICE, call(7, ALICE, LOAN, COOP, 1)) == SecurityError.TERMS
-    assert vault.code(BOB, call(7, BOB, LOAN, GOLD, 1)) == SecurityError.STANDING
-    assert vault.do(ALICE, call(7, ALICE, LOAN, GOLD, 100)) == (1,)
+    assert vault.code(ALICE, security.pledge(ALICE, LOAN, r.PAPER, amount=1)) == SecurityError.TERMS
+    assert vault.code(ALICE, security.pledge(ALICE, LOAN, COOP, amount=1)) == SecurityError.TERMS
+    assert vault.code(BOB, security.pledge(BOB, LOAN, GOLD, amount=1)) == SecurityError.STANDING
+    assert vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100)) == (1,)
     assert (vault.gold(ALICE), vault.cover()) == (900, 0)
     assert vault.code(ALICE, worth(LOAN, 1, 1_000)) == Code.ROLE
     assert vault.do(VALUER1, worth(LOAN, 1, 1_000)) == (800,)
     assert vault.do(VALUER2, worth(LOAN, 1, 900)) == (720,)
-    assert vault.do(ALICE, call(9, ALICE, LOAN, 1, 100)) == (200,)
+    assert vault.do(ALICE, security.top_up(ALICE, LOAN, piece=1, amount=100)) == (200,)
     assert vault.cover() == 1_440
     vault.bind(1_000)
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 62)) == SecurityError.COVER
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 201)) == SecurityError.COVER
-    assert vault.do(ALICE, call(10, ALICE, LOAN, 1, 61)) == (139,)
+    assert vault.code(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=62)) == SecurityError.COVER
+    assert vault.code(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=201)) == SecurityError.COVER
+    assert vault.do(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=61)) == (139,)
     assert vault.cover() == 1_800 * 139 // 200 * 8 // 10
-    assert vault.code(BOB, call(10, BOB, LOAN, 1, 1)) == SecurityError.NO_COLLATERAL
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 2, 1)) == SecurityError.NO_COLLATERAL
+    assert vault.code(BOB, security.take_back(BOB, LOAN, piece=1, amount=1)) == SecurityError.NO_COLLATERAL
+    assert (
+        vault.code(ALICE, security.take_back(ALICE, LOAN, piece=2, amount=1)) == SecurityError.NO_COLLATERAL
+    )
     with vault.door() as ctx:
         api.shrink(ctx, LOAN, 0, 10)
-    assert vault.do(ALICE, call(10, ALICE, LOAN, 1, 139)) == (0,)
+    assert vault.do(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=139)) == (0,)
     assert vault.gold(ALICE) == 1_000
     check_books(vault)
 
 
 def test_paper_counts_for_the_least_that_was_said_within_a_year() -> None:
     vault = Vault()
-    assert vault.do(ALICE, call(8, ALICE, LOAN, HASH)) == (1,)
-    assert vault.code(ALICE, call(9, ALICE, LOAN, 1, 1)) == SecurityError.TERMS
+    assert vault.do(ALICE, security.pledge_document(ALICE, LOAN, HASH)) == (1,)
+    assert vault.code(ALICE, security.top_up(ALICE, LOAN, piece=1, amount=1)) == SecurityError.TERMS
     vault.do(VALUER1, worth(LOAN, 1, 500))
     vault.run(seconds=DAY)
     vault.do(VALUER2, worth(LOAN, 1, 800))
@@ -353,7 +378,7 @@ def test_paper_counts_for_the_least_that_was_said_within_a_year() -> None:
     assert vault.cover() == 400
     rows = vault.ask("security", "collateral", LOAN)
     assert type(rows) is tuple and type(rows[0]) is tuple and rows[0][-1] is None
-    assert vault.do(ALICE, call(10, ALICE, LOAN, 1, 1)) == (0,)
+    assert vault.do(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=1)) == (0,)
 
 
 def test_a_valuer_does_not_value_his_own_and_pieces_are_few() -> None:
@@ -363,8 +388,8 @@ def test_a_valuer_does_not_value_his_own_and_pieces_are_few() -> None:
     vault.state.apply(view.collect_writes())
     assert vault.code(VALUER1, worth(LOAN, 1, 5)) == SecurityError.TERMS
     for number in range(2, r.COLLATERAL_MAX + 1):
-        assert vault.do(ALICE, call(8, ALICE, LOAN, HASH)) == (number,)
-    assert vault.code(ALICE, call(8, ALICE, LOAN, HASH)) == SecurityError.TOO_MANY
+        assert vault.do(ALICE, security.pledge_document(ALICE, LOAN, HASH)) == (number,)
+    assert vault.code(ALICE, security.pledge_document(ALICE, LOAN, HASH)) == SecurityError.TOO_MANY
 
 
 def test_so_many_valuations_are_kept_and_the_oldest_gives_way() -> None:
@@ -389,7 +414,7 @@ def test_the_accounts_of_a_loan_are_named_by_the_last_four_bytes_of_its_number()
 
 def test_a_margin_call_is_met_by_a_top_up_or_becomes_a_shortage() -> None:
     vault = Vault()
-    vault.do(ALICE, call(7, ALICE, LOAN, GOLD, 100))
+    vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100))
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     vault.bind()
     assert vault.case().required == 800
@@ -398,7 +423,7 @@ def test_a_margin_call_is_met_by_a_top_up_or_becomes_a_shortage() -> None:
     vault.do(VALUER1, worth(LOAN, 1, 898))
     day = vault.case().margin_day
     assert day == int(vault.time) // DAY + r.MARGIN_DAYS
-    vault.do(ALICE, call(9, ALICE, LOAN, 1, 1))
+    vault.do(ALICE, security.top_up(ALICE, LOAN, piece=1, amount=1))
     assert vault.case().margin_day == 0
     vault.do(VALUER1, worth(LOAN, 1, 500))
     vault.run(seconds=r.MARGIN_DAYS * DAY)
@@ -413,7 +438,7 @@ def test_guarantees_stay_when_collateral_has_lost_its_worth() -> None:
     vault = Vault()
     vault.do(BOB, offer(BOB, vault.savings[BOB], 400))
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 200))
-    vault.do(ALICE, call(7, ALICE, LOAN, GOLD, 100))
+    vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100))
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     vault.bind()
     vault.do(VALUER1, worth(LOAN, 1, 500))  # 1,400 -> 1,000; half of the principal needs 700
@@ -437,14 +462,24 @@ def sell(vault: Vault, amount: int) -> int:
 
 def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
     vault = Vault()
-    vault.gov((SECURITY, 1, NONE, (5, 10_000, 3, 12_000, 6_000, 3_600, 4)))
-    vault.do(ALICE, call(7, ALICE, LOAN, GOLD, 100))
+    vault.gov(
+        security.set_limits(
+            guarantees_max=5,
+            factor_bp=10_000,
+            ring_length=3,
+            start_bp=12_000,
+            floor_bp=6_000,
+            step_seconds=3_600,
+            steps=4,
+        )
+    )
+    vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100))
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     vault.bind()
-    bid = call(12, BOB, LOAN, 1, 900)
+    bid = security.bid(BOB, LOAN, piece=1, price_most=900)
     assert vault.code(BOB, bid) == SecurityError.STATE
     assert sell(vault, 700) == 1
-    assert vault.code(ALICE, call(10, ALICE, LOAN, 1, 1)) == SecurityError.STATE
+    assert vault.code(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=1)) == SecurityError.STATE
     assert vault.code(BOB, bid) == SecurityError.PRICE
     vault.run(seconds=7_200)  # 1,200 - 2 * 150
     before, gets = vault.free(BOB), vault.free(ALICE)
@@ -460,17 +495,29 @@ def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
 
 def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
     vault = Vault()
-    vault.gov((SECURITY, 1, NONE, (5, 10_000, 3, 12_000, 6_000, 3_600, 4)))
-    vault.do(ALICE, call(7, ALICE, LOAN, GOLD, 100), call(8, ALICE, LOAN, HASH))
+    vault.gov(
+        security.set_limits(
+            guarantees_max=5,
+            factor_bp=10_000,
+            ring_length=3,
+            start_bp=12_000,
+            floor_bp=6_000,
+            step_seconds=3_600,
+            steps=4,
+        )
+    )
+    vault.do(
+        ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100), security.pledge_document(ALICE, LOAN, HASH)
+    )
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     assert sell(vault, 2_000) == 1  # nobody has valued the papers
     begins = r.get_collateral(View(vault.state), LOAN, 1).begins
     vault.run(seconds=begins + 5 * 3_600 - 1 - int(vault.time))
     assert vault.ask("security", "collateral", LOAN)[0][-1] == 600  # type: ignore[index]
     vault.run(seconds=2)
-    assert vault.code(BOB, call(12, BOB, LOAN, 1, 5_000)) == SecurityError.STATE
+    assert vault.code(BOB, security.bid(BOB, LOAN, piece=1, price_most=5_000)) == SecurityError.STATE
     assert sell(vault, 2_000) == 1
-    assert vault.do(BOB, call(12, BOB, LOAN, 1, 1_200)) == (1_200,)
+    assert vault.do(BOB, security.bid(BOB, LOAN, piece=1, price_most=1_200)) == (1_200,)
     assert vault.case().proceeds == 1_200
     assert sell(vault, 0) == 0
     with vault.door() as ctx:
@@ -480,8 +527,10 @@ def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
 
 def test_the_loans_own_asset_needs_no_auction() -> None:
     vault = Vault()
-    vault.gov((SECURITY, 2, NONE, (COOP, 0, 0)))
-    vault.do(ALICE, call(7, ALICE, LOAN, COOP, 100), call(7, ALICE, LOAN, COOP, 50))
+    vault.gov(security.set_kind(COOP, haircut_bp=0, margin_bp=0))
+    vault.do(
+        ALICE, security.pledge(ALICE, LOAN, COOP, amount=100), security.pledge(ALICE, LOAN, COOP, amount=50)
+    )
     assert vault.cover() == 150
     before = vault.free(ALICE)
     assert sell(vault, 120) == 0
@@ -494,9 +543,29 @@ def test_the_loans_own_asset_needs_no_auction() -> None:
 
 def test_a_floor_is_below_the_start() -> None:
     vault = Vault()
-    outcome = vault.gov_outcome((SECURITY, 1, NONE, (5, 10_000, 3, 5_999, 6_000, 3_600, 4)))
+    outcome = vault.gov_outcome(
+        security.set_limits(
+            guarantees_max=5,
+            factor_bp=10_000,
+            ring_length=3,
+            start_bp=5_999,
+            floor_bp=6_000,
+            step_seconds=3_600,
+            steps=4,
+        )
+    )
     assert outcome.code == SecurityError.TERMS
-    vault.gov((SECURITY, 1, NONE, (5, 10_000, 3, 6_000, 6_000, 3_600, 4)))
+    vault.gov(
+        security.set_limits(
+            guarantees_max=5,
+            factor_bp=10_000,
+            ring_length=3,
+            start_bp=6_000,
+            floor_bp=6_000,
+            step_seconds=3_600,
+            steps=4,
+        )
+    )
     assert vault.ask("security", "limits") == (5, 10_000, 3, 6_000, 6_000, 3_600, 4)
 
 

@@ -5,10 +5,10 @@ import pytest
 from protocol.contracts.shares import records as s
 from protocol.contracts.shares.contract import VERSION_2
 from protocol.contracts.shares.errors import SharesError
-from protocol.contracts.shares.queue import REDEEM_ALL_METHOD
-from tests.protocol.contracts.coop_world import DAY, SHARES, Coop, check_books
-from tests.protocol.contracts.test_shares import PAR, call, create, lose, redeem, total
-from tests.protocol.ledger_world import ALICE, BOB, NONE
+from tests.protocol.calls import shares
+from tests.protocol.contracts.coop_world import DAY, Coop, check_books
+from tests.protocol.contracts.test_shares import PAR, create, lose, redeem, total
+from tests.protocol.ledger_world import ALICE, BOB
 
 ENTRY_FEES = 20
 
@@ -19,8 +19,8 @@ def make_holders(leaving: int, staying: int, par: int = PAR, cap: int = 10_000) 
     coop.gov(create(0, 1_000, cap=cap, par=par))
     for who, count in ((ALICE, leaving), (BOB, staying)):
         coop.join(who, count * par)
-        coop.do(who, call(3, who, 1, count))
-    coop.do(ALICE, call(8, ALICE, 1, leaving))
+        coop.do(who, shares.buy(who, class_=1, shares=count))
+    coop.do(ALICE, shares.request(ALICE, class_=1, shares=leaving))
     return coop
 
 
@@ -43,7 +43,7 @@ def test_a_payment_after_a_loss_is_rounded_once(par: int, count: int, paid: int,
     coop = make_holders(count, 1_000 - count, par)
     lose(coop, ENTRY_FEES + 26 * par)
     coop.take(VERSION_2)
-    done = coop.do(BOB, redeem()) if is_queued else coop.gov((SHARES, REDEEM_ALL_METHOD, NONE, (1,)))
+    done = coop.do(BOB, redeem()) if is_queued else coop.gov(shares.redeem_all(member=1))
     assert (done, coop.free(ALICE)) == ((count,), paid)
     assert total(coop, s.SHARE_CAPITAL) == (1_000 - count) * par
     check_books(coop)

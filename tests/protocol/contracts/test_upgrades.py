@@ -25,7 +25,8 @@ from protocol.vm.context import Context, QueryContext
 from protocol.vm.contract import Contract, Method, Query, Registry, Signed
 from protocol.vm.kinds import U63, Field
 from protocol.vm.tables import Table
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, NONE, Person, World, founding, person, program
+from tests.protocol.calls import auth
+from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, person, program
 
 NUMBER = 4
 COUNTER = ContractId(1_000)
@@ -58,8 +59,8 @@ COUNT, RECOUNT = (COUNTER, 1, 0, ()), (COUNTER, 2, 0, ())
 @pytest.fixture
 def world(monkeypatch: pytest.MonkeyPatch) -> World:
     _install(monkeypatch, (SECOND,))
-    council = program((AUTH, 4, NONE, (ALICE.address, registry.COUNCIL)))
-    return World((*founding(), council, program((AUTH, 1, NONE, (NORTH.address,)))))
+    council = program(auth.grant_role(ALICE, registry.COUNCIL))
+    return World((*founding(), council, program(auth.open(NORTH, actor=NONE))))
 
 
 def _install(monkeypatch: pytest.MonkeyPatch, newer: tuple[Contract, ...]) -> None:

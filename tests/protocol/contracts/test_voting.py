@@ -7,118 +7,33 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol import crypto
-from protocol.codec import Value, encode
-from protocol.contracts import auth
+from protocol.codec import Value
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
 from protocol.types import Hash32
-from protocol.vm.program import literal
-from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
-from tests.protocol.ledger_world import ALICE, ASSETS, AUTH, BOB, CAROL, COOP, NONE, Person, person
-
-VOTING = 22
-TYPE = 1
-PEOPLE = (ALICE, BOB, CAROL, person("dan"), person("eve"))
-DAN, EVE = PEOPLE[3:]
-YES, NO, ABSTAIN = 1, 2, 3
-GIVE_ROLE = (AUTH, 4)
-SECRET = b"a salt of sixteen"
-
-POLICY: dict[str, Any] = {
-    "name": "ordinary",
-    "weight": v.BY_MEMBER,
-    "share_class": 0,
-    "cap_bp": 10_000,
-    "quorum_bp": 4_000,
-    "approval_bp": 5_000,
-    "least_yes_bp": 0,
-    "member_days": 0,
-    "sponsors": 0,
-    "discussion": 0,
-    "voting": 1_000,
-    "quiet": 0,
-    "timelock": 100,
-    "window": 10_000,
-    "cooldown": 5_000,
-    "deposit_asset": COOP,
-    "deposit": 0,
-    "early": False,
-    "replace": True,
-    "sealed": False,
-    "two_readings": False,
-    "veto_role": "",
-    "veto_bp": 0,
-    "notice": 0,
-    "methods": (GIVE_ROLE,),
-}
-
-
-def set_policy(proposal_type: int = TYPE, **changes: Any) -> Value:
-    terms = {**POLICY, **changes}
-    return (VOTING, 1, NONE, (proposal_type, *[literal(term) for term in terms.values()]))
-
-
-def stored(*calls: Value) -> bytes:
-    """Return a program with its pins, as a proposal takes it."""
-    contracts = sorted({call[0] for call in calls if type(call) is tuple and type(call[0]) is int})
-    return encode((tuple((contract, 1) for contract in contracts), calls))
-
-
-def make_auditor(who: Person = BOB, role: str = "auditor") -> bytes:
-    return stored((AUTH, 4, NONE, (who.address, role)))
-
-
-class Hall(Coop):
-    """A co-op of five members with one type of proposals."""
-
-    def __init__(self, **changes: Any) -> None:
-        super().__init__()
-        self.numbers = {who: self.join(who, 1_000) for who in PEOPLE}
-        self.gov(set_policy(**changes))
-        self.run()
-
-    def propose(self, who: Person = ALICE, program: bytes | None = None, proposal_type: int = TYPE) -> int:
-        raw = make_auditor() if program is None else program
-        (number,) = self.do(who, propose(who, raw, proposal_type))
-        assert type(number) is int
-        return number
-
-    def vote(self, number: int, *votes: tuple[Person, int]) -> None:
-        for who, choice in votes:
-            self.do(who, vote(who, number, choice))
-
-    def state_of(self, number: int) -> Value:
-        return self.field(number, 10)
-
-    def field(self, number: int, place: int) -> Value:
-        row = self.ask("voting", "proposal", number)
-        assert type(row) is tuple
-        return row[place]
-
-    def tally(self, number: int) -> Value:
-        row = self.ask("voting", "tally", number)
-        assert type(row) is tuple
-        return row[:3]
-
-    def has_role(self, who: Person = BOB, role: str = "auditor") -> bool:
-        return auth.has_role(View(self.state), who.address, role)
-
-
-def propose(who: Person, program: bytes, proposal_type: int = TYPE) -> Value:
-    return (VOTING, 2, 0, (who.address, proposal_type, "a proposal", HASH, program))
-
-
-def vote(who: Person, number: int, choice: int) -> Value:
-    return (VOTING, 5, 0, (who.address, number, choice))
-
-
-def delegate(who: Person, to: Person) -> Value:
-    return (VOTING, 11, 0, (who.address, TYPE, to.address))
-
+from tests.protocol.calls import assets, auth, ledger, voting
+from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
+from tests.protocol.contracts.voting_world import (
+    ABSTAIN,
+    DAN,
+    EVE,
+    NO,
+    PEOPLE,
+    SECRET,
+    TYPE,
+    YES,
+    Hall,
+    delegate,
+    make_auditor,
+    propose,
+    set_policy,
+    stored,
+    vote,
+)
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
 # --- the life of a proposal
 
@@ -133,7 +48,7 @@ def test_what_passes_waits_for_its_time_lock_and_runs_by_itself() -> None:
     assert hall.state_of(number) == v.PASSED and not hall.has_role()
     hall.run(seconds=2)
     assert hall.state_of(number) == v.EXECUTED and hall.has_role()
-    assert hall.code(ALICE, (VOTING, 9, 0, (number,))) == VotingError.STATE
+    assert hall.code(ALICE, voting.execute(number)) == VotingError.STATE
 
 
 @pytest.mark.parametrize(
@@ -159,13 +74,13 @@ def test_what_passing_takes(votes: tuple[tuple[Person, int], ...], state: int) -
 def test_anybody_closes_and_runs_but_not_before_the_time() -> None:
     hall = Hall()
     number = hall.propose()
-    for method in (7, 9):
-        assert hall.code(EVE, (VOTING, method, 0, (number,))) == VotingError.TOO_EARLY
+    for method in (voting.close, voting.execute):
+        assert hall.code(EVE, method(number)) == VotingError.TOO_EARLY
 
 
 def test_a_program_that_cannot_run_lapses_with_its_window() -> None:
-    hall = Hall(methods=((ASSETS, 2),), window=12_000)
-    number = hall.propose(program=stored((ASSETS, 2, NONE, (77, 2))))
+    hall = Hall(methods=(assets.set_status.key,), window=12_000)
+    number = hall.propose(program=stored(assets.set_status(asset=77, status=2)))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     tries = []
@@ -174,25 +89,25 @@ def test_a_program_that_cannot_run_lapses_with_its_window() -> None:
         tries.append((hall.field(number, 17), hall.field(number, 18)))
     assert [count for count, _ in tries] == [1, 2, 3, 3]
     assert {code for _, code in tries} == {int(Code.ASSET)}
-    assert hall.do(EVE, (VOTING, 9, 0, (number,))) == (v.LAPSED,)
+    assert hall.do(EVE, voting.execute(number)) == (v.LAPSED,)
 
 
 def test_after_the_chains_own_tries_anybody_may_run_it() -> None:
-    hall = Hall(methods=((ASSETS, 2),), window=1 << 20)
-    number = hall.propose(program=stored((ASSETS, 2, NONE, (2, 2))))
+    hall = Hall(methods=(assets.set_status.key,), window=1 << 20)
+    number = hall.propose(program=stored(assets.set_status(asset=2, status=2)))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     for _ in range(4):
         hall.run(seconds=3_601)
     assert hall.field(number, 17) == v.TRIES_MAX
-    hall.gov((ASSETS, 1, NONE, ("NEW", "New", 2, 1, 1_000)))
-    assert hall.do(EVE, (VOTING, 9, 0, (number,))) == (v.EXECUTED,)
+    hall.gov(assets.create("NEW", "New", decimals=2, kind=1, cap=1_000))
+    assert hall.do(EVE, voting.execute(number)) == (v.EXECUTED,)
 
 
 def test_a_draft_waits_for_sponsors_and_lapses_without() -> None:
     hall = Hall(sponsors=2, discussion=50)
     number = hall.propose()
-    sign = [(VOTING, 3, 0, (who.address, number)) for who in (BOB, CAROL)]
+    sign = [voting.sponsor(who, number) for who in (BOB, CAROL)]
     assert hall.code(ALICE, vote(ALICE, number, YES)) == VotingError.STATE
     hall.do(BOB, sign[0])
     assert hall.code(BOB, sign[0]) == VotingError.SPONSORED
@@ -203,18 +118,18 @@ def test_a_draft_waits_for_sponsors_and_lapses_without() -> None:
     lonely = hall.propose(BOB)
     hall.run(seconds=10_001)
     assert hall.state_of(lonely) == v.LAPSED
-    assert hall.code(ALICE, (VOTING, 3, 0, (ALICE.address, lonely))) == VotingError.STATE
+    assert hall.code(ALICE, voting.sponsor(ALICE, lonely)) == VotingError.STATE
 
 
 def test_a_proposal_is_withdrawn_by_its_author_before_the_vote() -> None:
     hall = Hall(discussion=50)
     number = hall.propose()
-    assert hall.code(BOB, (VOTING, 4, 0, (BOB.address, number))) == VotingError.NOT_ELIGIBLE
-    hall.do(ALICE, (VOTING, 4, 0, (ALICE.address, number)))
+    assert hall.code(BOB, voting.withdraw(BOB, number)) == VotingError.NOT_ELIGIBLE
+    hall.do(ALICE, voting.withdraw(ALICE, number))
     assert hall.state_of(number) == v.WITHDRAWN
     second = hall.propose()
     hall.run(seconds=50)
-    assert hall.code(ALICE, (VOTING, 4, 0, (ALICE.address, second))) == VotingError.STATE
+    assert hall.code(ALICE, voting.withdraw(ALICE, second)) == VotingError.STATE
 
 
 def test_a_deposit_comes_back_with_the_quorum_and_is_lost_without() -> None:
@@ -248,10 +163,10 @@ def test_two_readings_are_two_votes_of_those_who_are_members_then() -> None:
 
 def test_a_veto_stops_what_has_passed() -> None:
     hall = Hall(veto_role="council")
-    hall.gov((AUTH, 4, NONE, (CAROL.address, "council")))
+    hall.gov(auth.grant_role(CAROL, "council"))
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, YES))
-    stop = [(VOTING, 10, 0, (who.address, number)) for who in (CAROL, BOB)]
+    stop = [voting.veto(who, number) for who in (CAROL, BOB)]
     assert hall.code(CAROL, stop[0]) == VotingError.STATE
     hall.run(seconds=1_000)
     assert hall.code(BOB, stop[1]) == Code.ROLE
@@ -278,7 +193,7 @@ def test_it_ends_early_when_nothing_can_change_it() -> None:
     hall = Hall(early=True, replace=False, timelock=0)
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, YES))
-    assert hall.code(EVE, (VOTING, 7, 0, (number,))) == VotingError.TOO_EARLY
+    assert hall.code(EVE, voting.close(number)) == VotingError.TOO_EARLY
     hall.vote(number, (CAROL, YES))
     assert hall.code(DAN, vote(DAN, number, NO)) == VotingError.STATE
     assert hall.state_of(number) == v.EXECUTED and hall.has_role(), "nobody has to close it"
@@ -356,10 +271,10 @@ def test_a_delegation_counts_for_later_proposals_only() -> None:
     hall.vote(number, (ALICE, YES))
     assert hall.tally(number) == (1, 0, 0)
     later = hall.propose(CAROL)
-    hall.do(BOB, (VOTING, 12, 0, (BOB.address, TYPE)))
+    hall.do(BOB, voting.undelegate(BOB, TYPE))
     hall.vote(later, (ALICE, YES))
     assert hall.tally(later) == (2, 0, 0)
-    assert hall.code(BOB, (VOTING, 12, 0, (BOB.address, TYPE))) == VotingError.NOT_DELEGATED
+    assert hall.code(BOB, voting.undelegate(BOB, TYPE)) == VotingError.NOT_DELEGATED
 
 
 def test_a_delegate_changes_his_mind_with_all_that_he_carries() -> None:
@@ -418,11 +333,11 @@ def test_what_a_delegate_cast_does_not_end_a_vote_early() -> None:
 
 def sealed(hall: Hall, who: Person, number: int, choice: int) -> Value:
     commitment = compute_commitment(hall.rules.genesis_hash, number, hall.numbers[who], choice, SECRET)
-    return (VOTING, 6, 0, (who.address, number, commitment))
+    return voting.commit(who, number, commitment)
 
 
 def opened(who: Person, number: int, choice: int, salt: bytes = SECRET) -> Value:
-    return (VOTING, 8, 0, (who.address, number, choice, salt))
+    return voting.reveal(who, number, choice, salt)
 
 
 def test_sealed_ballots_take_part_at_once_and_count_when_opened() -> None:
@@ -451,7 +366,7 @@ def test_a_copied_commitment_opens_for_nobody_else() -> None:
     stolen = sealed(hall, ALICE, number, YES)
     hall.do(ALICE, stolen)
     assert type(stolen) is tuple and type(stolen[3]) is tuple
-    hall.do(BOB, (VOTING, 6, 0, (BOB.address, number, stolen[3][2])))
+    hall.do(BOB, voting.commit(BOB, number, stolen[3][2]))
     hall.run(seconds=1_000)
     hall.do(ALICE, opened(ALICE, number, YES))
     assert hall.code(BOB, opened(BOB, number, YES)) == VotingError.OTHER_BALLOT
@@ -465,7 +380,7 @@ def test_a_commitment_of_another_chain_opens_nothing_here() -> None:
     terms = (number, hall.numbers[ALICE], YES, SECRET)
     other = Hash32(crypto.sha256(genesis_hash))
     assert compute_commitment(other, *terms) != compute_commitment(genesis_hash, *terms)
-    hall.do(ALICE, (VOTING, 6, 0, (ALICE.address, number, compute_commitment(other, *terms))))
+    hall.do(ALICE, voting.commit(ALICE, number, compute_commitment(other, *terms)))
     hall.run(seconds=1_000)
     assert hall.code(ALICE, opened(ALICE, number, YES)) == VotingError.OTHER_BALLOT
 
@@ -485,7 +400,7 @@ def test_a_salt_has_its_least_size(size: int, is_typed: bool) -> None:
 def test_open_ballots_are_not_sealed() -> None:
     hall = Hall()
     number = hall.propose()
-    assert hall.code(ALICE, (VOTING, 6, 0, (ALICE.address, number, HASH))) == VotingError.NOT_SEALED
+    assert hall.code(ALICE, voting.commit(ALICE, number, HASH)) == VotingError.NOT_SEALED
 
 
 # --- attacks
@@ -514,18 +429,18 @@ def test_a_burst_of_members_before_the_snapshot_has_no_vote_where_days_are_asked
 def test_a_program_calls_only_what_its_type_may() -> None:
     hall = Hall()
     free = [(0, who.address, 2010, COOP, 0) for who in (BOB, ALICE)]
-    grab = stored((1, 2, NONE, (*free, 5, 0, 1, b"")))
+    grab = stored(ledger.leg(*free, amount=5, at_most=0, code=1, ref=b""))
     assert hall.code(ALICE, propose(ALICE, grab)) == VotingError.NOT_ALLOWED
-    pay = stored((ASSETS, 7, 0, (BOB.address, ALICE.address, COOP, 5, None)))
+    pay = stored(assets.transfer(BOB, ALICE, COOP, amount=5, memo=None))
     assert hall.code(ALICE, propose(ALICE, pay)) != 0
 
 
 def test_no_type_may_call_voting_itself_but_to_set_policies() -> None:
     hall = Hall()
     for method in range(2, 13):
-        outcome = hall.gov_outcome(set_policy(3, methods=((VOTING, method),)))
+        outcome = hall.gov_outcome(set_policy(3, methods=((voting.id, method),)))
         assert outcome.code == VotingError.POLICY
-    hall.gov(set_policy(3, methods=((VOTING, 1),)))
+    hall.gov(set_policy(3, methods=(voting.set_policy.key,)))
 
 
 @pytest.mark.parametrize(
@@ -536,18 +451,18 @@ def test_no_type_may_call_voting_itself_but_to_set_policies() -> None:
         {"timelock": 99},
         {"voting": 999},
         {"cooldown": 4_999},
-        {"methods": ((VOTING, 1), GIVE_ROLE)},
+        {"methods": (voting.set_policy.key, auth.grant_role.key)},
     ],
 )
 def test_no_vote_loosens_what_binds_itself(weaker: dict[str, Any]) -> None:
-    hall = Hall(methods=((VOTING, 1),))
-    own = {"methods": ((VOTING, 1),), **weaker}
+    hall = Hall(methods=(voting.set_policy.key,))
+    own = {"methods": (voting.set_policy.key,), **weaker}
     number = hall.propose(program=stored(set_policy(**own)))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
     assert hall.field(number, 18) == VotingError.WEAKENS_ITSELF
-    other = hall.propose(BOB, stored(set_policy(2, **{**own, "methods": (GIVE_ROLE,)})))
+    other = hall.propose(BOB, stored(set_policy(2, **{**own, "methods": (auth.grant_role.key,)})))
     hall.vote(other, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
@@ -556,8 +471,8 @@ def test_no_vote_loosens_what_binds_itself(weaker: dict[str, Any]) -> None:
 
 @pytest.mark.parametrize("weaker", [{"quorum_bp": 3_999}, {"timelock": 99}, {}])
 def test_no_vote_walks_around_what_binds_it_by_an_easier_type(weaker: dict[str, Any]) -> None:
-    hall = Hall(methods=((VOTING, 1),))
-    detour = {"methods": ((VOTING, 1), GIVE_ROLE), **weaker}
+    hall = Hall(methods=(voting.set_policy.key,))
+    detour = {"methods": (voting.set_policy.key, auth.grant_role.key), **weaker}
     number = hall.propose(program=stored(set_policy(2, **detour)))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
@@ -572,8 +487,8 @@ def test_an_old_defeat_stays_one_when_the_quorum_is_lowered() -> None:
     hall.run(seconds=1_000)
     assert hall.state_of(number) == v.NO_QUORUM
     hall.gov(set_policy(quorum_bp=0))
-    for method in (7, 9):
-        assert hall.code(EVE, (VOTING, method, 0, (number,))) == VotingError.STATE
+    for method in (voting.close, voting.execute):
+        assert hall.code(EVE, method(number)) == VotingError.STATE
     assert hall.code(BOB, vote(BOB, number, YES)) == VotingError.STATE
     assert hall.state_of(number) == v.NO_QUORUM and not hall.has_role()
 

@@ -10,13 +10,11 @@ from protocol.contracts.voting.repeat_proposals import THINGS, is_thing
 from protocol.errors import Code
 from protocol.vm.contract import GOV
 from protocol.vm.kinds import Integer
-from tests.protocol.contracts.coop_world import TREASURY
-from tests.protocol.contracts.test_voting import NO, Hall, propose, set_policy, stored
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, CAROL, COOP, NONE
+from tests.protocol.calls import assets, registry, treasury
+from tests.protocol.contracts.voting_world import NO, Hall, propose, set_policy, stored
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE
 
 OTHER = 2
-REGISTRY = 4
-SET_PARAMETER, SET_CASHIER, CREATE_FUND = (REGISTRY, 6), (ASSETS, 3), (TREASURY, 1)
 QUOTA = "quota_gas_per_day"
 
 
@@ -28,17 +26,17 @@ def refuse(hall: Hall, *calls: Value) -> None:
 
 
 def cashier(limit: int, who: object = BOB) -> Value:
-    return (ASSETS, 3, NONE, (who.address, COOP, limit, limit, limit))  # type: ignore[attr-defined]
+    return assets.set_cashier(who, COOP, limit, limit, limit)  # type: ignore[attr-defined]
 
 
 def parameter(value: int, from_height: int = 0, name: str = QUOTA) -> Value:
-    return (REGISTRY, 6, NONE, (name, value, from_height))
+    return registry.set_parameter(name, value, from_height, actor=NONE)
 
 
 @pytest.fixture
 def hall() -> Hall:
-    hall = Hall(methods=(SET_CASHIER, SET_PARAMETER, CREATE_FUND))
-    hall.gov(set_policy(OTHER, methods=(SET_PARAMETER,)))
+    hall = Hall(methods=(assets.set_cashier.key, registry.set_parameter.key, treasury.create_fund.key))
+    hall.gov(set_policy(OTHER, methods=(registry.set_parameter.key,)))
     return hall
 
 
@@ -59,11 +57,11 @@ def test_another_value_height_or_type_does_not_make_it_another(hall: Hall) -> No
 
 
 def test_another_call_beside_it_does_not_make_it_another(hall: Hall) -> None:
-    fund: Value = (TREASURY, 1, NONE, ("roof", "a new roof", COOP, False))
+    fund: Value = treasury.create_fund("roof", "a new roof", COOP, restricted=False, actor=NONE)
     refuse(hall, parameter(30_000), fund)
     for calls in ((fund,), (cashier(10), parameter(40_000))):
         assert hall.code(ALICE, propose(ALICE, stored(*calls))) == VotingError.COOLDOWN
-    other_words: Value = (TREASURY, 1, NONE, ("roof", "the new roof", COOP, True))
+    other_words: Value = treasury.create_fund("roof", "the new roof", COOP, restricted=True, actor=NONE)
     assert hall.code(ALICE, propose(ALICE, stored(other_words))) == VotingError.COOLDOWN
     assert hall.code(ALICE, propose(ALICE, stored(cashier(10)))) == Code.OK
 

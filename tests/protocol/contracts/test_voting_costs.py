@@ -19,8 +19,9 @@ from protocol.params import JOB_GAS_MAX
 from protocol.types import Address
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
+from tests.protocol import calls
 from tests.protocol.contracts.test_elections import Assembly, rank, stand
-from tests.protocol.contracts.test_voting import PEOPLE, VOTING, YES, Hall, propose, vote
+from tests.protocol.contracts.voting_world import PEOPLE, YES, Hall, propose, vote
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
 
 PAPERS = 10_000
@@ -62,7 +63,7 @@ def compute_costs(members: int) -> tuple[int, ...]:
     assert hall.field(1, 8) == members
     cast_many(hall, 1, members * 6 // 10)
     decides = hall.tx(vote(BOB, 1, YES), actors=(BOB,), gas=400_000)
-    closes = hall.tx((VOTING, 7, 0, (1,)), actors=(CAROL,), gas=400_000)
+    closes = hall.tx(calls.voting.close(proposal=1), actors=(CAROL,), gas=400_000)
     voting, closing = [receipt.gas for receipt in hall.ok(decides, closes)]
     assert hall.state_of(1) == v.EXECUTED
     return proposing, voting, closing

@@ -11,15 +11,16 @@ from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Rejected
 from protocol.money import compute_day, days_from_date
 from protocol.vm.view import View
+from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.test_voting import PEOPLE, VOTING, YES, Hall, make_auditor, set_policy, vote
-from tests.protocol.ledger_world import BOB, NONE
+from tests.protocol.contracts.voting_world import PEOPLE, YES, Hall, make_auditor, set_policy, vote
+from tests.protocol.ledger_world import BOB
 
 EVE = PEOPLE[4]
 
 
 def rest(weekdays: tuple[int, ...], *holidays: int) -> Value:
-    return (VOTING, 22, NONE, ((0, *weekdays), (0, *holidays)))
+    return voting.set_calendar(weekdays=(0, *weekdays), holidays=(0, *holidays))
 
 
 def test_no_vote_ends_on_a_day_of_rest() -> None:
@@ -63,8 +64,8 @@ def test_a_proposal_runs_once_and_its_rules_and_program_never_change(steps: list
         if step == "vote" and waiting:
             hall.run(hall.tx(vote(waiting[0], number, YES), actors=(waiting.pop(0),)))
         elif step in ("close", "execute"):
-            method = 7 if step == "close" else 9
-            hall.run(hall.tx((VOTING, method, 0, (number,)), actors=(EVE,)))
+            method = voting.close if step == "close" else voting.execute
+            hall.run(hall.tx(method(number), actors=(EVE,)))
         elif step == "policy":
             hall.gov(set_policy(quorum_bp=10_000, timelock=0))
         else:

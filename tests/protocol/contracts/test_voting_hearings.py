@@ -8,12 +8,11 @@ from protocol.codec import Value
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
-from tests.protocol.contracts.coop_world import HASH, MEMBERS
+from tests.protocol.calls import auth, members, voting
+from tests.protocol.contracts.coop_world import HASH
 from tests.protocol.contracts.test_elections import TERM
-from tests.protocol.contracts.test_voting import (
-    GIVE_ROLE,
+from tests.protocol.contracts.voting_world import (
     TYPE,
-    VOTING,
     YES,
     Hall,
     make_auditor,
@@ -34,7 +33,7 @@ def make_hall(**changes: Any) -> Hall:
 
 def accuse(hearing: int, document: bytes = HASH, proposal_type: int = TYPE) -> Value:
     terms = (ALICE.address, proposal_type, "a recall", document, make_auditor(), hearing)
-    return (VOTING, 23, 0, terms)
+    return voting.call_hearing(*terms)
 
 
 @pytest.mark.parametrize(
@@ -64,14 +63,16 @@ def test_a_hearing_is_kept_and_the_vote_comes_after_it() -> None:
 
 
 def test_a_type_that_asks_for_a_hearing_takes_no_proposal_without_document_or_time() -> None:
-    hall = make_hall(methods=(GIVE_ROLE, (MEMBERS, 19)))
+    hall = make_hall(methods=(auth.grant_role.key, members.grant_role.key))
     time = int(hall.time) + NOTICE + 10
     assert hall.code(ALICE, propose(ALICE, make_auditor())) == VotingError.HEARING_TERMS
     assert hall.code(ALICE, accuse(0)) == VotingError.HEARING_TERMS
     assert hall.code(ALICE, accuse(time, NO_PAPER)) == VotingError.HEARING_TERMS
-    election = (VOTING, 13, 0, (ALICE.address, TYPE, "an election", HASH, "auditor", 1, TERM, 1))
+    election = voting.call_election(ALICE, TYPE, "an election", HASH, "auditor", seats=1, term=TERM, method=1)
     assert hall.code(ALICE, election) == VotingError.HEARING_TERMS, "nor is an election a way around it"
-    ranking = (VOTING, 18, 0, (ALICE.address, TYPE, "what first", HASH, (0, "roof", "well"), 100))
+    ranking = voting.call_priorities(
+        ALICE, TYPE, "what first", HASH, options=(0, "roof", "well"), credits=100
+    )
     assert hall.code(ALICE, ranking) == VotingError.HEARING_TERMS
     assert hall.code(ALICE, accuse(time)) == Code.OK
 
@@ -95,11 +96,11 @@ def test_a_policy_has_room_for_the_hearing(terms: dict[str, Any], code: int) -> 
 
 
 def test_no_vote_shortens_the_notice_that_binds_it() -> None:
-    hall = make_hall(methods=((VOTING, 1),))
+    hall = make_hall(methods=(voting.set_policy.key,))
     for notice, code in ((NOTICE - 1, VotingError.WEAKENS_ITSELF), (NOTICE, Code.OK)):
-        own = set_policy(notice=notice, discussion=DISCUSSION, methods=((VOTING, 1),))
+        own = set_policy(notice=notice, discussion=DISCUSSION, methods=(voting.set_policy.key,))
         terms = (ALICE.address, TYPE, "a rule", HASH, stored(own), int(hall.time) + NOTICE + 5)
-        (number,) = hall.do(ALICE, (VOTING, 23, 0, terms))
+        (number,) = hall.do(ALICE, voting.call_hearing(*terms))
         assert type(number) is int
         hall.run(seconds=DISCUSSION)
         hall.vote(number, (ALICE, YES), (BOB, YES))

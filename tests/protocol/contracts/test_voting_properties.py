@@ -8,12 +8,11 @@ from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.weights import find_weight, is_eligible
 from protocol.vm.view import View
-from tests.protocol.contracts.coop_world import SHARES
-from tests.protocol.contracts.test_voting import (
+from tests.protocol.calls import assets, shares, voting
+from tests.protocol.contracts.voting_world import (
     NO,
     PEOPLE,
     TYPE,
-    VOTING,
     YES,
     Hall,
     delegate,
@@ -21,7 +20,7 @@ from tests.protocol.contracts.test_voting import (
     stored,
     vote,
 )
-from tests.protocol.ledger_world import ALICE, ASSETS, BOB, CAROL, COOP, NONE, Person, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
 Ballot = tuple[Person, int]
 
@@ -86,17 +85,17 @@ LATER_ASSET = 3
 @given(steps)
 def test_what_passed_runs_once_at_most_whoever_calls_and_however_often(taken: list[str]) -> None:
     """Each run of the program would add one to the version of a policy."""
-    hall = Hall(methods=((VOTING, 1), (ASSETS, 2)), timelock=0)
-    program = stored(set_policy(SECOND_TYPE, methods=()), (ASSETS, 2, NONE, (LATER_ASSET, 1)))
+    hall = Hall(methods=(voting.set_policy.key, assets.set_status.key), timelock=0)
+    program = stored(set_policy(SECOND_TYPE, methods=()), assets.set_status(LATER_ASSET, status=1))
     number = hall.propose(program=program)
     hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
     is_mended = False
     for step in taken:
         if step in ("close", "execute"):
-            hall.run(hall.tx((VOTING, 7 if step == "close" else 9, 0, (number,)), actors=(BOB,)))
+            hall.run(hall.tx(getattr(voting, step)(number), actors=(BOB,)))
         elif step == "mend" and not is_mended:
             for at in range(COOP, LATER_ASSET):
-                hall.gov((ASSETS, 1, NONE, (f"LATER{at}", "Later", 2, 1, 1_000)))
+                hall.gov(assets.create(f"LATER{at}", "Later", decimals=2, kind=1, cap=1_000))
             is_mended = True
         else:
             hall.run(seconds=1_000 if step == "wait" else 3_600)
@@ -136,10 +135,23 @@ def test_all_weights_together_are_within_the_electorate(
     hall = Hall(methods=())
     for who in CROWD[len(PEOPLE) :]:
         hall.numbers[who] = hall.join(who, 1_000)
-    hall.gov((SHARES, 1, NONE, ("Member share", COOP, 10, False, 0, 1_000, 0, 10_000, 0, 60_000)))
+    hall.gov(
+        shares.create_class(
+            "Member share",
+            COOP,
+            par=10,
+            membership=False,
+            minimum=0,
+            maximum=1_000,
+            redeem_after_days=0,
+            yearly_cap_bp=10_000,
+            solvency_bp=0,
+            dividend_cap_ppm=60_000,
+        )
+    )
     for who, count in zip(CROWD, held, strict=True):
         if count:
-            hall.do(who, (SHARES, 3, 0, (who.address, 1, count)))
+            hall.do(who, shares.buy(who, class_=1, shares=count))
     share_class = 1 if weight == v.BY_SHARES else 0
     hall.gov(set_policy(weight=weight, share_class=share_class, cap_bp=cap, methods=()))
     for who, to in handed:
@@ -150,7 +162,7 @@ def test_all_weights_together_are_within_the_electorate(
     electorate = hall.field(number, 8)
     assert electorate == (len(CROWD) if weight == v.BY_MEMBER else sum(held))
     for who, count in bought:
-        hall.code(who, (SHARES, 3, 0, (who.address, 1, count)))
+        hall.code(who, shares.buy(who, class_=1, shares=count))
     weights = []
     for who, choice in cast:
         hall.code(who, vote(who, number, choice))

@@ -18,25 +18,30 @@ from protocol.params import EPOCH_DELAY_BLOCKS, RAFT_RETURN_SECONDS
 from protocol.vm.contract import GOV, Role
 from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
 from protocol.vm.program import literal
-from tests.protocol.contracts.coop_world import HASH, MEMBERS, TREASURY
-from tests.protocol.contracts.test_registry import NODES, REGISTRY, VALIDATORS, _prove, go_back, run_bft
-from tests.protocol.contracts.test_voting import PEOPLE, Hall, set_policy, stored
-from tests.protocol.ledger_world import ALICE, ASSETS, AUTH, BOB, CAROL, COOP, NONE
+from tests.protocol.calls import assets, auth, members, registry, treasury, voting
+from tests.protocol.contracts.coop_world import HASH
+from tests.protocol.contracts.test_registry import NODES, VALIDATORS, _prove, go_back, run_bft
+from tests.protocol.contracts.voting_world import PEOPLE, Hall, set_policy, stored
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE
 
 BFT = int(EngineKind.BFT)
-MOVE: Value = (REGISTRY, 2, NONE, (BFT, (0, *[who.key for who in VALIDATORS[:4]]), 0, 0))
+MOVE: Value = registry.propose(
+    BFT, consensus_keys=(0, *[who.key for who in VALIDATORS[:4]]), seal_height=0, not_before=0, actor=NONE
+)
 
 
 def make_hall(*methods: tuple[int, int], **changes: Any) -> Hall:
     hall = Hall(methods=methods, window=1 << 20, **changes)
-    hall.gov(*[(AUTH, 1, NONE, (node.address,)) for node in NODES])
+    hall.gov(*[auth.open(node.address) for node in NODES])
     return hall
 
 
 def get_ready(hall: Hall, count: int) -> None:
     for index, node in enumerate(NODES[:count]):
         key, proof = VALIDATORS[index].key, _prove(index, node)
-        call = (REGISTRY, 1, 0, (node.address, node.key, key, proof, f"op{index}", "1.0", 3, 0))
+        call = registry.ready(
+            node.address, node.key, key, proof, f"op{index}", "1.0", engines=3, synced_height=0
+        )
         hall.ok(hall.tx(call, actors=(node,)))
 
 
@@ -50,7 +55,7 @@ def decide(hall: Hall, *calls: Value) -> int:
 
 
 def test_members_move_the_running_chain_from_raft_to_bft() -> None:
-    hall = make_hall((REGISTRY, 2))
+    hall = make_hall(registry.propose.key)
     get_ready(hall, 4)
     number = decide(hall, MOVE)
     assert hall.state_of(number) == v.EXECUTED
@@ -60,7 +65,7 @@ def test_members_move_the_running_chain_from_raft_to_bft() -> None:
 
 
 def test_a_move_waits_for_validators_who_are_not_ready() -> None:
-    hall = make_hall((REGISTRY, 2))
+    hall = make_hall(registry.propose.key)
     get_ready(hall, 3)
     number = decide(hall, MOVE)
     assert hall.state_of(number) == v.PASSED and hall.field(number, 18) == RegistryError.NOT_READY
@@ -70,12 +75,12 @@ def test_a_move_waits_for_validators_who_are_not_ready() -> None:
 
 
 def test_members_cancel_a_move_before_its_seal() -> None:
-    hall = make_hall((REGISTRY, 2), (REGISTRY, 3))
-    hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+    hall = make_hall(registry.propose.key, registry.cancel.key)
+    hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    far: Value = (REGISTRY, 2, NONE, (*MOVE[3][:2], hall.height + 500, 0))  # type: ignore[index]
+    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)  # type: ignore[index]
     decide(hall, far)
-    number = hall.propose(BOB, stored((REGISTRY, 3, NONE, ())))
+    number = hall.propose(BOB, stored(registry.cancel(actor=NONE)))
     hall.vote(number, (ALICE, 1), (BOB, 1))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
@@ -84,39 +89,45 @@ def test_members_cancel_a_move_before_its_seal() -> None:
 
 
 def test_no_council_cancels_what_members_decided() -> None:
-    hall = make_hall((REGISTRY, 2), (REGISTRY, 3), (REGISTRY, 7), (REGISTRY, 8))
-    hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+    hall = make_hall(
+        registry.propose.key, registry.cancel.key, registry.upgrade.key, registry.cancel_upgrade.key
+    )
+    hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    far: Value = (REGISTRY, 2, NONE, (*MOVE[3][:2], hall.height + 500, 0))  # type: ignore[index]
-    decide(hall, far, (REGISTRY, 7, NONE, (ASSETS, 2, HASH, "", 0)))
-    for cancel in ((REGISTRY, 3, 0, ()), (REGISTRY, 8, 0, (ASSETS,))):
+    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)  # type: ignore[index]
+    decide(
+        hall,
+        far,
+        registry.upgrade(assets.id, version=2, fingerprint=HASH, package="", first_height=0, actor=NONE),
+    )
+    for cancel in (registry.cancel(), registry.cancel_upgrade(assets.id)):
         assert hall.code(BOB, cancel) == RegistryError.FOR_MEMBERS
-    decide(hall, (REGISTRY, 3, NONE, ()), (REGISTRY, 8, NONE, (ASSETS,)))
+    decide(hall, registry.cancel(actor=NONE), registry.cancel_upgrade(assets.id, actor=NONE))
     assert hall.ask("registry", "pending") is None and hall.ask("registry", "upgrades") == ()
 
 
 def test_members_cancel_what_the_council_decided_and_so_does_the_council() -> None:
-    hall = make_hall((REGISTRY, 2), (REGISTRY, 3))
-    hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+    hall = make_hall(registry.propose.key, registry.cancel.key)
+    hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
     for by_members in (True, False):
-        hall.do(BOB, (REGISTRY, 2, 0, (*MOVE[3][:2], hall.height + 500, 0)))  # type: ignore[index]
+        hall.do(BOB, registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0))  # type: ignore[index]
         if by_members:
-            decide(hall, (REGISTRY, 3, NONE, ()))
+            decide(hall, registry.cancel(actor=NONE))
         else:
-            hall.do(BOB, (REGISTRY, 3, 0, ()))
+            hall.do(BOB, registry.cancel())
         assert hall.ask("registry", "pending") is None
 
 
 def test_members_close_a_door_of_the_council_for_good() -> None:
-    hall = make_hall((REGISTRY, 12), (REGISTRY, 2))
-    hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+    hall = make_hall(registry.take_over.key, registry.propose.key)
+    hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    move = (REGISTRY, 2, 0, MOVE[3])  # type: ignore[index]
-    assert hall.code(BOB, (REGISTRY, 12, 0, (2,))) == Code.ROLE
-    assert hall.state_of(decide(hall, (REGISTRY, 12, NONE, (2,)))) == v.EXECUTED
+    move = registry.propose(*MOVE[3])  # type: ignore[index]
+    assert hall.code(BOB, registry.take_over(method=registry.propose.id, actor=0)) == Code.ROLE
+    assert hall.state_of(decide(hall, registry.take_over(method=registry.propose.id))) == v.EXECUTED
     assert hall.code(BOB, move) == RegistryError.FOR_MEMBERS
-    hall.gov((AUTH, 4, NONE, (CAROL.address, COUNCIL)))
+    hall.gov(auth.grant_role(CAROL, COUNCIL))
     assert hall.code(CAROL, move) == RegistryError.FOR_MEMBERS, "nor another council"
     assert hall.state_of(decide(hall, MOVE)) == v.EXECUTED
 
@@ -125,7 +136,7 @@ def test_members_close_a_door_of_the_council_for_good() -> None:
 
 
 BACK_TERMS: dict[str, Any] = {"quorum_bp": 3_000, "approval_bp": 6_670, "least_yes_bp": 2_500}
-BACK = ((REGISTRY, 10), (REGISTRY, 11))
+BACK = (registry.return_to_raft.key, registry.cancel_return.key)
 
 
 @pytest.mark.parametrize("method", BACK)
@@ -142,32 +153,41 @@ def test_the_way_back_to_raft_takes_a_bylaws_majority_in_every_co_op(
     assert hall.gov_outcome(set_policy(2, methods=methods, **BACK_TERMS)).code == Code.OK
 
 
-@pytest.mark.parametrize(("decides", "cancels"), [(2, 3), (7, 8), (10, 11)])
+@pytest.mark.parametrize(
+    ("decides", "cancels"),
+    [
+        (registry.propose.id, registry.cancel.id),
+        (registry.upgrade.id, registry.cancel_upgrade.id),
+        (registry.return_to_raft.id, registry.cancel_return.id),
+    ],
+)
 def test_who_may_cancel_may_decide(decides: int, cancels: int) -> None:
-    hall = make_hall((REGISTRY, 4))
-    alone = hall.gov_outcome(set_policy(2, methods=((REGISTRY, cancels),), **BACK_TERMS))
+    hall = make_hall(registry.pause.key)
+    alone = hall.gov_outcome(set_policy(2, methods=((registry.id, cancels),), **BACK_TERMS))
     assert alone.code == VotingError.POLICY
     assert alone.reason is not None and alone.reason.rule == "voting.cancels"
-    both = ((REGISTRY, decides), (REGISTRY, cancels))
+    both = ((registry.id, decides), (registry.id, cancels))
     assert hall.gov_outcome(set_policy(2, methods=both, **BACK_TERMS)).code == Code.OK
 
 
 def test_the_way_back_is_no_matter_of_the_council_once_members_may_vote_on_it() -> None:
     for young in (True, False):
-        hall = make_hall((REGISTRY, 2), (REGISTRY, 3)) if young else make_hall(*BACK, **BACK_TERMS)
-        hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+        hall = (
+            make_hall(registry.propose.key, registry.cancel.key) if young else make_hall(*BACK, **BACK_TERMS)
+        )
+        hall.gov(auth.grant_role(BOB, COUNCIL))
         get_ready(hall, 1)
         run_bft(hall)
         assert hall.code(BOB, go_back()) == (Code.OK if young else RegistryError.FOR_MEMBERS)
         hall.gov(set_policy(methods=()))
-        assert hall.code(BOB, (REGISTRY, 11, 0, ())) == (Code.OK if young else RegistryError.FOR_MEMBERS), (
-            "for good"
-        )
+        assert hall.code(BOB, registry.cancel_return()) == (
+            Code.OK if young else RegistryError.FOR_MEMBERS
+        ), "for good"
 
 
 def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_better_of_it() -> None:
     hall = make_hall(*BACK, **BACK_TERMS)
-    hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+    hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
     run_bft(hall)
     program = stored(go_back(actor=NONE))
@@ -180,12 +200,12 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
     pending = hall.ask("registry", "pending")
     assert type(pending) is tuple and type(pending[2]) is int
     assert 0 <= int(hall.time) + RAFT_RETURN_SECONDS - pending[2] < 10
-    for method in (3, 11):
-        assert hall.code(BOB, (REGISTRY, method, 0, ())) in (
+    for method in (registry.cancel, registry.cancel_return):
+        assert hall.code(BOB, method()) in (
             RegistryError.WAY_BACK,
             RegistryError.FOR_MEMBERS,
         )
-    assert hall.state_of(decide(hall, (REGISTRY, 11, NONE, ()))) == v.EXECUTED
+    assert hall.state_of(decide(hall, registry.cancel_return(actor=NONE))) == v.EXECUTED
     assert hall.ask("registry", "pending") is None
     assert hall.state_of(decide(hall, go_back(actor=NONE))) == v.EXECUTED
     hall.run(seconds=RAFT_RETURN_SECONDS - 100)
@@ -197,9 +217,17 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
 @pytest.mark.parametrize(
     "call",
     [
-        (REGISTRY, 4, NONE, (16, 7, 60)),
-        (MEMBERS, 18, NONE, ("council", "board", "", 0, 1_000, 3, True)),
-        (TREASURY, 1, NONE, ("roof", "a new roof", COOP, False)),
+        registry.pause(contract=16, method=7, seconds=60, actor=NONE),
+        members.define_role(
+            "council",
+            "board",
+            guardian="",
+            delay_seconds=0,
+            term_seconds_max=1_000,
+            holders_max=3,
+            members_only=True,
+        ),
+        treasury.create_fund("roof", "a new roof", COOP, restricted=False, actor=NONE),
     ],
     ids=["a pause", "an office", "a fund"],
 )
@@ -207,10 +235,10 @@ def test_a_vote_reaches_what_a_board_key_reaches(call: Value) -> None:
     assert type(call) is tuple and type(call[0]) is int and type(call[1]) is int
     hall = make_hall((call[0], call[1]))
     assert hall.state_of(decide(hall, call)) == v.EXECUTED
-    other = make_hall((AUTH, 4))
+    other = make_hall(auth.grant_role.key)
     program = stored(call)
     assert (
-        other.code(ALICE, (22, 2, 0, (ALICE.address, 1, "reach", bytes(32), program)))
+        other.code(ALICE, voting.propose(ALICE, type=1, title="reach", document=bytes(32), program=program))
         == VotingError.NOT_ALLOWED
     )
 
@@ -285,7 +313,9 @@ def sample(kind: Kind) -> Value:
 
 def test_a_vote_opens_every_door_that_is_made_for_it() -> None:
     hall, found = make_hall(), {}
-    decided_by = {(REGISTRY, cancel): ((REGISTRY, decides),) for decides, cancel in CANCELLED_BY.items()}
+    decided_by = {
+        (registry.id, cancel): ((registry.id, decides),) for decides, cancel in CANCELLED_BY.items()
+    }
     for contract in BUILTINS:
         for method in contract.methods:
             if GOV not in method.capabilities:
@@ -321,10 +351,10 @@ PRODUCT_TERMS = {
 
 def test_the_board_sets_terms_of_products_as_members_do_and_nobody_else_does() -> None:
     hall, found = make_hall(), set()
-    hall.gov((AUTH, 4, NONE, (BOB.address, COUNCIL)))
+    hall.gov(auth.grant_role(BOB, COUNCIL))
     for contract in BUILTINS:
         for method in contract.methods:
-            if method.capabilities != DECIDERS or contract.id == REGISTRY:
+            if method.capabilities != DECIDERS or contract.id == registry.id:
                 continue
             arguments = tuple([literal(sample(field.kind)) for field in method.arguments])
             call: Value = (contract.id, method.id, 0, arguments)

@@ -14,11 +14,12 @@ from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.rolls import FIRST_RUN_MEMBERS, RUN_MEMBERS
 from protocol.errors import Code
 from protocol.vm.tables import SCHEMA
+from tests.protocol.calls import auth, voting
 from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.test_voting import ABSTAIN, NO, PEOPLE, VOTING, YES, Hall, propose, set_policy
 from tests.protocol.contracts.test_voting_reach import BACK_TERMS
 from tests.protocol.contracts.test_voting_shares import MATTER, Holders, new_terms, veto
-from tests.protocol.ledger_world import ALICE, AUTH, BOB, CAROL, NONE, person
+from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, YES, Hall, propose, set_policy
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, person
 
 ELECTORATE = 8
 
@@ -128,7 +129,7 @@ def test_a_petition_gets_its_roll_when_it_opens() -> None:
     hall = Holders(cap_bp=500, sponsors=1)
     number = hall.propose(BOB, new_terms(1), MATTER)
     hall.take(VERSION_2)
-    hall.do(BOB, (VOTING, 3, 0, (BOB.address, number)))
+    hall.do(BOB, voting.sponsor(BOB, number))
     assert hall.field(number, ELECTORATE) == 15
 
 
@@ -158,5 +159,5 @@ def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
     hall.run(seconds=100)
     assert hall.state_of(number) == v.EXECUTED
     for version, code in ((0, Code.VERSION_PIN), (1, Code.OK), (2, Code.OK), (3, Code.VERSION_PIN)):
-        program = encode((((AUTH, version),), ((AUTH, 4, NONE, (BOB.address, "auditor")),)))
+        program = encode((((auth.id, version),), (auth.grant_role(BOB, "auditor"),)))
         assert hall.code(ALICE, propose(ALICE, program)) == code

@@ -15,9 +15,11 @@ from protocol.params import JOB_GAS_MAX
 from protocol.vm.contract import Contract, Registry
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
+from tests.protocol import calls
+from tests.protocol.calls import assets, voting
 from tests.protocol.contracts.coop_world import Coop
-from tests.protocol.contracts.test_voting import PEOPLE, VOTING, YES, Hall, stored
-from tests.protocol.ledger_world import ALICE, ASSETS, AUTH, BOB, NONE
+from tests.protocol.contracts.voting_world import PEOPLE, YES, Hall, stored
+from tests.protocol.ledger_world import ALICE, BOB
 
 EVE = PEOPLE[4]
 
@@ -35,7 +37,7 @@ def test_a_program_that_uses_up_the_gas_leaves_its_reason_and_is_tried_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     hall = Hall(window=1 << 20)
-    roles = [(AUTH, 4, NONE, (BOB.address, f"role {at}")) for at in range(40)]
+    roles = [calls.auth.grant_role(BOB, f"role {at}") for at in range(40)]
     number = hall.propose(program=stored(*roles))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
@@ -49,11 +51,11 @@ def test_a_program_that_uses_up_the_gas_leaves_its_reason_and_is_tried_again(
 
 
 def test_what_is_kept_back_pays_for_writing_how_a_run_ended() -> None:
-    hall = Hall(methods=((ASSETS, 2),), window=1 << 20)
-    number = hall.propose(program=stored((ASSETS, 2, NONE, (77, 2))))
+    hall = Hall(methods=(assets.set_status.key,), window=1 << 20)
+    number = hall.propose(program=stored(assets.set_status(asset=77, status=2)))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
-    (receipt,) = hall.run(hall.tx((VOTING, 9, 0, (number,)), actors=(EVE,)), seconds=101).receipts
+    (receipt,) = hall.run(hall.tx(voting.execute(number), actors=(EVE,)), seconds=101).receipts
     assert hall.field(number, 17) > 0  # type: ignore[operator]
     assert receipt.is_ok and receipt.gas < proposals.AFTERWARDS_GAS
 

@@ -10,24 +10,13 @@ from protocol.codec import Value
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
-from tests.protocol.contracts.coop_world import SHARES
-from tests.protocol.contracts.test_voting import (
-    GIVE_ROLE,
-    NO,
-    PEOPLE,
-    VOTING,
-    YES,
-    Hall,
-    propose,
-    set_policy,
-    stored,
-    vote,
-)
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, Person, person
+from tests.protocol import calls
+from tests.protocol.calls import auth, voting
+from tests.protocol.contracts.voting_world import NO, PEOPLE, YES, Hall, propose, set_policy, stored, vote
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
 DAN, EVE = PEOPLE[3:]
 MATTER = 2
-SET_TERMS = (SHARES, 2)
 HOLDINGS = ((ALICE, 60), (BOB, 30), (CAROL, 10))
 
 
@@ -37,11 +26,14 @@ class Holders(Hall):
     def __init__(self, **changes: Any) -> None:
         super().__init__()
         terms = (COOP, 10, False, 0, 1_000, 0, 10_000, 0, 60_000)
-        self.gov((SHARES, 1, NONE, ("Member share", *terms)), (SHARES, 1, NONE, ("Investor share", *terms)))
+        self.gov(
+            calls.shares.create_class("Member share", *terms),
+            calls.shares.create_class("Investor share", *terms),
+        )
         for who, count in HOLDINGS:
-            self.do(who, (SHARES, 3, 0, (who.address, 1, count)))
+            self.do(who, calls.shares.buy(who, class_=1, shares=count))
         by_shares = {"weight": v.BY_SHARES, "share_class": 1, "cap_bp": 4_000, "quorum_bp": 2_000}
-        self.gov(set_policy(MATTER, **{**by_shares, "methods": (SET_TERMS,), **changes}))
+        self.gov(set_policy(MATTER, **{**by_shares, "methods": (calls.shares.set_terms.key,), **changes}))
         self.run()
 
     def ask_for(self, share_class: int = 1, who: Person = ALICE) -> Value:
@@ -57,18 +49,28 @@ class Holders(Hall):
 
 
 def new_terms(share_class: int) -> bytes:
-    return stored((SHARES, 2, NONE, (share_class, 0, 500, 30, 1_000, 0, 40_000)))
+    return stored(
+        calls.shares.set_terms(
+            share_class,
+            minimum=0,
+            maximum=500,
+            redeem_after_days=30,
+            yearly_cap_bp=1_000,
+            solvency_bp=0,
+            dividend_cap_ppm=40_000,
+        )
+    )
 
 
 def veto(who: Person, number: int) -> Value:
-    return (VOTING, 10, 0, (who.address, number))
+    return voting.veto(who, number)
 
 
 def test_shares_vote_as_they_were_at_the_snapshot_and_up_to_the_cap() -> None:
     hall = Holders()
     (number,) = hall.do(ALICE, hall.ask_for())
     assert type(number) is int and hall.field(number, 8) == 100
-    hall.do(CAROL, (SHARES, 3, 0, (CAROL.address, 1, 90)))
+    hall.do(CAROL, calls.shares.buy(CAROL, class_=1, shares=90))
     hall.vote(number, (ALICE, YES), (BOB, NO), (CAROL, NO))
     assert hall.tally(number) == (40, 40, 0)
     assert hall.code(DAN, vote(DAN, number, YES)) == VotingError.NOT_ELIGIBLE
@@ -87,9 +89,9 @@ def test_holders_of_a_class_decide_on_that_class_and_on_no_other() -> None:
 @pytest.mark.parametrize(
     ("methods", "code"),
     [
-        ((SET_TERMS,), 0),
-        ((SET_TERMS, GIVE_ROLE), VotingError.POLICY),
-        (((SHARES, 1),), VotingError.POLICY),
+        ((calls.shares.set_terms.key,), 0),
+        ((calls.shares.set_terms.key, auth.grant_role.key), VotingError.POLICY),
+        ((calls.shares.create_class.key,), VotingError.POLICY),
         ((), 0),
     ],
 )
@@ -99,8 +101,10 @@ def test_shares_decide_on_shares_only(methods: tuple[tuple[int, int], ...], code
 
 
 def test_no_vote_of_members_makes_itself_one_of_shares() -> None:
-    hall = Hall(methods=((VOTING, 1), SET_TERMS))
-    number = hall.propose(program=stored(set_policy(weight=v.BY_SHARES, share_class=1, methods=(SET_TERMS,))))
+    hall = Hall(methods=(voting.set_policy.key, calls.shares.set_terms.key))
+    number = hall.propose(
+        program=stored(set_policy(weight=v.BY_SHARES, share_class=1, methods=(calls.shares.set_terms.key,)))
+    )
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
@@ -157,8 +161,8 @@ def test_what_can_be_stopped_names_one_body_and_waits(changes: dict[str, Any]) -
     [(2_000, 0), (1_999, 0), (2_001, VotingError.WEAKENS_ITSELF), (0, VotingError.WEAKENS_ITSELF)],
 )
 def test_no_vote_makes_itself_harder_to_stop(asked: int, code: int) -> None:
-    hall = Hall(methods=((VOTING, 1),), veto_bp=2_000)
-    number = hall.propose(program=stored(set_policy(methods=((VOTING, 1),), veto_bp=asked)))
+    hall = Hall(methods=(voting.set_policy.key,), veto_bp=2_000)
+    number = hall.propose(program=stored(set_policy(methods=(voting.set_policy.key,), veto_bp=asked)))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
@@ -178,10 +182,10 @@ def test_weights_cast_are_each_within_the_cap_and_together_within_the_electorate
     hall = Holders(cap_bp=cap_bp)
     for who, count in zip(PEOPLE, shares, strict=True):
         if count:
-            hall.do(who, (SHARES, 3, 0, (who.address, 1, count)))
+            hall.do(who, calls.shares.buy(who, class_=1, shares=count))
     for who, to in to_whom:
         if who != to:
-            hall.do(who, (VOTING, 11, 0, (who.address, MATTER, to.address)))
+            hall.do(who, voting.delegate(who, MATTER, to.address))
     hall.run()
     (number,) = hall.do(ALICE, hall.ask_for())
     assert type(number) is int

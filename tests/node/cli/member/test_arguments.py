@@ -23,6 +23,7 @@ from protocol.codec import Value
 from protocol.contracts import ledger
 from protocol.vm.kinds import Field, Fields, Kind, Many, Maybe
 from protocol.vm.program import NO_ACTOR, parse_template
+from tests.protocol.calls import assets, members, registry
 
 NOW = 1_767_225_600
 COUNTS = frozenset({"count", "queued", "pledged", "shares", "runs", "tries", "sequence", "electorate"})
@@ -127,7 +128,7 @@ def test_what_does_not_fit_is_refused_before_anything_is_sent(
 def test_the_account_that_acts_need_not_be_typed(words: Words) -> None:
     short = words.read_call("assets.transfer", ["bo", "CNY", "25"], ADA)
     full = words.read_call("assets.transfer", ["ada", "bo", "CNY", "25", "-"], BO)
-    assert short == full == (16, 7, 0, (ADA, BO, 1, 2_500, None))
+    assert short == full == assets.transfer(ADA, BO, asset=1, amount=2_500, memo=None)
 
 
 def test_a_call_with_too_few_or_unknown_words_says_what_it_takes(words: Words) -> None:
@@ -145,7 +146,12 @@ def test_a_typed_program_is_one_that_a_chain_can_run(words: Words) -> None:
     raw = words.read_program("registry.pause assets transfer 1d; members.admit ada", None, NO_ACTOR)
     template = parse_template(codec.decode(raw, len(raw)), REGISTRY, 0)
     assert [step.method.name for step in template.program] == ["pause", "admit"]  # type: ignore[union-attr]
-    assert raw == pin_program(((4, 4, NO_ACTOR, (16, 7, 86_400)), (17, 6, NO_ACTOR, (7,))))
+    assert raw == pin_program(
+        (
+            registry.pause(contract=16, method=7, seconds=86_400, actor=NO_ACTOR),
+            members.admit(member=7, actor=NO_ACTOR),
+        )
+    )
     pins = codec.decode(raw, len(raw))[0]  # type: ignore[index]
     assert pins == tuple((number, REGISTRY.by_id[number].version) for number in (4, 17))
 

@@ -16,9 +16,9 @@ from node.localnet.demo_genesis import demo_address, demo_phrase
 from node.rpc.methods import loans as rpc
 from node.typed_input import BadInput
 from protocol.contracts.lending.records import OFFER_DAYS
-from protocol.contracts.savings import records as savings
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
+from tests.protocol.calls import savings
 
 DAY = 86_400
 MONTHS = 200 * DAY
@@ -35,7 +35,7 @@ def chain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[SmallChai
     chain = SmallChain(tmp_path / "store", began * 1_000, is_village=True)
     monkeypatch.setattr("time.time", lambda: float(chain.executor.head.time_ms // 1_000))
     chain.commit_later(MONTHS)
-    chain.commit(chain.act("ada", (savings.ID, 3, 0, (demo_address("ada"), 1, 30_000))))
+    chain.commit(chain.act("ada", savings.open(demo_address("ada"), product=1, amount=30_000)))
     for _ in open_session(chain, tmp_path / "home", monkeypatch):
         loan.apply_for(1, "600", 12, "480000", "a shed")
         yield chain

@@ -24,16 +24,15 @@ from node.typed_input import BadInput
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.codec import Value
-from protocol.contracts import sched
 from protocol.contracts.periods import ONCE
-from protocol.contracts.savings import records as savings
 from protocol.errors import Code, Rejected
 from tests.node.cli.member.in_process import open_session
 from tests.node.cli.member.test_sign_in import Proxied
-from tests.node.job_chain import ASSETS, TRANSFER, allow_self
+from tests.node.job_chain import allow_self
 from tests.node.rpc.conftest import Caller
 from tests.node.rpc.test_live import live
 from tests.node.small_chain import SmallChain
+from tests.protocol.calls import assets, savings, sched
 
 DAY = 86_400
 APRIL_1 = 2_216_822_400
@@ -44,7 +43,7 @@ Run = Callable[..., str]
 
 
 def pay(memo: bytes, actor: Value = 0) -> Value:
-    return (ASSETS, TRANSFER, actor, (ADA, BO, 1, 2_500, memo))
+    return assets.transfer(ADA, BO, asset=1, amount=2_500, memo=memo, actor=actor)
 
 
 @pytest.fixture(scope="module")
@@ -60,12 +59,12 @@ def gateway(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Caller]:
         chain.commit(sign_transaction(chain.genesis, tx, demo_key("ada")))
         chain.commit(chain.act("ada", pay(b'=1+1 <&> "x"\n\x1b[2J')))
         chain.commit(chain.act("ada", pay(b"\xff\x01sealed")), allow_self(chain, "ada"))
-        program = codec.encode((((ASSETS, 1),), (pay(b"rent", (0, 1)),)))
+        program = codec.encode((((assets.id, 1),), (pay(b"rent", (0, 1)),)))
         order = (ADA, program, codec.encode(()), APRIL_1 + 60, ONCE, 1, 0, True, 50_000)
-        chain.commit(chain.act("ada", (sched.ID, 1, 0, order)))
+        chain.commit(chain.act("ada", sched.create(*order)))
         chain.commit_later(60)
         chain.commit_later(10 * DAY)
-        chain.commit(chain.act("ada", (savings.ID, 3, 0, (ADA, 1, 30_000))))
+        chain.commit(chain.act("ada", savings.open(ADA, product=1, amount=30_000)))
         yield from open_session(chain, folder / "home", patch)
 
 

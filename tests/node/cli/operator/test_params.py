@@ -7,8 +7,8 @@ import pytest
 from node.cli.operator.params import find_row, format_row
 from node.cli.terminal import Failure
 from protocol.contracts.parameters import PARAMETERS, RAFT_RETURN
-from protocol.contracts.registry import records as registry
 from tests.node.rpc.conftest import spare_gateway  # noqa: F401
+from tests.protocol.calls import registry
 
 
 def test_every_parameter_is_shown_with_bounds_and_what_is_decided(spare_gateway: Any) -> None:  # noqa: F811
@@ -16,7 +16,9 @@ def test_every_parameter_is_shown_with_bounds_and_what_is_decided(spare_gateway:
     rows = gateway.call("registry_parameters")["value"]
     assert [row["name"] for row in rows] == [parameter.name for parameter in PARAMETERS]
     assert "fixed since the founding" in format_row(find_row(rows, RAFT_RETURN.name))
-    decided = chain.commit(chain.sign_as_board((registry.ID, 6, 0, ("ready_blocks", 500, 0))))
+    decided = chain.commit(
+        chain.sign_as_board(registry.set_parameter("ready_blocks", value=500, from_height=0))
+    )
     row = find_row(gateway.call("registry_parameters")["value"], "ready_blocks")
     assert format_row(row).split()[1:4] == ["1000", "blocks", "100"]
     assert format_row(row).endswith(f"500 from block {decided.height + 3}")

@@ -1,0 +1,212 @@
+"""A co-op that lends, and checks of its loan books: the world of the tests of lending."""
+
+from typing import Any
+
+from protocol.codec import Value
+from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.lending import records as l
+from protocol.contracts.lending.posting import OWN_CLASSES
+from protocol.contracts.lending.product_records import get_product
+from protocol.finance.allocation import DEFAULT_ORDER, FutureRule
+from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
+from protocol.finance.provisioning import DEFAULT_TABLE
+from protocol.finance.schedule import Method, PeriodUnit
+from protocol.vm.program import literal
+from protocol.vm.view import View
+from tests.protocol.calls import auth, ledger, lending
+from tests.protocol.contracts.coop_world import DAY, Coop, check_books
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, TILL, Person, World, person
+
+OFFICER = person("loan officer")
+COMMITTEE1, COMMITTEE2 = person("committee 1"), person("committee 2")
+PRODUCT: dict[str, Any] = {
+    "name": "Household loan",
+    "asset": COOP,
+    "principal_min": 2_000,
+    "principal_max": 1_000_000,
+    "rows_min": 1,
+    "rows_max": 60,
+    "rate_ppm": 120_000,
+    "method": int(Method.EQUAL_INSTALMENT),
+    "day_count": int(DayCount.THIRTY_E_360),
+    "period_unit": int(PeriodUnit.MONTHS),
+    "every": 1,
+    "instalment_unit": 1,
+    "grace_principal": 0,
+    "grace_interest": 0,
+    "interest_free": 0,
+    "balloon_bp": 0,
+    "early_rule": int(FutureRule.NEXT),
+    "order": tuple(int(bucket) for bucket in DEFAULT_ORDER),
+    "grace_days": 0,
+    "penalty_flat": 0,
+    "penalty_ppm": 0,
+    "cap_bp": 0,
+    "fee_flat": 0,
+    "fee_bp": 0,
+    "months_min": 0,
+    "shares_min": 0,
+    "loans_max": 3,
+    "savings_multiple_bp": 0,
+    "dsr_bp": 0,
+    "exposure_bp": 0,
+    "reserve_bp": 0,
+    "auto_max": 500_000,
+    "committee": "credit",
+    "approvals": 2,
+    "class_days": tuple(band.from_days for band in DEFAULT_TABLE),
+    "class_bp": tuple(band.allowance_bp for band in DEFAULT_TABLE),
+    "floor_bp": 3_500,
+    "suspend_days": 61,
+    "enforce_days": 0,
+    "charge_off_days": 366,
+    "waive_max": 1_000,
+    "guarantors_max": 3,
+    "coverage_bp": 0,
+    "score_min": 0,
+    "by_score": False,
+    "is_daily": False,
+    "is_smooth": False,
+    "custom_bp": (),
+    "spreads_fee": False,
+    "fund": 0,
+    "guarantors_min": 0,
+    "collateral": (),
+    "decided_by": 0,
+    "forgive_max": 0,
+}
+
+
+def product(**changes: Any) -> Value:
+    terms = {**PRODUCT, **changes}
+    return lending.create_product(*map(literal, terms.values()), actor=NONE)
+
+
+class Lender(Coop):
+    """A co-op with three members, a credit committee, money to lend, and one product."""
+
+    def __init__(self, money: int = 900_000, **changes: Any) -> None:
+        super().__init__()
+        self.numbers = {who: self.join(who, money) for who in (ALICE, BOB, CAROL)}
+        for who in (OFFICER, COMMITTEE1, COMMITTEE2):
+            self.gov(auth.open(who))
+        self.gov(auth.grant_role(OFFICER, l.LOAN_OFFICER))
+        for who in (COMMITTEE1, COMMITTEE2):
+            self.gov(auth.grant_role(who, "credit"))
+        self.fund(5_000_000)
+        self.gov(product(**changes))
+        self.run()
+
+    def fund(self, amount: int) -> None:
+        """Let the co-op own cash that no member can ask for."""
+        reserve: Value = (0, TILL.address, 3020, COOP, 0)
+        self.gov(ledger.open(reserve, flags=None))
+        cash: Value = (0, TILL.address, 1020, COOP, 0)
+        self.gov(ledger.leg(cash, reserve, amount, at_most=0, code=1, ref=b""))
+
+    @property
+    def day(self) -> int:
+        return int(self.time) // DAY
+
+    def days(self, count: int, step: int = 1) -> None:
+        for _ in range(0, count, step):
+            self.run(seconds=step * DAY - 2)
+            self.run(seconds=2)
+
+    def ask_for(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
+        (loan,) = self.do(who, lending.apply(who, number, principal, rows, income=1_000_000, purpose="Roof"))
+        assert type(loan) is int
+        return loan
+
+    def accept(self, who: Person, loan: int) -> Value:
+        (paid,) = self.do(who, lending.accept(who, loan, *self.terms(loan)))
+        return paid
+
+    def terms(self, loan: int) -> tuple[Value, Value]:
+        """Return the hash of the terms of today, and what they cost a year."""
+        offer = self.ask("lending", "offer", loan, self.day)
+        assert type(offer) is tuple
+        return offer[0], offer[2]
+
+    def borrow(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
+        loan = self.ask_for(who, principal, rows, number)
+        assert self.do(who, lending.decide(loan)) == (l.APPROVED,)
+        self.accept(who, loan)
+        return loan
+
+    def pay(self, who: Person, loan: int, amount: int) -> Value:
+        return self.do(who, lending.repay(who, loan, amount))[0]
+
+    def loan(self, number: int) -> l.Loan:
+        return l.get_loan(View(self.state), number)
+
+    def stored(self, number: int) -> l.State:
+        return l.get_state(View(self.state), number)
+
+    def now(self, number: int) -> tuple[Any, ...]:
+        found = self.ask("lending", "state", number)
+        assert type(found) is tuple
+        return found
+
+    def rows_of(self, number: int) -> tuple[tuple[int, ...], ...]:
+        found = self.ask("lending", "rows", number)
+        assert type(found) is tuple
+        return found  # type: ignore[return-value]
+
+    def balance(self, account_class: int, number: int = 1) -> int:
+        return find_balance(self, account_class, number)
+
+    def books(self, number: int = 1) -> dict[int, int]:
+        return {c: self.balance(c, number) for c in (*OWN_CLASSES, l.FEE_INCOME, l.RECOVERIES)}
+
+
+def find_balance(world: World, account_class: int, number: int) -> int:
+    """Return what an account of a product holds, a debit above 0."""
+    row = get_account(View(world.state), account_key(l.ADDRESS_OF, account_class, COOP, number))
+    return 0 if row is None else row[3] - row[5]
+
+
+def check_lending(world: Lender, number: int = 1) -> None:
+    """Check the sums of a product as `check_sums`, and all books."""
+    check_sums(world, number)
+    check_books(world)
+
+
+def check_sums(world: World, number: int = 1) -> None:
+    """Check the sums of a product against its loans, to the last part, and against its accounts."""
+    view = View(world.state)
+    kept = get_product(view, number)
+    total = l.TOTALS.get(view, l.TOTALS.key(number))
+    assert total is not None
+    exact = slope = principal = penalties = advances = fees = allowances = count = 0
+    for key, _ in l.LOANS.scan(view):
+        loan = l.get_loan(view, int(str(l.LOANS.parts(key)[0])))
+        if loan.product != number or loan.status not in (l.ACTIVE, l.CLOSED, l.CHARGED_OFF):
+            continue
+        state = l.get_state(view, int(str(l.LOANS.parts(key)[0])))
+        earns = 0 if state.is_suspended else state.slope
+        convention = DayCount(kept.day_count)
+        exact += state.accrued + earns * (position(total[4], convention) - position(state.as_of, convention))
+        slope += earns
+        principal += state.principal_out
+        penalties += state.penalty_booked
+        advances += state.advance
+        fees += state.fee_left
+        allowances += state.allowance
+        count += loan.status == l.ACTIVE
+        rows = [l.Instalment(*r[1:]) for _, r in l.INSTALMENTS.scan(view, int(str(l.LOANS.parts(key)[0])))]  # type: ignore[arg-type]
+        if not loan.reschedules:
+            assert sum(r.base_principal for r in rows) == loan.principal
+        assert all(r.principal_paid <= r.principal and r.interest_paid <= r.interest for r in rows)
+        if loan.status == l.ACTIVE:
+            assert sum(r.principal - r.principal_paid for r in rows) == state.principal_out
+        else:
+            assert not (state.principal_out or state.accrued or state.allowance or state.fee_left)
+    assert (exact, slope) == (l.read_exact(total[2]), l.read_exact(total[3]))
+    assert (principal, penalties, advances, count) == (total[1], total[6], total[7], total[8])
+    assert find_balance(world, l.PRINCIPAL, number) == principal
+    assert find_balance(world, l.INTEREST_RECEIVABLE, number) == total[5] == max(exact // ACCRUAL_UNIT, 0)
+    assert find_balance(world, l.PENALTY_RECEIVABLE, number) == penalties
+    assert find_balance(world, l.ADVANCES, number) == -advances
+    assert find_balance(world, l.UNEARNED, number) == -total[13] == -fees
+    assert find_balance(world, l.ALLOWANCE, number) == -allowances - total[11]

@@ -22,7 +22,7 @@ What is here beyond the paper, because the paper leaves it to a gossip that deli
     Status: everybody says regularly where it is and what it has; others send what it lacks, the newest polka
     above all. After it the next proposer who is correct knows every lock of a correct node.
 
-Departures from the paper:
+Differences from the paper:
     - A prevote signs the view of the polka that its proposal stood on, and who is locked on a block prevotes
       even that block again only with a polka not older than the lock (28 without "or lockedValue = v"). So
       two statements convict exactly those that forget a lock (`equivocation.py`).

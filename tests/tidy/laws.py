@@ -1,7 +1,7 @@
-"""The laws of ARCHITECTURE.md that no other tool holds, each a function from one parsed file to its breaches.
+"""The laws of docs/internals/architecture.md that no other tool holds.
 
-It knows nothing of git, pytest or the file system: test_laws.py feeds it the project, and one planted breach
-for each law. A breach is a line number and a message that names the cure.
+Each is a function from one parsed file to its breaches. test_laws.py feeds it the project, and one planted
+breach for each law. A breach is a line number and a message that names the cure.
 """
 
 import ast
@@ -16,6 +16,10 @@ Function = ast.FunctionDef | ast.AsyncFunctionDef
 FILE_LINES_MAX = 700
 FUNCTION_LINES_MAX = 60
 FORBIDDEN_NAMES = {"utils", "util", "helpers", "helper", "common", "misc", "base", "manager"}
+RIDDLES = re.compile(r"(?i)\b(?:door(?:s|step)?|knock\w*|vigil|foresight|telling|nobody|whoever)\b")
+RIDDLE_FILES = {"crossing", "heard", "hearing", "held", "standing"}
+"""Plain in a sentence, but no name for a file."""
+
 CORE_STDLIB = {
     "__future__",
     "abc",
@@ -65,14 +69,14 @@ def functions(tree: ast.Module) -> Iterator[Function]:
 
 
 def law_file_length(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A file stays below 700 lines (ARCHITECTURE.md, The tree)."""
+    """A file stays below 700 lines (law 10)."""
     count = text.count("\n")
     if count >= FILE_LINES_MAX:
         yield count, f"{count} lines; split the file where its first sentence says 'and'"
 
 
 def law_function_length(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A function stays below 60 lines, its docstring not counted (ARCHITECTURE.md, The tree)."""
+    """A function stays below 60 lines, its docstring not counted (law 10)."""
     for function in functions(tree):
         count = (function.end_lineno or 0) - function.lineno + 1
         first = function.body[0]
@@ -83,20 +87,32 @@ def law_function_length(path: Path, text: str, tree: ast.Module) -> Iterator[Bre
 
 
 def law_module_name(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A module's name says what it holds (ARCHITECTURE.md, The tree)."""
+    """A module's name says what it holds (law 10)."""
     for part in path.with_suffix("").parts:
         for word in FORBIDDEN_NAMES.intersection(part.split("_")):
             yield 1, f"'{word}' names nothing; name the file after what it knows"
 
 
 def law_module_docstring(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A module says what it is and what it does not know (ARCHITECTURE.md, Docstrings)."""
+    """A module says what it is (law 10)."""
     if text.strip() and not ast.get_docstring(tree):
-        yield 1, "no module docstring; say what it is, what it deliberately does not know, where to look next"
+        yield 1, "no module docstring; say what it is, and where to look next"
+
+
+def law_plain_words(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
+    """A module's name and first line use the standard words of the field (law 10)."""
+    if not is_product(path):
+        return
+    name = path.with_suffix("")
+    summary = (ast.get_docstring(tree) or "").split("\n\n")[0]
+    for word in [*RIDDLES.findall(f"{name} {summary}".replace("_", " ")), *RIDDLE_FILES & set(name.parts)]:
+        yield 1, f"'{word}' is a riddle; use the word that a reader would search for"
+    for found in re.finditer(r'"""Tells? whether', text):
+        yield text.count("\n", 0, found.start()) + 1, "write 'Return whether'"
 
 
 def law_public_docstring(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A public class or function of the core has a docstring (ARCHITECTURE.md, Docstrings)."""
+    """A public class or function of the core has a docstring (law 10)."""
     if not is_core(path):
         return
     scopes: list[ast.Module | ast.ClassDef] = [tree]
@@ -247,6 +263,7 @@ LAWS: tuple[Law, ...] = (
     law_function_length,
     law_module_name,
     law_module_docstring,
+    law_plain_words,
     law_public_docstring,
     law_core_imports,
     law_integers,

@@ -26,6 +26,12 @@ PLANTED = {
     ],
     "law_module_name": [("node/utils.py", DOC), ("node/helpers/a.py", DOC), ("node/peer_manager.py", DOC)],
     "law_module_docstring": [("node/a.py", "x = 1\n")],
+    "law_plain_words": [
+        ("protocol/a/back_doors.py", DOC),
+        ("node/held.py", DOC),
+        ("node/a.py", '"""Nobody else calls this."""\n'),
+        ("node/a.py", DOC + 'def f():\n    """Tell whether it is so."""\n'),
+    ],
     "law_public_docstring": [
         ("protocol/a.py", DOC + "def f(): ...\n"),
         ("protocol/a.py", DOC + 'class A:\n    """A."""\n    def f(self): ...\n'),

@@ -73,12 +73,12 @@ def test_lock_holds_what_the_project_names(root: Path, texts: dict[Path, str]) -
     assert not missing, f"{missing} are not in requirements.lock; run scripts/lock"
 
 
-def test_doors_can_be_opened(root: Path, texts: dict[Path, str]) -> None:
-    doors = [path for path in texts if path.parts[0] in ("scripts", ".ci") and not path.suffix]
-    assert len(doors) >= 5
-    for door in doors:
-        assert texts[door].startswith("#!"), f"{door} has no first line that names its interpreter"
-        assert (root / door).stat().st_mode & 0o111, f"{door} is not executable; chmod +x"
+def test_scripts_are_executable(root: Path, texts: dict[Path, str]) -> None:
+    scripts = [path for path in texts if path.parts[0] in ("scripts", ".ci") and not path.suffix]
+    assert len(scripts) >= 5
+    for script in scripts:
+        assert texts[script].startswith("#!"), f"{script} has no first line that names its interpreter"
+        assert (root / script).stat().st_mode & 0o111, f"{script} is not executable; chmod +x"
 
 
 def test_image_copies_what_exists(root: Path, texts: dict[Path, str]) -> None:

@@ -1,0 +1,32 @@
+"""The architecture page names every folder and contract, and a file of the node is found by its name."""
+
+import re
+from collections import Counter
+from pathlib import Path
+
+from protocol.builtins import BUILTINS
+
+PAGE = Path("docs/internals/architecture.md")
+
+
+def test_the_map_names_every_folder(texts: dict[Path, str]) -> None:
+    source = {path.parent for path in texts if path.parts[0] in ("node", "protocol")}
+    tests = {path.parents[-3] for path in texts if path.parts[0] == "tests" and len(path.parts) > 2}
+    folders = {folder for folder in source | tests if folder.parent != Path("protocol/contracts")}
+    assert not sorted(str(folder) for folder in folders if f"`{folder}/`" not in texts[PAGE])
+
+
+def test_the_map_has_a_line_for_each_contract(texts: dict[Path, str]) -> None:
+    named = re.findall(r"^\| `(\w+)` \|", texts[PAGE], re.MULTILINE)
+    assert named == [contract.name for contract in BUILTINS]
+
+
+def test_the_paths_of_the_map_exist(root: Path, texts: dict[Path, str]) -> None:
+    paths = re.findall(r"`(\w+/[\w/.]*)`", texts[PAGE])
+    assert paths
+    assert not [path for path in paths if not (root / path).exists()]
+
+
+def test_no_two_modules_of_the_node_share_a_name(texts: dict[Path, str]) -> None:
+    names = Counter(path.stem for path in texts if path.parts[0] == "node" and path.suffix == ".py")
+    assert [name for name, count in names.items() if count > 1] == ["__init__"]

@@ -30,7 +30,7 @@ from protocol.contracts.auth import is_open
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS
-from protocol.contracts.members.records import ACTIVE, find_by_account, get_member
+from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
 from protocol.contracts.multisig import PENDING, PENDINGS, is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS
@@ -239,7 +239,7 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
         if name in FOR_ACCOUNTS:
             return is_open(view, own)
         member = find_by_account(view, own) if name in FOR_ACTIVE_MEMBERS else None
-        return member is not None and get_member(view, member).status == ACTIVE
+        return member is not None and get_member(view, member).status == MemberStatus.ACTIVE
 
 
 def check_topic(call: Call, topic: Topic) -> None:

@@ -44,7 +44,7 @@ from node.wallet.letters import (
 from node.wallet.register import Entry
 from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed, make_signature
 from protocol.codec import Value
-from protocol.contracts.members.records import GROUP, PERSON
+from protocol.contracts.members.records import MemberKind
 from protocol.contracts.policies import address_of_key, compute_address, read_policy
 from protocol.types import Address, PublicKey
 
@@ -69,7 +69,12 @@ def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_ru
     printed, key = _draw(actor, name, file, page)
     account = compute_address(letter_policy(key))
     receipt = _apply(
-        actor, PERSON, account, Entry(name, papers), dry_run=dry_run, keep=lambda: _write(file, printed)
+        actor,
+        MemberKind.PERSON,
+        account,
+        Entry(name, papers),
+        dry_run=dry_run,
+        keep=lambda: _write(file, printed),
     )
     if dry_run:
         return show_receipt(receipt, actor.words)
@@ -115,7 +120,7 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_ru
         make_call("multisig.reveal", account, policy),
         *[make_call("auth.open", one) for one in accounts],
     ]
-    receipt = _apply(actor, GROUP, account, Entry(name, papers), *calls, dry_run=dry_run)
+    receipt = _apply(actor, MemberKind.GROUP, account, Entry(name, papers), *calls, dry_run=dry_run)
     if dry_run:
         return show_receipt(receipt, actor.words)
     member = receipt["results"][0]
@@ -200,7 +205,7 @@ def claim(
     terminal.note(_describe(item))
     account = session.home.find_address(item["address"])
     if not item["isOpen"]:
-        receipt = _apply(actor, PERSON, account, Entry(name, papers), dry_run=dry_run)
+        receipt = _apply(actor, MemberKind.PERSON, account, Entry(name, papers), dry_run=dry_run)
     if item["tx"] is not None:
         signed = decode_signed(from_hex(item["tx"]), actor.genesis.compute_hash())
         found, officer = read_claim(signed) or (None, None)

@@ -9,7 +9,7 @@ from node.cli.member.signers import is_signer, say_how_to_use
 from node.cli.member.submit import Actor, ask_all, ask_all_at, open_actor
 from node.exports.memo_text import show_line
 from node.exports.schedule_form import parse_rows, show_date
-from protocol.contracts.members.records import APPLICANT
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting.records import OPEN
 
 
@@ -118,7 +118,7 @@ def _say_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is not None and not is_signer(actor.name, actor.address, account["policy"]):
         yield say("This key does not sign for this account.", "这把密钥不能为这个账户签名。")
-    elif member is not None and member["status"] != APPLICANT:
+    elif member is not None and member["status"] != MemberStatus.APPLICANT:
         return
     elif not has_money:
         yield say(

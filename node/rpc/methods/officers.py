@@ -28,9 +28,9 @@ from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPLIED, APPROVALS, LOANS, get_loan
 from protocol.contracts.members.records import (
-    APPLICANT,
     BOARD,
     MEMBERS,
+    MemberStatus,
     find_by_account,
     find_member,
     get_member,
@@ -288,7 +288,7 @@ def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
     """Newest first: who stands at the desk has just applied."""
     waiting = call.service.waiting.applicants
     for number in reversed(
-        waiting.renew(view, MEMBERS, lambda one: get_member(view, one).status == APPLICANT)
+        waiting.renew(view, MEMBERS, lambda one: get_member(view, one).status == MemberStatus.APPLICANT)
     ):
         who = get_member(view, number)
         yield Applicant(

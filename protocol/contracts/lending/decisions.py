@@ -32,8 +32,7 @@ from protocol.contracts.lending.records import (
     put_loan,
 )
 from protocol.contracts.lending.terms import compute_service, pay_rows
-from protocol.contracts.members.records import ACTIVE as ACTIVE_MEMBER
-from protocol.contracts.members.records import BOARD, Member, get_member
+from protocol.contracts.members.records import BOARD, Member, MemberStatus, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security import api as security
 from protocol.elections.decision import WHOLE_BP
@@ -91,8 +90,8 @@ def check_eligible(ctx: Context, number: int, product: Product, loan: Loan, reco
     Raises:
         CallFailed: NOT_ELIGIBLE.
     """
-    if record.status != ACTIVE_MEMBER:
-        fail(LendingError.NOT_ELIGIBLE, "lending.standing", ACTIVE_MEMBER, record.status)
+    if record.status != MemberStatus.ACTIVE:
+        fail(LendingError.NOT_ELIGIBLE, "lending.standing", MemberStatus.ACTIVE, record.status)
     findings = find_facts(ctx, number, product, loan, record)
     refusal = find_refusal(product, findings)
     if refusal is not None:

@@ -15,5 +15,5 @@ that did not become a membership.
 
 *Source*: docs/internals/ledger.md#members.
 
-Read `records.py` (what is kept), `status.py`, `roles.py`, then `methods.py` and `contract.py`.
+Read `records.py`, `status.py`, `roles.py`, `methods.py`, `queries.py`, `contract.py`.
 """

@@ -1,45 +1,41 @@
-"""What a program can do with memberships: apply, attest, admit, suspend, leave, and what follows a death.
+"""Methods of members: joining, suspension, expulsion, leaving and death.
 
-The table of steps and their consequences is `status.py`; who may call is in the schema, `contract.py`.
+The transitions and their consequences are in `status.py`.
 """
 
-from dataclasses import replace
-from typing import Final
+from typing import Annotated, Final, TypeAlias
 
-from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import FEE_INCOME, MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
-    APPLICANT,
     BOARD,
     COUNTER,
-    DECEASED,
-    ESTATE_SECONDS,
-    EXITING,
     HEARING_SECONDS,
     HEARINGS,
     ID,
-    LEVEL,
-    MEMBER,
-    MEMBER_KIND,
     OPEN_STATUSES,
-    PROBATION,
+    REGISTRAR,
     RULES,
-    SUSPENDED,
     SUSPENSION_SECONDS,
     TAGS,
+    Hearing,
+    KindOfMember,
+    KycLevel,
     Member,
+    MemberId,
+    MemberStatus,
+    Rules,
+    Status,
+    Tag,
     find_by_account,
     get_by_account,
     get_member,
     put_member,
 )
-from protocol.contracts.members.roles import TURNED
 from protocol.contracts.members.status import (
-    CHANGED,
-    admit,
+    admit_applicant,
     admit_if_met,
     begin_history,
     change,
@@ -51,62 +47,88 @@ from protocol.contracts.members.status import (
 from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV, EventType
-from protocol.vm.kinds import ADDRESS, AMOUNT, HASH, SECONDS, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import GOV, Owner, Role, Signed
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.kinds import Data
+from protocol.vm.records import Inline, replace
+from protocol.vm.values import Amount, Hash, Time, Uint16, Uint32
 
 CODE_ENTRY_FEE: Final = 1702
 CODE_FEE_BACK: Final = 1704
 
-APPLIED: Final = EventType(
-    ID,
-    1,
-    "applied",
-    (Field("member", MEMBER), Field("account", ADDRESS), Field("kind", MEMBER_KIND)),
-    "Somebody wants to join.",
-)
-ATTESTED: Final = EventType(
-    ID,
-    2,
-    "attested",
-    (Field("member", MEMBER), Field("level", LEVEL), Field("evidence", HASH)),
-    "A registrar has seen who a member is.",
-)
-FEE_EVENT: Final = EventType(
-    ID, 7, "fee_paid", (Field("member", MEMBER), Field("amount", AMOUNT)), "An entry fee was paid."
-)
-DOCUMENT: Final = EventType(
-    ID, 8, "document", (Field("member", MEMBER), Field("document", HASH)), "What a decision rests on."
-)
-HEARING: Final = EventType(
-    ID,
-    9,
-    "hearing",
-    (Field("member", MEMBER), Field("from_time", SECONDS), Field("document", HASH)),
-    "An expulsion was announced; it can be decided from that time on.",
-)
-ESTATE: Final = EventType(
-    ID,
-    10,
-    "estate",
-    (Field("member", MEMBER), Field("executor", ADDRESS)),
-    "An executor acts for the account of a deceased member.",
-)
+BY_BOARD: Final = (GOV, Role(BOARD))
+
+DecisionHash: TypeAlias = Annotated[Hash, "of the decision"]
+KycCommit: TypeAlias = Annotated[Hash, "salted commitment to personal data"]
+
+
+@event(ID, 1)
+class Applied(EventRecord):
+    """Somebody wants to join."""
+
+    member: MemberId
+    account: Address
+    kind: KindOfMember
+
+
+@event(ID, 2)
+class Attested(EventRecord):
+    """A registrar has seen who a member is."""
+
+    member: MemberId
+    level: KycLevel
+    evidence: Hash
+
+
+@event(ID, 7)
+class FeePaid(EventRecord):
+    """An entry fee was paid."""
+
+    member: MemberId
+    amount: Amount
+
+
+@event(ID, 8)
+class DocumentEvent(EventRecord):
+    """What a decision rests on."""
+
+    member: MemberId
+    document: Hash
+
+
+@event(ID, 9)
+class HearingEvent(EventRecord):
+    """An expulsion was announced; it can be decided from that time on."""
+
+    member: MemberId
+    from_time: Time
+    document: Hash
+
+
+@event(ID, 10)
+class EstateEvent(EventRecord):
+    """An executor acts for the account of a deceased member."""
+
+    member: MemberId
+    executor: Address
 
 
 # --- joining
 
 
-def set_rules(
-    ctx: Context, asset: int, fee: int, shares: int, level: int, probation_days: int, by_itself: bool
-) -> Value:
+@method(ID, 1, GOV, gas=20)
+def set_rules(ctx: Context, rules: Inline[Rules]) -> bool:
     """Set what admission asks for."""
-    RULES.put(ctx.view, RULES.key(), (SCHEMA, asset, fee, shares, level, probation_days, by_itself))
+    RULES.put(ctx.view, RULES.key(), rules)
     return True
 
 
-def apply(ctx: Context, kind: int, account: Address, kyc_commit: bytes, referrer: int | None) -> Value:
-    """Open an application; returns the member's number."""
+@method(ID, 2, Owner("account"), Role(REGISTRAR), GOV, gas=40)
+def apply(
+    ctx: Context, kind: KindOfMember, account: Address, kyc_commit: KycCommit, referrer: MemberId | None
+) -> MemberId:
+    """Ask to join; opens the account when it is new. Returns the member's number."""
     view = ctx.view
     held = find_by_account(view, account)
     if held is not None:
@@ -114,52 +136,70 @@ def apply(ctx: Context, kind: int, account: Address, kyc_commit: bytes, referrer
     if referrer is not None:
         get_member(view, referrer)
     auth.open_account(view, account)
-    counter = COUNTER.get(view, COUNTER.key())
-    number = 1 if counter is None else counter[1] + 1
-    COUNTER.put(view, COUNTER.key(), (SCHEMA, number))
-    new = Member(kind, account, APPLICANT, 0, 0, kyc_commit, 0, 0, b"", referrer or 0, 0, 0, 0, 0, 0, b"")
+    number = COUNTER.count_up(view, "members")
+    new = Member(
+        kind,
+        account,
+        MemberStatus.APPLICANT,
+        joined_height=0,
+        joined_day=0,
+        kyc_commit=kyc_commit,
+        referrer=referrer or 0,
+    )
     put_member(view, number, new)
     begin_history(view, int(ctx.environment.height), number)
-    ctx.emit(APPLIED, number, account, kind)
+    ctx.emit(Applied(number, account, kind))
     return number
 
 
-def attest_kyc(ctx: Context, number: int, level: int, until: int, evidence: bytes, tag: bytes) -> Value:
-    """Attest a level until a day; returns the standing, since an applicant may be admitted by it."""
+@method(ID, 3, Role(REGISTRAR), GOV, gas=40)
+def attest_kyc(
+    ctx: Context,
+    member: MemberId,
+    level: KycLevel,
+    until: Annotated[Uint32, "last day on which it counts"],
+    evidence: Hash,
+    tag: Annotated[
+        bytes, Data("tag", 32, 32), "keyed digest of the national number, of a secret of registrars"
+    ],
+) -> Status:
+    """Attest who a member is, by digests only; returns the standing, which may follow from it."""
     view = ctx.view
-    member = get_member(view, number)
-    if member.status not in OPEN_STATUSES:
-        fail(MembersError.STANDING, "members.attest_kyc", None, member.status)
-    if ctx.actor == member.account:
-        fail(MembersError.SECOND_PERSON, "members.attest_oneself", None, member.account)
+    row = get_member(view, member)
+    if row.status not in OPEN_STATUSES:
+        fail(MembersError.STANDING, "members.attest_kyc", None, row.status)
+    if ctx.actor == row.account:
+        fail(MembersError.SECOND_PERSON, "members.attest_oneself", None, row.account)
     taken = TAGS.get(view, TAGS.key(tag))
-    if taken is not None and taken[1] != number:
-        fail(MembersError.DUPLICATE, "members.tag", taken[1], number)
-    if member.tag and member.tag != tag:
-        TAGS.delete(view, TAGS.key(member.tag))
-    TAGS.put(view, TAGS.key(tag), (SCHEMA, number))
-    put_member(view, number, replace(member, kyc_level=level, kyc_until=until, tag=tag))
-    ctx.emit(ATTESTED, number, level, evidence)
-    return admit_if_met(ctx, number)
+    if taken is not None and taken.member != member:
+        fail(MembersError.DUPLICATE, "members.tag", taken.member, member)
+    if row.tag and row.tag != tag:
+        TAGS.delete(view, TAGS.key(row.tag))
+    TAGS.put(view, TAGS.key(tag), Tag(member))
+    put_member(view, member, replace(row, kyc_level=level, kyc_until=until, tag=tag))
+    ctx.emit(Attested(member, level, evidence))
+    return admit_if_met(ctx, member)
 
 
-def update_kyc(ctx: Context, account: Address, kyc_commit: bytes) -> Value:
-    """Replace the commitment; what was attested counts no more until a registrar has looked again."""
+@method(ID, 4, Owner("account"), gas=20)
+def update_kyc(ctx: Context, account: Address, kyc_commit: KycCommit) -> MemberId:
+    """Commit to other personal data; they count after the next attestation."""
     number, member = get_by_account(ctx.view, account)
     put_member(ctx.view, number, replace(member, kyc_commit=kyc_commit, kyc_level=0, kyc_until=0))
     return number
 
 
-def pay_fee(ctx: Context, account: Address) -> Value:
-    """Pay the entry fee that the rules ask; returns the amount."""
+@method(ID, 5, Owner("account"), gas=40)
+def pay_fee(ctx: Context, account: Address) -> Amount:
+    """Pay the entry fee; returns the amount."""
     view = ctx.view
     number, member = get_by_account(view, account)
-    if member.status != APPLICANT:
+    if member.status != MemberStatus.APPLICANT:
         fail(MembersError.STANDING, "members.pay_fee", None, member.status)
     rules = RULES.get(view, RULES.key())
     if rules is None:
         fail(MembersError.RULE_NOT_MET, "members.rules")
-    asset, fee = rules[1:3]
+    asset, fee = rules.asset, rules.entry_fee
     owed = fee - (member.fee_paid if member.fee_asset in (0, asset) else fee)
     if owed <= 0:
         fail(MembersError.FEE_PAID, "members.entry_fee", fee, member.fee_paid)
@@ -167,157 +207,168 @@ def pay_fee(ctx: Context, account: Address) -> Value:
     open_account(view, income)
     leg(ctx, account_key(account, MEMBER_FREE, asset), income, owed, CODE_ENTRY_FEE)
     put_member(view, number, replace(member, fee_asset=asset, fee_paid=member.fee_paid + owed))
-    ctx.emit(FEE_EVENT, number, owed)
+    ctx.emit(FeePaid(number, amount=owed))
     admit_if_met(ctx, number)
     return owed
 
 
-def admit_member(ctx: Context, number: int) -> Value:
-    """Admit an applicant who meets the rule."""
-    return admit(ctx, number, get_member(ctx.view, number))
+@method(ID, 6, *BY_BOARD, gas=40)
+def admit(ctx: Context, member: MemberId) -> Status:
+    """Admit an applicant who meets the rule; returns the standing."""
+    return admit_applicant(ctx, member, get_member(ctx.view, member))
 
 
-def decline(ctx: Context, number: int) -> Value:
-    """End an application, by the board or by the applicant; an entry fee goes back."""
+@method(ID, 7, Signed(), GOV, gas=40)
+def decline(ctx: Context, member: MemberId) -> Status:
+    """End an application, as the board or the applicant; an entry fee goes back."""
     view = ctx.view
-    member = get_member(view, number)
-    after = check_step(member, "decline")
-    if ctx.actor != member.account or ctx.grant:
+    row = get_member(view, member)
+    after = check_step(row, "decline")
+    if ctx.actor != row.account or ctx.grant:
         _check_board(ctx)
-    check_free(view, number)
-    if member.fee_paid:
-        income = account_key(ctx.contract.address, FEE_INCOME, member.fee_asset)
-        payee = account_key(member.account, MEMBER_FREE, member.fee_asset)
-        leg(ctx, income, payee, member.fee_paid, CODE_FEE_BACK)
-    return change(ctx, number, replace(member, fee_paid=0), after).status
+    check_free(view, member)
+    if row.fee_paid:
+        income = account_key(ctx.contract.address, FEE_INCOME, row.fee_asset)
+        payee = account_key(row.account, MEMBER_FREE, row.fee_asset)
+        leg(ctx, income, payee, row.fee_paid, CODE_FEE_BACK)
+    return change(ctx, member, replace(row, fee_paid=0), after).status
 
 
 # --- suspension and expulsion
 
 
-def suspend(ctx: Context, number: int, document: bytes) -> Value:
-    """Suspend a member for 60 days; returns the time at which it ends unless it is confirmed."""
-    member = get_member(ctx.view, number)
-    after = check_step(member, "suspend")
+@method(ID, 8, *BY_BOARD, gas=40)
+def suspend(ctx: Context, member: MemberId, document: DecisionHash) -> Time:
+    """Suspend a member; returns the time at which it ends unless it is confirmed."""
+    row = get_member(ctx.view, member)
+    after = check_step(row, "suspend")
     until = ctx.environment.time + SUSPENSION_SECONDS
-    change(ctx, number, member, after, until, ctx.actor or b"")
-    ctx.emit(DOCUMENT, number, document)
+    change(ctx, member, row, after, until, ctx.actor or b"")
+    ctx.emit(DocumentEvent(member, document))
     return until
 
 
-def confirm_suspension(ctx: Context, number: int, document: bytes) -> Value:
-    """Let a suspension last, by somebody other than who suspended."""
-    member = get_member(ctx.view, number)
-    check_step(member, "confirm")
-    _check_second(ctx, member)
-    put_member(ctx.view, number, replace(member, until=0))
-    ctx.emit(DOCUMENT, number, document)
+@method(ID, 9, *BY_BOARD, gas=20)
+def confirm_suspension(ctx: Context, member: MemberId, document: DecisionHash) -> bool:
+    """Let a suspension last, by a second member of the board."""
+    row = get_member(ctx.view, member)
+    check_step(row, "confirm")
+    _check_second(ctx, row)
+    put_member(ctx.view, member, replace(row, until=0))
+    ctx.emit(DocumentEvent(member, document))
     return True
 
 
-def lift_suspension(ctx: Context, number: int) -> Value:
+@method(ID, 10, *BY_BOARD, gas=40, pause_seconds_max=0)
+def lift_suspension(ctx: Context, member: MemberId) -> Status:
     """End a suspension."""
-    member = get_member(ctx.view, number)
-    return change(ctx, number, member, check_step(member, "lift")).status
+    row = get_member(ctx.view, member)
+    return change(ctx, member, row, check_step(row, "lift")).status
 
 
-def announce_expulsion(ctx: Context, number: int, document: bytes) -> Value:
-    """Announce that an expulsion will be decided; returns the time from which it can be."""
-    member = get_member(ctx.view, number)
-    check_step(member, "expel")
+@method(ID, 11, *BY_BOARD, gas=20)
+def announce_expulsion(ctx: Context, member: MemberId, document: DecisionHash) -> Time:
+    """Announce a hearing; returns the time from which the expulsion can be decided."""
+    row = get_member(ctx.view, member)
+    check_step(row, "expel")
     from_time = ctx.environment.time + HEARING_SECONDS
-    HEARINGS.put(ctx.view, HEARINGS.key(number), (SCHEMA, from_time, document))
-    ctx.emit(HEARING, number, from_time, document)
+    HEARINGS.put(ctx.view, HEARINGS.key(member), Hearing(from_time, document))
+    ctx.emit(HearingEvent(member, from_time, document))
     return from_time
 
 
-def expel(ctx: Context, number: int) -> Value:
-    """Expel a member after the hearing; what is theirs stays theirs."""
+@method(ID, 12, GOV, gas=40)
+def expel(ctx: Context, member: MemberId) -> Status:
+    """Expel a member after the hearing."""
     view, now = ctx.view, int(ctx.environment.time)
-    member = get_member(view, number)
-    after = check_step(member, "expel")
-    hearing = HEARINGS.get(view, HEARINGS.key(number))
-    if hearing is None or now < hearing[1]:
-        fail(MembersError.TOO_EARLY, "members.hearing", None if hearing is None else hearing[1], now)
-    HEARINGS.delete(view, HEARINGS.key(number))
-    return change(ctx, number, member, after).status
+    row = get_member(view, member)
+    after = check_step(row, "expel")
+    hearing = HEARINGS.get(view, HEARINGS.key(member))
+    if hearing is None or now < hearing.from_time:
+        fail(MembersError.TOO_EARLY, "members.hearing", None if hearing is None else hearing.from_time, now)
+    HEARINGS.delete(view, HEARINGS.key(member))
+    return change(ctx, member, row, after).status
 
 
 # --- leaving
 
 
-def exit_member(ctx: Context, account: Address) -> Value:
-    """Begin to leave: the vote ends at once, shares can be redeemed in full."""
+@method(ID, 13, Owner("account"), gas=40)
+def exit_(ctx: Context, account: Address) -> Status:
+    """Begin to leave: the vote ends, and all shares can be redeemed."""
     number, member = get_by_account(ctx.view, account)
     return change(ctx, number, member, check_step(member, "exit")).status
 
 
-def leave(ctx: Context, number: int) -> Value:
-    """End a membership that nothing holds any more; anybody may do it."""
-    member = get_member(ctx.view, number)
-    after = check_step(member, "leave")
-    check_free(ctx.view, number)
-    if member.status == DECEASED and member.until:
-        fail(
-            MembersError.TOO_EARLY, "members.estate", member.until + ESTATE_SECONDS, int(ctx.environment.time)
-        )
-    return change(ctx, number, member, after).status
+@method(ID, 14, Signed(), GOV, gas=40)
+def leave(ctx: Context, member: MemberId) -> Status:
+    """End a membership that nothing holds any more."""
+    row = get_member(ctx.view, member)
+    after = check_step(row, "leave")
+    check_free(ctx.view, member)
+    if row.status == MemberStatus.DECEASED and row.until:
+        fail(MembersError.TOO_EARLY, "members.estate", row.estate_from, int(ctx.environment.time))
+    return change(ctx, member, row, after).status
 
 
-def report_death(ctx: Context, number: int, document: bytes) -> Value:
-    """Record a death: the vote ends, and the free balance is frozen until the estate is opened."""
-    member = get_member(ctx.view, number)
-    after = check_step(member, "report_death")
-    change(ctx, number, member, after, int(ctx.environment.time), ctx.actor or b"")
-    freeze_free_balance(ctx.view, member.account, True)
-    ctx.emit(DOCUMENT, number, document)
+@method(ID, 15, Role(REGISTRAR), GOV, gas=40)
+def report_death(ctx: Context, member: MemberId, document: DecisionHash) -> bool:
+    """Record a death; the free balance is frozen until the estate is opened."""
+    row = get_member(ctx.view, member)
+    after = check_step(row, "report_death")
+    change(ctx, member, row, after, int(ctx.environment.time), ctx.actor or b"")
+    freeze_free_balance(ctx.view, row.account, True)
+    ctx.emit(DocumentEvent(member, document))
     return True
 
 
-def refute_death(ctx: Context, account: Address) -> Value:
-    """Say, under the member's own key, that the report was wrong; only before the estate is opened."""
+@method(ID, 16, Owner("account"), gas=40, pause_seconds_max=0)
+def refute_death(ctx: Context, account: Address) -> Status:
+    """Say that a report of one's own death was wrong."""
     number, member = get_by_account(ctx.view, account)
     after = check_step(member, "refute_death")
     if not member.until:
         fail(MembersError.STANDING, "members.estate_open", None, member.status)
     now = int(ctx.environment.time)
     freeze_free_balance(ctx.view, account, False)
-    if member.before == SUSPENDED:
-        return change(ctx, number, member, SUSPENDED, now + SUSPENSION_SECONDS).status
-    if member.before == PROBATION:
-        return change(ctx, number, member, PROBATION, now + 1).status
-    return change(ctx, number, member, EXITING if member.before == EXITING else after).status
+    if member.before == MemberStatus.SUSPENDED:
+        return change(ctx, number, member, MemberStatus.SUSPENDED, now + SUSPENSION_SECONDS).status
+    if member.before == MemberStatus.PROBATION:
+        return change(ctx, number, member, MemberStatus.PROBATION, now + 1).status
+    if member.before == MemberStatus.EXITING:
+        after = member.before
+    return change(ctx, number, member, after).status
 
 
-def open_estate(ctx: Context, number: int, executor: Address, document: bytes) -> Value:
-    """Let an executor act for the account of the deceased, by somebody other than who reported the death."""
+@method(ID, 17, *BY_BOARD, gas=60)
+def open_estate(ctx: Context, member: MemberId, executor: Address, document: DecisionHash) -> bool:
+    """Let an executor act for the account of the deceased."""
     view, now = ctx.view, int(ctx.environment.time)
-    member = get_member(view, number)
-    if member.status != DECEASED or not member.until:
-        fail(MembersError.STANDING, "members.open_estate", None, member.status)
-    _check_second(ctx, member)
-    if now < member.until + ESTATE_SECONDS:
-        fail(MembersError.TOO_EARLY, "members.estate", member.until + ESTATE_SECONDS, now)
-    if executor == member.account or not auth.is_open(view, executor):
+    row = get_member(view, member)
+    if row.status != MemberStatus.DECEASED or not row.until:
+        fail(MembersError.STANDING, "members.open_estate", None, row.status)
+    _check_second(ctx, row)
+    if now < row.estate_from:
+        fail(MembersError.TOO_EARLY, "members.estate", row.estate_from, now)
+    if executor == row.account or not auth.is_open(view, executor):
         fail(Code.NO_ACCOUNT, "members.executor", None, executor)
-    auth.replace_policy(view, member.account, (1, ((1, executor, 1),)))  # whatever the executor signs
-    freeze_free_balance(view, member.account, False)
-    put_member(view, number, replace(member, until=0))
-    ctx.emit(ESTATE, number, executor)
-    ctx.emit(DOCUMENT, number, document)
+    auth.replace_policy(view, row.account, (1, ((1, executor, 1),)))  # whatever the executor signs
+    freeze_free_balance(view, row.account, False)
+    put_member(view, member, replace(row, until=0))
+    ctx.emit(EstateEvent(member, executor))
+    ctx.emit(DocumentEvent(member, document))
     return True
 
 
 # --- what comes due
 
 
-def settle(ctx: Context) -> Value:
-    """Do what has come due; returns how many things."""
+@method(ID, 22, Signed(), GOV, gas=100)
+def settle(ctx: Context) -> Uint16:
+    """Do what has come due: ends of probations and suspensions, offices that begin or end. For anybody."""
     changes, roles = settle_due(ctx.view, int(ctx.environment.height), int(ctx.environment.time))
-    for number, before, after in changes:
-        ctx.emit(CHANGED, number, before, after)
-    for holder, role, holds in roles:
-        ctx.emit(TURNED, holder, role, holds)
+    for change_event in (*changes, *roles):
+        ctx.emit(change_event)
     return len(changes) + len(roles)
 
 

@@ -1,84 +1,92 @@
-"""Offices: roles with a delay before they take effect, a term that ends, and a guardian who can say no.
+"""Offices: roles with a delay until they take effect, a term, and a guardian who can cancel a grant.
 
 An office may act with a delay, too (docs/internals/decisions.md#role-delays): what its holder does with it
-must have waited, as a pending program that everybody can see (`multisig.py`), and its guardian can stop that
+must have waited, as a pending program that everybody can see (`multisig`), and its guardian can stop that
 program.
 
-What counts is what auth says (`auth.ROLES`); this file puts a role there when its delay is over and takes it
-away when its term is. Knows no standing (`status.py`), except that some offices are lost with it.
+Authority follows from `auth.ROLES` alone; this file puts a role there when its delay is over and takes it
+away when its term is. Some offices are lost with the active standing (`status.py`).
 """
 
-from typing import Final, TypeAlias
+from typing import Annotated
 
-from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
-    ACTIVE,
     DUE_PER_BLOCK_MAX,
     ID,
     OFFICES,
-    ROLE,
     ROLE_DUE,
     ROLES,
-    OfficeRow,
-    RoleRow,
+    DefinedRole,
+    MemberStatus,
+    Office,
+    RoleName,
+    RoleTerms,
+    TermSeconds,
     find_by_account,
     get_member,
 )
 from protocol.errors import Code
+from protocol.params import PENDING_DELAY_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV, EventType
-from protocol.vm.kinds import ADDRESS, BOOL, SECONDS, Field
+from protocol.vm.contract import GOV, Signed
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.kinds import Integer
+from protocol.vm.records import Inline, replace
 from protocol.vm.tables import SCHEMA
+from protocol.vm.values import Time
 from protocol.vm.view import View
 
-DEFINED: Final = EventType(ID, 4, "role_defined", (Field("role", ROLE),), "An office has other terms.")
-GRANTED: Final = EventType(
-    ID,
-    5,
-    "role_granted",
-    (Field("holder", ADDRESS), Field("role", ROLE), Field("effective_at", SECONDS)),
-    "An office was given, and takes effect at a time.",
-)
-TURNED: Final = EventType(
-    ID,
-    6,
-    "role_turned",
-    (Field("holder", ADDRESS), Field("role", ROLE), Field("holds", BOOL)),
-    "Somebody holds an office from now on, or no more.",
-)
 
-RoleChange: TypeAlias = tuple[Address, str, bool]
-"""(holder, role, holds it now)"""
+@event(ID, 4)
+class RoleDefined(EventRecord):
+    """An office has other terms."""
+
+    role: RoleName
 
 
-def define_role(
-    ctx: Context,
-    role: str,
-    admin: str,
-    guardian: str,
-    delay_seconds: int,
-    term_seconds_max: int,
-    holders_max: int,
-    members_only: bool,
-) -> Value:
-    """Set the terms of an office; those who hold it keep what they were given."""
+@event(ID, 5)
+class RoleGranted(EventRecord):
+    """An office was given, and takes effect at a time."""
+
+    holder: Address
+    role: RoleName
+    effective_at: Time
+
+
+@event(ID, 6)
+class RoleTurned(EventRecord):
+    """Somebody holds an office from now on, or no more."""
+
+    holder: Address
+    role: RoleName
+    holds: bool
+
+
+@method(ID, 18, GOV, gas=20)
+def define_role(ctx: Context, role: RoleName, terms: Inline[RoleTerms]) -> bool:
+    """Set delay, term, admin and guardian of an office."""
     view, key = ctx.view, ROLES.key(role)
     old = ROLES.get(view, key)
-    holders = 0 if old is None else old[7]
-    terms = (admin, guardian, delay_seconds, term_seconds_max, holders_max, members_only)
-    ROLES.put(view, key, (SCHEMA, *terms, holders))
-    ctx.emit(DEFINED, role)
+    holders = 0 if old is None else old.holders
+    ROLES.put(view, key, DefinedRole(terms, holders))
+    ctx.emit(RoleDefined(role))
     return True
 
 
-def delay_role(ctx: Context, role: str, seconds: int) -> Value:
-    """Set with which delay an office acts, from now on and for all who hold it."""
+@method(ID, 23, GOV, gas=20)
+def delay_role(
+    ctx: Context,
+    role: RoleName,
+    seconds: Annotated[int, Integer("seconds", 0, PENDING_DELAY_SECONDS_MAX), "0: it acts at once"],
+) -> bool:
+    """Set how long a program must wait before it can use an office; its guardian may cancel it meanwhile."""
     _get_role(ctx.view, role)
     auth.set_role_delay(ctx.view, role, seconds)
-    ctx.emit(DEFINED, role)
+    ctx.emit(RoleDefined(role))
     return True
 
 
@@ -86,116 +94,116 @@ def guards_delayed(view: View, guardian: Address, holder: Address) -> bool:
     """Return whether an account is the guardian of an office that its holder uses with a delay."""
     for name in auth.list_roles(view, holder):
         row = ROLES.get(view, ROLES.key(name)) if auth.get_role_delay(view, name) else None
-        if row is not None and row[2] and auth.has_role(view, guardian, row[2]):
+        if row is not None and row.terms.guardian and auth.has_role(view, guardian, row.terms.guardian):
             return True
     return False
 
 
-def grant_role(ctx: Context, holder: Address, role: str, term_seconds: int) -> Value:
-    """Give an office; returns the time at which it takes effect."""
+@method(ID, 19, Signed(), GOV, gas=40)
+def grant_role(
+    ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
+) -> Time:
+    """Give an office, as its admin; returns the time at which it takes effect."""
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_role(view, role)
-    _, admin, _, delay, term_max, holders_max, members_only, holders = row
-    _check_authority(ctx, admin, "members.role_admin")
-    if term_max and not 0 < term_seconds <= term_max:
-        fail(MembersError.ROLE_TERM, "members.role_term", term_max, term_seconds)
+    terms = row.terms
+    _check_authority(ctx, terms.admin, "members.role_admin")
+    if terms.term_seconds_max and not 0 < term_seconds <= terms.term_seconds_max:
+        fail(MembersError.ROLE_TERM, "members.role_term", terms.term_seconds_max, term_seconds)
     if OFFICES.get(view, OFFICES.key(holder, role)) is not None:
         fail(MembersError.ROLE_HELD, "members.role_held", role, holder)
-    if holders >= holders_max:
-        fail(MembersError.ROLE_FULL, "members.role_holders", holders_max, holders + 1)
-    if members_only and not is_active(view, holder):
+    if row.holders >= terms.holders_max:
+        fail(MembersError.ROLE_FULL, "members.role_holders", terms.holders_max, row.holders + 1)
+    if terms.members_only and not is_active(view, holder):
         fail(MembersError.NOT_ACTIVE, "members.role_members_only", role, holder)
     if not auth.is_open(view, holder):
         fail(Code.NO_ACCOUNT, "members.role_holder", role, holder)
-    effective_at = now + delay
+    effective_at = now + terms.delay_seconds
     term_end = effective_at + term_seconds if term_seconds else 0
-    OFFICES.put(view, OFFICES.key(holder, role), (SCHEMA, now, effective_at, term_end, False))
-    ROLES.put(view, ROLES.key(role), (*row[:7], holders + 1))
-    ctx.emit(GRANTED, holder, role, effective_at)
-    if not delay:
-        _begin(view, holder, role, (SCHEMA, now, effective_at, term_end, False))
-        ctx.emit(TURNED, holder, role, True)
+    office = Office(granted_at=now, effective_at=effective_at, term_end=term_end, in_effect=False)
+    OFFICES.put(view, OFFICES.key(holder, role), office)
+    ROLES.put(view, ROLES.key(role), replace(row, holders=row.holders + 1))
+    ctx.emit(RoleGranted(holder, role, effective_at))
+    if not terms.delay_seconds:
+        _begin(view, holder, role, office)
+        ctx.emit(RoleTurned(holder, role, holds=True))
     return effective_at
 
 
-def cancel_role(ctx: Context, holder: Address, role: str) -> Value:
-    """Take back a grant that has not taken effect."""
+@method(ID, 20, Signed(), GOV, gas=20, pause_seconds_max=0)
+def cancel_role(ctx: Context, holder: Address, role: RoleName) -> bool:
+    """Take back, as guardian, what has not taken effect."""
     row = _get_role(ctx.view, role)
-    _check_authority(ctx, row[2], "members.role_guardian")
+    _check_authority(ctx, row.terms.guardian, "members.role_guardian")
     office = _get_office(ctx.view, holder, role)
-    if office[4] or office[2] <= ctx.environment.time:
-        fail(MembersError.ROLE_HELD, "members.role_in_effect", office[2], int(ctx.environment.time))
+    if office.in_effect or office.effective_at <= ctx.environment.time:
+        fail(MembersError.ROLE_HELD, "members.role_in_effect", office.effective_at, int(ctx.environment.time))
     _end(ctx.view, holder, role)
-    ctx.emit(TURNED, holder, role, False)
+    ctx.emit(RoleTurned(holder, role, holds=False))
     return True
 
 
-def revoke_role(ctx: Context, holder: Address, role: str) -> Value:
-    """Take an office away at once; the holder may lay it down, too."""
+@method(ID, 21, Signed(), GOV, gas=20, pause_seconds_max=0)
+def revoke_role(ctx: Context, holder: Address, role: RoleName) -> bool:
+    """Take an office, as its admin, or lay it down."""
     row = _get_role(ctx.view, role)
     if ctx.actor != holder or ctx.grant:
-        _check_authority(ctx, row[1], "members.role_admin")
+        _check_authority(ctx, row.terms.admin, "members.role_admin")
     _get_office(ctx.view, holder, role)
     _end(ctx.view, holder, role)
-    ctx.emit(TURNED, holder, role, False)
+    ctx.emit(RoleTurned(holder, role, holds=False))
     return True
 
 
 def is_active(view: View, account: Address) -> bool:
     """Return whether an account is that of an active member."""
     number = find_by_account(view, account)
-    return number is not None and get_member(view, number).status == ACTIVE
+    return number is not None and get_member(view, number).status == MemberStatus.ACTIVE
 
 
 def strip_roles(view: View, holder: Address) -> None:
     """Take the offices that only active members hold."""
-    lost: list[str] = []
-    for key, _ in OFFICES.scan(view, holder):
-        name = OFFICES.parts(key)[1]
-        assert type(name) is str
-        lost.append(name)
-    for name in lost:
-        if _get_role(view, name)[6]:
+    for _, name in [OFFICES.parts(key) for key, _ in OFFICES.scan(view, holder)]:
+        if _get_role(view, name).terms.members_only:
             _end(view, holder, name)
 
 
-def settle_roles(view: View, time: int) -> list[RoleChange]:
+def settle_roles(view: View, time: int) -> list[RoleTurned]:
     """Begin the offices whose delay is over, and end those whose term is; oldest first, at most 100."""
     due: list[tuple[Address, str]] = []
     for at, holder, name in OFFICES.scan_index(view, ROLE_DUE):
-        assert type(at) is int and type(holder) is bytes and type(name) is str
         if at > time or len(due) == DUE_PER_BLOCK_MAX:
             break
         due.append((Address(holder), name))
-    changes: list[RoleChange] = []
+    changes: list[RoleTurned] = []
     for address, name in due:
         office = _get_office(view, address, name)
-        begins = not office[4] and not 0 < office[3] <= time
+        begins = not office.in_effect and not 0 < office.term_end <= time
         if begins:
             _begin(view, address, name, office)
         else:
             _end(view, address, name)
-        changes.append((address, name, begins))
+        changes.append(RoleTurned(holder=address, role=name, holds=begins))
     return changes
 
 
-def _begin(view: View, holder: Address, role: str, office: OfficeRow) -> None:
-    OFFICES.put(view, OFFICES.key(holder, role), (*office[:4], True))
-    auth.ROLES.put(view, auth.ROLES.key(holder, role), (SCHEMA, office[2]))
+def _begin(view: View, holder: Address, role: str, office: Office) -> None:
+    OFFICES.put(view, OFFICES.key(holder, role), replace(office, in_effect=True))
+    auth.ROLES.put(view, auth.ROLES.key(holder, role), (SCHEMA, office.effective_at))
 
 
 def _end(view: View, holder: Address, role: str) -> None:
     OFFICES.delete(view, OFFICES.key(holder, role))
     auth.ROLES.delete(view, auth.ROLES.key(holder, role))
     row = _get_role(view, role)
-    ROLES.put(view, ROLES.key(role), (*row[:7], row[7] - 1))
+    ROLES.put(view, ROLES.key(role), replace(row, holders=row.holders - 1))
 
 
-def _get_role(view: View, role: str) -> RoleRow:
+def _get_role(view: View, role: str) -> DefinedRole:
     return ROLES.need(view, ROLES.key(role), MembersError.ROLE_UNKNOWN, "members.role_unknown", role)
 
 
-def _get_office(view: View, holder: Address, role: str) -> OfficeRow:
+def _get_office(view: View, holder: Address, role: str) -> Office:
     row = OFFICES.get(view, OFFICES.key(holder, role))
     if row is None:
         fail(MembersError.ROLE_NOT_HELD, "members.role_not_held", role, holder)
@@ -203,7 +211,7 @@ def _get_office(view: View, holder: Address, role: str) -> OfficeRow:
 
 
 def _check_authority(ctx: Context, role: str, rule: str) -> None:
-    """Check that the call is gov's, or made by a holder of a role. An empty role is held by nobody."""
+    """Check that the call is gov's, or made by a holder of a role. An empty role has no holders."""
     if ctx.environment.system == GOV.name:
         return
     actor = ctx.actor

@@ -1,75 +1,70 @@
-"""The steps from one standing to another, as one table; what follows from each; what comes due by itself.
+"""Status of a member: the table of transitions, their consequences, and those that come due with time.
 
-Also the doors for the contracts above: ties, paid shares, and what was true at a height. Knows no caller and
-no capability (`methods.py`).
+Higher contracts call this module to record obligations and paid shares, and to read a past status.
 """
 
-from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from protocol.contracts.ledger.accounts import ACCOUNT as LEDGER_ACCOUNT
 from protocol.contracts.ledger.accounts import FROZEN_OUT, MEMBER_FREE
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
-    ACTIVE,
-    APPLICANT,
-    DECEASED,
-    DECLINED,
     DUE_PER_BLOCK_MAX,
     ELIGIBLE,
-    EXITED,
-    EXITING,
-    EXPELLED,
     HEIGHT_LAST,
     ID,
-    MEMBER,
     MEMBER_DUE,
     MEMBERS,
-    PROBATION,
     RULES,
     STANDINGS,
-    STATUS,
-    SUSPENDED,
     TAGS,
     TIES,
+    Eligible,
     Member,
+    MemberId,
+    MemberStatus,
+    Rules,
+    Standing,
+    Status,
+    Tie,
     get_member,
     put_member,
 )
-from protocol.contracts.members.roles import RoleChange, settle_roles, strip_roles
+from protocol.contracts.members.roles import RoleTurned, settle_roles, strip_roles
+from protocol.errors import CallFailed, Reason
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import replace
 from protocol.vm.view import View
 
 STEPS: Final[dict[str, tuple[tuple[int, ...], int]]] = {
-    "admit": ((APPLICANT,), ACTIVE),  # or PROBATION, when the rules have one
-    "decline": ((APPLICANT,), DECLINED),
-    "pass": ((PROBATION,), ACTIVE),
-    "suspend": ((ACTIVE,), SUSPENDED),
-    "confirm": ((SUSPENDED,), SUSPENDED),
-    "lift": ((SUSPENDED,), ACTIVE),
-    "exit": ((PROBATION, ACTIVE, SUSPENDED), EXITING),
-    "leave": ((EXITING, DECEASED), EXITED),
-    "expel": ((PROBATION, ACTIVE, SUSPENDED), EXPELLED),
-    "report_death": ((PROBATION, ACTIVE, SUSPENDED, EXITING), DECEASED),
-    "refute_death": ((DECEASED,), ACTIVE),  # or what it was before
+    "admit": ((MemberStatus.APPLICANT,), MemberStatus.ACTIVE),  # or PROBATION, when the rules have one
+    "decline": ((MemberStatus.APPLICANT,), MemberStatus.DECLINED),
+    "pass": ((MemberStatus.PROBATION,), MemberStatus.ACTIVE),
+    "suspend": ((MemberStatus.ACTIVE,), MemberStatus.SUSPENDED),
+    "confirm": ((MemberStatus.SUSPENDED,), MemberStatus.SUSPENDED),
+    "lift": ((MemberStatus.SUSPENDED,), MemberStatus.ACTIVE),
+    "exit": ((MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED), MemberStatus.EXITING),
+    "leave": ((MemberStatus.EXITING, MemberStatus.DECEASED), MemberStatus.EXITED),
+    "expel": ((MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED), MemberStatus.EXPELLED),
+    "report_death": (
+        (MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED, MemberStatus.EXITING),
+        MemberStatus.DECEASED,
+    ),
+    "refute_death": ((MemberStatus.DECEASED,), MemberStatus.ACTIVE),  # or what it was before
 }
 """Every step: from which standings, and to which. What is not here is refused with STANDING."""
 
-CHANGED: Final = EventType(
-    ID,
-    3,
-    "changed",
-    (Field("member", MEMBER), Field("from", STATUS), Field("to", STATUS)),
-    "A member is in another standing.",
-)
 
-Change: TypeAlias = tuple[int, int, int]
-"""(member, from, to)"""
+@event(ID, 3)
+class Changed(EventRecord):
+    """A member is in another standing."""
+
+    member: MemberId
+    from_: Status
+    to: Status
 
 
 def check_step(member: Member, step: str) -> int:
@@ -85,11 +80,11 @@ def check_step(member: Member, step: str) -> int:
 
 
 def change(ctx: Context, number: int, member: Member, status: int, until: int = 0, by: bytes = b"") -> Member:
-    """Write another standing with everything that follows from it, and say so."""
+    """Write another standing with everything that follows from it, and emit the event."""
     changed = _change(ctx.view, ctx.environment.height, number, member, status, until, by)
-    if changed.status == EXITED or changed.status == DECLINED:
+    if changed.status == MemberStatus.EXITED or changed.status == MemberStatus.DECLINED:
         _free_tag(ctx.view, changed)
-    ctx.emit(CHANGED, number, member.status, status)
+    ctx.emit(Changed(number, from_=member.status, to=status))
     return changed
 
 
@@ -98,19 +93,19 @@ def _change(
 ) -> Member:
     changed = replace(member, status=status, until=until, by=by, before=member.status)
     put_member(view, number, changed)
-    STANDINGS.put(view, STANDINGS.key(number, HEIGHT_LAST - height), (SCHEMA, status))
-    step = (status == ACTIVE) - (member.status == ACTIVE)
+    STANDINGS.put(view, STANDINGS.key(number, HEIGHT_LAST - height), Standing(status))
+    step = (status == MemberStatus.ACTIVE) - (member.status == MemberStatus.ACTIVE)
     if step:
         count = _newest_count(view, height) + step
-        ELIGIBLE.put(view, ELIGIBLE.key(HEIGHT_LAST - height), (SCHEMA, count))
-    if member.status == ACTIVE and status != ACTIVE:
+        ELIGIBLE.put(view, ELIGIBLE.key(HEIGHT_LAST - height), Eligible(count))
+    if member.status == MemberStatus.ACTIVE and status != MemberStatus.ACTIVE:
         strip_roles(view, member.account)
     return changed
 
 
 def begin_history(view: View, height: int, number: int) -> None:
     """Write the first standing of an application."""
-    STANDINGS.put(view, STANDINGS.key(number, HEIGHT_LAST - height), (SCHEMA, APPLICANT))
+    STANDINGS.put(view, STANDINGS.key(number, HEIGHT_LAST - height), Standing(MemberStatus.APPLICANT))
 
 
 def _free_tag(view: View, member: Member) -> None:
@@ -138,19 +133,25 @@ def check_rule(view: View, member: Member, day: int) -> int:
     rules = RULES.get(view, RULES.key())
     if rules is None:
         fail(MembersError.RULE_NOT_MET, "members.rules")
-    _, _, fee, shares, level, probation_days, _ = rules
-    if member.kyc_level < level:
-        fail(MembersError.RULE_NOT_MET, "members.kyc_level", level, member.kyc_level)
-    if level and member.kyc_until < day:
-        fail(MembersError.RULE_NOT_MET, "members.kyc_until", day, member.kyc_until)
-    if member.fee_paid < fee:
-        fail(MembersError.RULE_NOT_MET, "members.entry_fee", fee, member.fee_paid)
-    if member.shares_paid < shares:
-        fail(MembersError.RULE_NOT_MET, "members.shares", shares, member.shares_paid)
-    return probation_days
+    unmet = _find_unmet(rules, member, day)
+    if unmet is not None:
+        raise CallFailed(MembersError.RULE_NOT_MET, unmet)
+    return rules.probation_days
 
 
-def admit(ctx: Context, number: int, member: Member) -> int:
+def _find_unmet(rules: Rules, member: Member, day: int) -> Reason | None:
+    if member.kyc_level < rules.kyc_level:
+        return Reason("members.kyc_level", rules.kyc_level, member.kyc_level)
+    if rules.kyc_level and member.kyc_until < day:
+        return Reason("members.kyc_until", day, member.kyc_until)
+    if member.fee_paid < rules.entry_fee:
+        return Reason("members.entry_fee", rules.entry_fee, member.fee_paid)
+    if member.shares_paid < rules.shares:
+        return Reason("members.shares", rules.shares, member.shares_paid)
+    return None
+
+
+def admit_applicant(ctx: Context, number: int, member: Member) -> int:
     """Admit an applicant who meets the rule; returns the new standing.
 
     Raises:
@@ -162,7 +163,7 @@ def admit(ctx: Context, number: int, member: Member) -> int:
     joined = replace(member, joined_height=int(environment.height), joined_day=environment.day)
     if probation_days:
         until = environment.time + probation_days * SECONDS_PER_DAY
-        return change(ctx, number, joined, PROBATION, until).status
+        return change(ctx, number, joined, MemberStatus.PROBATION, until).status
     return change(ctx, number, joined, after).status
 
 
@@ -174,16 +175,14 @@ def admit_if_met(ctx: Context, number: int) -> int:
     view = ctx.view
     member = get_member(view, number)
     rules = RULES.get(view, RULES.key())
-    if member.status != APPLICANT or rules is None or not rules[6]:
+    if member.status != MemberStatus.APPLICANT or rules is None or not rules.by_itself:
         return member.status
-    _, _, fee, shares, level, _, _ = rules
-    is_attested = member.kyc_level >= level and (not level or member.kyc_until >= ctx.environment.day)
-    if not is_attested or member.fee_paid < fee or member.shares_paid < shares:
+    if _find_unmet(rules, member, ctx.environment.day) is not None:
         return member.status
-    return admit(ctx, number, member)
+    return admit_applicant(ctx, number, member)
 
 
-# --- doors for the contracts above
+# --- called by higher contracts
 
 
 def set_shares_paid(ctx: Context, number: int, amount: int) -> int:
@@ -196,19 +195,19 @@ def set_shares_paid(ctx: Context, number: int, amount: int) -> int:
 def bind(view: View, number: int, contract: int) -> None:
     """Keep a member from leaving: one more obligation of a contract."""
     key = TIES.key(number, contract)
-    row = TIES.get(view, key)
-    TIES.put(view, key, (SCHEMA, 1 if row is None else row[1] + 1))
+    tie = TIES.get(view, key)
+    TIES.put(view, key, Tie(1 if tie is None else tie.count + 1))
 
 
 def unbind(view: View, number: int, contract: int) -> None:
     """Take back one `bind`."""
     key = TIES.key(number, contract)
-    row = TIES.get(view, key)
-    assert row is not None, "every unbind has had its bind"
-    if row[1] == 1:
+    tie = TIES.get(view, key)
+    assert tie is not None, "every unbind has had its bind"
+    if tie.count == 1:
         TIES.delete(view, key)
     else:
-        TIES.put(view, key, (SCHEMA, row[1] - 1))
+        TIES.put(view, key, Tie(tie.count - 1))
 
 
 def check_free(view: View, number: int) -> None:
@@ -218,7 +217,7 @@ def check_free(view: View, number: int) -> None:
         CallFailed: OBLIGED, with the contract that says so.
     """
     for key, _ in TIES.scan(view, number):
-        contract = TIES.parts(key)[1]
+        _, contract = TIES.parts(key)
         fail(MembersError.OBLIGED, "members.obligation", 0, contract)
 
 
@@ -230,7 +229,7 @@ def find_standing(view: View, number: int, height: int) -> int | None:
     if not 0 <= height <= HEIGHT_LAST:
         return None
     for _, row in STANDINGS.scan(view, number, start=STANDINGS.key(number, HEIGHT_LAST - height)):
-        return row[1]
+        return row.status
     return None
 
 
@@ -241,30 +240,29 @@ def count_eligible(view: View, height: int) -> int:
 
 def _newest_count(view: View, height: int) -> int:
     for _, row in ELIGIBLE.scan(view, start=ELIGIBLE.key(HEIGHT_LAST - height)):
-        return row[1]
+        return row.count
     return 0
 
 
 # --- what comes due
 
 
-def settle_due(view: View, height: int, time: int) -> tuple[list[Change], list[RoleChange]]:
+def settle_due(view: View, height: int, time: int) -> tuple[list[Changed], list[RoleTurned]]:
     """End probations and suspensions whose time has come, and begin and end offices; oldest first.
 
     *Rule*: at most 100 of each; the rest waits for the next step. It needs no authority, so anybody may
     cause it, and a block may do it by itself.
 
-    Returns: what changed, for those who say it.
+    Returns: the events, which the caller may emit.
     """
     due: list[int] = []
     for until, number in MEMBERS.scan_index(view, MEMBER_DUE):
-        assert type(until) is int and type(number) is int
         if until > time or len(due) == DUE_PER_BLOCK_MAX:
             break
         due.append(number)
-    changes: list[Change] = []
+    changes: list[Changed] = []
     for number in due:
         member = get_member(view, number)
-        _change(view, height, number, member, ACTIVE, 0, b"")
-        changes.append((number, member.status, ACTIVE))
+        _change(view, height, number, member, MemberStatus.ACTIVE, 0, b"")
+        changes.append(Changed(number, from_=member.status, to=MemberStatus.ACTIVE))
     return changes, settle_roles(view, time)

@@ -10,8 +10,7 @@ from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import ACTIVE, EXITING, MEMBER, PROBATION, SUSPENDED, get_by_account
-from protocol.contracts.members.records import GROUP as MEMBER_GROUP
+from protocol.contracts.members.records import MEMBER, MemberKind, MemberStatus, get_by_account
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import DAYS
 from protocol.contracts.savings.errors import SavingsError
@@ -146,10 +145,10 @@ def open_savings(ctx: Context, owner: Address, number: int, amount: int) -> Valu
     view, today = ctx.view, ctx.environment.day
     product = get_product(view, number)
     member, record = get_by_account(view, owner)
-    if record.status not in (ACTIVE, PROBATION):
-        fail(SavingsError.STANDING, "savings.open", ACTIVE, record.status)
-    if product.kind == GROUP and record.kind != MEMBER_GROUP:
-        fail(SavingsError.KIND, "savings.group", MEMBER_GROUP, record.kind)
+    if record.status not in (MemberStatus.ACTIVE, MemberStatus.PROBATION):
+        fail(SavingsError.STANDING, "savings.open", MemberStatus.ACTIVE, record.status)
+    if product.kind == GROUP and record.kind != MemberKind.GROUP:
+        fail(SavingsError.KIND, "savings.group", MemberKind.GROUP, record.kind)
     count = sum([1 for _ in ACCOUNTS.scan_index(view, BY_MEMBER, member)])
     if count >= ACCOUNTS_MAX:
         fail(SavingsError.TERMS, "savings.accounts", ACCOUNTS_MAX, count + 1)
@@ -174,8 +173,8 @@ def deposit(ctx: Context, owner: Address, number: int, amount: int) -> Value:
     if product.kind == TERM:
         fail(SavingsError.KIND, "savings.term", None, number)
     _, record = get_by_account(ctx.view, owner)
-    if record.status not in (ACTIVE, PROBATION, SUSPENDED):
-        fail(SavingsError.STANDING, "savings.deposit", ACTIVE, record.status)
+    if record.status not in (MemberStatus.ACTIVE, MemberStatus.PROBATION, MemberStatus.SUSPENDED):
+        fail(SavingsError.STANDING, "savings.deposit", MemberStatus.ACTIVE, record.status)
     _pay_in(ctx, owner, number, account, product, amount)
     return find_balance(ctx.view, number, product)
 
@@ -270,8 +269,13 @@ def _find(ctx: Context, owner: Address, number: int) -> tuple[Account, Product]:
     member, record = get_by_account(ctx.view, owner)
     if account.member != member:
         fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, number)
-    if record.status not in (ACTIVE, PROBATION, SUSPENDED, EXITING):
-        fail(SavingsError.STANDING, "savings.owner", ACTIVE, record.status)
+    if record.status not in (
+        MemberStatus.ACTIVE,
+        MemberStatus.PROBATION,
+        MemberStatus.SUSPENDED,
+        MemberStatus.EXITING,
+    ):
+        fail(SavingsError.STANDING, "savings.owner", MemberStatus.ACTIVE, record.status)
     return account, get_product(ctx.view, account.product)
 
 

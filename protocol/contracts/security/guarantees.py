@@ -10,8 +10,13 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import ACTIVE as MEMBER_ACTIVE
-from protocol.contracts.members.records import MEMBER, find_by_account, get_by_account, get_member
+from protocol.contracts.members.records import (
+    MEMBER,
+    MemberStatus,
+    find_by_account,
+    get_by_account,
+    get_member,
+)
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import lock, seize, unlock
@@ -83,8 +88,8 @@ def offer_guarantee(ctx: Context, owner: Address, loan: int, account: int, amoun
     view = ctx.view
     case = get_case(view, loan)
     guarantor, record = get_by_account(view, owner)
-    if record.status != MEMBER_ACTIVE:
-        fail(SecurityError.STANDING, "security.guarantor", MEMBER_ACTIVE, record.status)
+    if record.status != MemberStatus.ACTIVE:
+        fail(SecurityError.STANDING, "security.guarantor", MemberStatus.ACTIVE, record.status)
     if guarantor == case.borrower:
         fail(SecurityError.TERMS, "security.other_member", None, guarantor)
     if GUARANTEE.get(view, GUARANTEE.key(loan, guarantor)) is not None:

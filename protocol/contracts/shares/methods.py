@@ -9,7 +9,7 @@ from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import ACTIVE, APPLICANT, MEMBER, PROBATION, Member, get_by_account
+from protocol.contracts.members.records import MEMBER, Member, MemberStatus, get_by_account
 from protocol.contracts.members.status import set_shares_paid
 from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
@@ -146,7 +146,7 @@ def _find(view: View, account: Address, number: int) -> tuple[int, Member, Class
 
 
 def _check_buyer(record: Member, row: ClassRow, holding: HoldingRow, count: int) -> None:
-    if record.status not in (APPLICANT, PROBATION, ACTIVE):
+    if record.status not in (MemberStatus.APPLICANT, MemberStatus.PROBATION, MemberStatus.ACTIVE):
         fail(SharesError.STANDING, "shares.buy", None, record.status)
     if holding[1] + count > row[6]:
         fail(SharesError.MAX_HOLDING, "shares.maximum", row[6], holding[1] + count)

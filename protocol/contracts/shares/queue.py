@@ -17,17 +17,7 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.books import compute_equity, find_balance, list_balances
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import (
-    ACTIVE,
-    APPLICANT,
-    DECEASED,
-    MEMBER,
-    PROBATION,
-    SUSPENDED,
-    Member,
-    get_by_account,
-    get_member,
-)
+from protocol.contracts.members.records import MEMBER, Member, MemberStatus, get_by_account, get_member
 from protocol.contracts.members.status import bind, set_shares_paid, unbind
 from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
@@ -107,12 +97,12 @@ def request(ctx: Context, account: Address, number: int, count: int) -> Value:
     view, day = ctx.view, ctx.environment.day
     member, record = get_by_account(view, account)
     row, holding = get_class(view, number), get_holding(view, member, number)
-    if record.status == APPLICANT or (record.status == DECEASED and record.until):
+    if record.status == MemberStatus.APPLICANT or (record.status == MemberStatus.DECEASED and record.until):
         fail(SharesError.STANDING, "shares.request", None, record.status)
     free = holding[1] - holding[3] - holding[4]
     if count > free:
         fail(SharesError.TOO_FEW, "shares.free", free, count)
-    if record.status in (PROBATION, ACTIVE, SUSPENDED):
+    if record.status in (MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED):
         left = holding[1] - holding[4] - count
         if left < row[5]:
             fail(SharesError.BELOW_MINIMUM, "shares.minimum", row[5], left)
@@ -328,8 +318,8 @@ def refund(ctx: Context, account: Address, number: int) -> Value:
     view = ctx.view
     member, record = get_by_account(view, account)
     share, holding = get_class(view, number), get_holding(view, member, number)
-    if record.status != APPLICANT:
-        fail(SharesError.STANDING, "shares.refund", APPLICANT, record.status)
+    if record.status != MemberStatus.APPLICANT:
+        fail(SharesError.STANDING, "shares.refund", MemberStatus.APPLICANT, record.status)
     count = holding[1] - holding[3]
     if not count:
         fail(SharesError.NOTHING, "shares.refund", 0, 0)

@@ -16,10 +16,10 @@ from typing import Final, TypeAlias
 from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts.members.records import (
-    ACTIVE,
     MEMBER,
     ROLE,
     ROLE_TERM_SECONDS_MAX,
+    MemberStatus,
     get_by_account,
 )
 from protocol.contracts.voting.ballots import find_open, take_part
@@ -129,8 +129,8 @@ def stand(ctx: Context, account: Address, number: int) -> Value:
     if proposal.state != OPEN or ctx.environment.time >= proposal.starts:
         fail(VotingError.STATE, "voting.candidacy", OPEN, proposal.state)
     member, record = get_by_account(view, account)
-    if record.status != ACTIVE:
-        fail(VotingError.NOT_ELIGIBLE, "voting.candidate", ACTIVE, record.status)
+    if record.status != MemberStatus.ACTIVE:
+        fail(VotingError.NOT_ELIGIBLE, "voting.candidate", MemberStatus.ACTIVE, record.status)
     if _find_candidate(view, number, member) is not None:
         fail(VotingError.CANDIDACY, "voting.candidate_once", None, member)
     if row[5] >= CANDIDATES_MAX:

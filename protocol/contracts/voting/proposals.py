@@ -11,8 +11,8 @@ from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import FEE_INCOME, MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import ACTIVE, MEMBER, find_by_account, get_by_account
 from protocol.contracts.members.records import ID as MEMBERS_ID
+from protocol.contracts.members.records import MEMBER, MemberStatus, find_by_account, get_by_account
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.stored import delete_program, load_program, read_template, save_program
 from protocol.contracts.voting import rolls
@@ -253,8 +253,8 @@ def _propose(
     policy = get_policy(view, proposal_type)
     check_hearing(ctx, policy, document, hearing)
     member, record = get_by_account(view, account)
-    if record.status != ACTIVE:
-        fail(VotingError.NOT_ELIGIBLE, "voting.proposer", ACTIVE, record.status)
+    if record.status != MemberStatus.ACTIVE:
+        fail(VotingError.NOT_ELIGIBLE, "voting.proposer", MemberStatus.ACTIVE, record.status)
     count = sum([1 for _ in PROPOSALS.scan_index(view, BY_PROPOSER, member)])
     if count >= OPEN_PER_MEMBER_MAX:
         fail(VotingError.OPEN_PROPOSALS, "voting.open_proposals", OPEN_PER_MEMBER_MAX, count + 1)
@@ -337,8 +337,8 @@ def sponsor(ctx: Context, account: Address, number: int) -> Value:
     if proposal.state != DRAFT or ctx.environment.time >= proposal.ends:
         fail(VotingError.STATE, "voting.draft", DRAFT, proposal.state)
     member, record = get_by_account(view, account)
-    if record.status != ACTIVE:
-        fail(VotingError.NOT_ELIGIBLE, "voting.sponsor", ACTIVE, record.status)
+    if record.status != MemberStatus.ACTIVE:
+        fail(VotingError.NOT_ELIGIBLE, "voting.sponsor", MemberStatus.ACTIVE, record.status)
     key = SPONSORS.key(number, member)
     if SPONSORS.get(view, key) is not None:
         fail(VotingError.SPONSORED, "voting.sponsor_once", None, member)

@@ -5,7 +5,7 @@ members on one type of proposals, directly and never on; who votes himself takes
 """
 
 from protocol.codec import Value
-from protocol.contracts.members.records import ACTIVE, find_member, get_by_account
+from protocol.contracts.members.records import MemberStatus, find_member, get_by_account
 from protocol.contracts.members.status import count_eligible, find_standing
 from protocol.contracts.shares.records import count_held_at, count_issued_at
 from protocol.contracts.voting.errors import VotingError
@@ -63,7 +63,7 @@ def find_weight_of_one(view: View, policy: Policy, proposal: Proposal, number: i
     Raises:
         CallFailed: NOT_ELIGIBLE, with the rule that says why.
     """
-    if find_standing(view, number, proposal.snapshot) != ACTIVE:
+    if find_standing(view, number, proposal.snapshot) != MemberStatus.ACTIVE:
         fail(VotingError.NOT_ELIGIBLE, "voting.active_at_snapshot", proposal.snapshot, number)
     member = find_member(view, number)
     assert member is not None, "who has a standing is a member"
@@ -81,7 +81,7 @@ def find_weight_of_one(view: View, policy: Policy, proposal: Proposal, number: i
 def is_voter(view: View, policy: Policy, proposal: Proposal, number: int) -> bool:
     """Return whether a member was active at the snapshot, and for long enough."""
     member = find_member(view, number)
-    if member is None or find_standing(view, number, proposal.snapshot) != ACTIVE:
+    if member is None or find_standing(view, number, proposal.snapshot) != MemberStatus.ACTIVE:
         return False
     return member.joined_day + policy.member_days <= proposal.created_day
 
@@ -104,8 +104,8 @@ def delegate(ctx: Context, account: Address, proposal_type: int, to: Address) ->
     get_policy(view, proposal_type)
     member, _ = get_by_account(view, account)
     other, record = get_by_account(view, to)
-    if other == member or record.status != ACTIVE:
-        fail(VotingError.NOT_ELIGIBLE, "voting.delegate", ACTIVE, record.status)
+    if other == member or record.status != MemberStatus.ACTIVE:
+        fail(VotingError.NOT_ELIGIBLE, "voting.delegate", MemberStatus.ACTIVE, record.status)
     if find_delegate(view, member, proposal_type, HEIGHT_LAST) is not None:
         _leave(ctx, member, proposal_type)
     for slot in range(1, DELEGATORS_MAX + 1):

@@ -18,7 +18,7 @@ from protocol.codec import Value
 from protocol.contracts import multisig
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import Product
-from protocol.contracts.members.records import ACTIVE
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import EXECUTED
 from protocol.money import compute_day
@@ -83,7 +83,7 @@ class Founded(World):
         self.do(who, "shares.buy", who.address, 1, table["shares"]["least"])
         if not table["admission"]["by_itself"]:
             self.decide("members.admit", number)
-        assert self.ask("members", "member", number)[3] == ACTIVE
+        assert self.ask("members", "member", number)[3] == MemberStatus.ACTIVE
         return int(number)
 
     def borrow(self, who: Person, number: int, guarantor: Person, savings: int) -> None:

@@ -25,7 +25,7 @@ from protocol.builtins import REGISTRY
 from protocol.chain.genesis import decode_genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
-from protocol.contracts.members.records import ACTIVE
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.records import COUNCIL
 from protocol.transition import answer_query, apply_genesis
@@ -76,7 +76,7 @@ def test_fifty_members_are_active_and_hold_their_shares(state: MemoryState) -> N
     assert len(set(NAMES)) == 50 and ask(state, "members", "eligible_at", 0) == 50
     for number, name in enumerate(NAMES, 1):
         member = ask(state, "members", "by_account", demo_address(name))
-        assert isinstance(member, tuple) and member[0] == number and member[3] == ACTIVE
+        assert isinstance(member, tuple) and member[0] == number and member[3] == MemberStatus.ACTIVE
         holdings = ask(state, "shares", "holdings", number)
         assert isinstance(holdings, tuple) and holdings[0][:2] == (1, SHARES)  # type: ignore[index]
 

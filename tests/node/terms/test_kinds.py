@@ -11,7 +11,7 @@ from protocol.builtins import REGISTRY
 from protocol.codec import Value, encode
 from protocol.contracts.lending.records import ACTIVE as LOAN_ACTIVE
 from protocol.contracts.lending.records import APPROVED
-from protocol.contracts.members.records import ACTIVE
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting.records import EXECUTED, YES
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
@@ -75,7 +75,7 @@ class Founded(Lender):
 def test_members_of_each_kind_join_save_borrow_and_vote(kind: str) -> None:
     coop = Founded(kind)
     numbers = [coop.admit(who) for who in PEOPLE]
-    assert [coop.member(number).status for number in numbers] == [ACTIVE] * len(PEOPLE)
+    assert [coop.member(number).status for number in numbers] == [MemberStatus.ACTIVE] * len(PEOPLE)
 
     wema, *others = PEOPLE
     (account,) = coop.do(wema, call("savings.open", wema.address, 1, 2 * PRICE))

@@ -3,8 +3,8 @@
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
 from protocol.errors import Code
@@ -50,7 +50,7 @@ def test_who_voted_against_leaves_at_once_ahead_of_the_queue_and_its_cap() -> No
     for who in (ALICE, BOB):
         assert hall.do(who, leave(who, number)) == (v.PASSED,)
         assert hall.free(who) == 1_000
-        assert hall.member(hall.numbers[who]).status == m.EXITING
+        assert hall.member(hall.numbers[who]).status == MemberStatus.EXITING
     assert hall.ask("voting", "leaving", number) == (4_000, 2)
     assert hall.free(CAROL) == 1_000 - 10 * PAR
     hall.run(seconds=100)

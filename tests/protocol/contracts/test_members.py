@@ -1,7 +1,5 @@
 """members: joining by the rule, every step against every standing, what comes due, the dead, history."""
 
-from dataclasses import replace
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -11,9 +9,11 @@ from protocol.codec import Value
 from protocol.contracts.members import records as m
 from protocol.contracts.members import status as standing
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.records import MemberStatus
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.program import acted_by
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.calls import assets, auth, members
 from tests.protocol.contracts.coop_world import (
@@ -45,13 +45,13 @@ def coop() -> Coop:
 def test_whoever_meets_the_rule_is_admitted(coop: Coop) -> None:
     (number,) = coop.do(ALICE, apply_call(ALICE))
     coop.ok(coop.cash_in(ALICE, 100))
-    assert coop.do(REGISTRAR, attest(number, tag_of(ALICE))) == (m.APPLICANT,)
+    assert coop.do(REGISTRAR, attest(number, tag_of(ALICE))) == (MemberStatus.APPLICANT,)
     receipt = coop.ok(coop.tx(members.pay_fee(ALICE)))[0]
     assert receipt.results == (10,)
     changed = [e.fields for e in receipt.events if (e.contract, e.event) == (members.id, 3)]
-    assert changed == [(number, m.APPLICANT, m.ACTIVE)]
+    assert changed == [(number, MemberStatus.APPLICANT, MemberStatus.ACTIVE)]
     member = coop.member(1)
-    assert (member.status, member.joined_height, member.fee_paid) == (m.ACTIVE, coop.height, 10)
+    assert (member.status, member.joined_height, member.fee_paid) == (MemberStatus.ACTIVE, coop.height, 10)
     assert coop.free(ALICE) == 90
     assert coop.ask("members", "eligible_at", coop.height) == 1
     check_books(coop)
@@ -82,7 +82,7 @@ def test_each_condition_at_its_limit_and_one_below(
         and refused.reason.rule == rule
     )
     coop.write_member(1, replace(full, **enough))  # type: ignore[arg-type]
-    assert coop.do(BOARD1, members.admit(member=1)) == (m.ACTIVE,)
+    assert coop.do(BOARD1, members.admit(member=1)) == (MemberStatus.ACTIVE,)
 
 
 def test_without_rules_nobody_is_admitted() -> None:
@@ -100,11 +100,11 @@ def test_without_rules_nobody_is_admitted() -> None:
 def test_probation_ends_in_its_last_second(coop: Coop) -> None:
     coop.gov(members.set_rules(COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=30, by_itself=True))
     number = coop.join(ALICE)
-    assert coop.member(number).status == m.PROBATION
+    assert coop.member(number).status == MemberStatus.PROBATION
     coop.wait(30 * DAY - 2)
-    assert coop.member(number).status == m.PROBATION
+    assert coop.member(number).status == MemberStatus.PROBATION
     coop.wait(1)
-    assert coop.member(number).status == m.ACTIVE
+    assert coop.member(number).status == MemberStatus.ACTIVE
 
 
 def test_probation_days_at_the_limit_and_one_beyond(coop: Coop) -> None:
@@ -169,7 +169,7 @@ def test_other_data_must_be_attested_again(coop: Coop) -> None:
     number = coop.join(ALICE)
     coop.do(ALICE, members.update_kyc(ALICE, kyc_commit=bytes(32)))
     member = coop.member(number)
-    assert (member.kyc_commit, member.kyc_level, member.status) == (bytes(32), 0, m.ACTIVE)
+    assert (member.kyc_commit, member.kyc_level, member.status) == (bytes(32), 0, MemberStatus.ACTIVE)
     assert (
         coop.code(STRANGER_OPEN, members.update_kyc(STRANGER_OPEN.address, kyc_commit=bytes(32)))
         == MembersError.UNKNOWN_MEMBER
@@ -192,7 +192,7 @@ def test_fee_once_and_back_when_declined(coop: Coop) -> None:
         members.set_rules(asset=7, entry_fee=99, shares=0, kyc_level=1, probation_days=0, by_itself=True)
     )  # other rules do not change what goes back
     coop.do(BOARD1, members.decline(number))
-    assert coop.free(ALICE) == 10 and coop.member(1).status == m.DECLINED
+    assert coop.free(ALICE) == 10 and coop.member(1).status == MemberStatus.DECLINED
     assert coop.code(REGISTRAR, attest(number, tag_of(ALICE))) == MembersError.STANDING
     check_books(coop)
 
@@ -201,7 +201,7 @@ def test_an_applicant_withdraws(coop: Coop) -> None:
     (number,) = coop.do(ALICE, apply_call(ALICE))
     coop.do(REGISTRAR, attest(number, tag_of(ALICE)))
     coop.do(ALICE, members.decline(number))
-    assert coop.member(1).status == m.DECLINED
+    assert coop.member(1).status == MemberStatus.DECLINED
     (second,) = coop.do(ALICE, apply_call(ALICE))
     coop.do(REGISTRAR, attest(second, tag_of(ALICE)))
 
@@ -221,13 +221,13 @@ GOV_STEPS = {
 OWN_STEPS = {"exit": members.exit(ALICE), "refute_death": members.refute_death(ALICE)}
 
 
-@pytest.mark.parametrize("status", range(m.APPLICANT, m.DECLINED + 1))
+@pytest.mark.parametrize("status", range(MemberStatus.APPLICANT, MemberStatus.DECLINED + 1))
 @pytest.mark.parametrize("step", sorted(standing.STEPS.keys() - {"pass"}))
 def test_steps(coop: Coop, step: str, status: int) -> None:
     coop.join(ALICE)
-    until = coop.time if status == m.DECEASED else 0
-    coop.write_member(1, replace(coop.member(1), status=status, until=until, before=m.ACTIVE))
-    if step == "leave" and status == m.DECEASED:
+    until = coop.time if status == MemberStatus.DECEASED else 0
+    coop.write_member(1, replace(coop.member(1), status=status, until=until, before=MemberStatus.ACTIVE))
+    if step == "leave" and status == MemberStatus.DECEASED:
         coop.write_member(1, replace(coop.member(1), until=0))
     if step == "expel" and status in standing.STEPS[step][0]:
         coop.gov(members.announce_expulsion(member=1, document=HASH))
@@ -250,9 +250,9 @@ def test_a_suspension_ends_unless_confirmed(coop: Coop) -> None:
     (until,) = coop.do(BOARD1, members.suspend(member=1, document=HASH))
     assert until == coop.time - 1 + m.SUSPENSION_SECONDS
     coop.wait(m.SUSPENSION_SECONDS - 2)
-    assert coop.member(1).status == m.SUSPENDED
+    assert coop.member(1).status == MemberStatus.SUSPENDED
     coop.wait(1)
-    assert coop.member(1).status == m.ACTIVE
+    assert coop.member(1).status == MemberStatus.ACTIVE
 
 
 def test_a_second_person_confirms(coop: Coop) -> None:
@@ -264,9 +264,9 @@ def test_a_second_person_confirms(coop: Coop) -> None:
     assert coop.code(ALICE, members.confirm_suspension(member=1, document=HASH)) == Code.ROLE
     coop.do(BOARD2, members.confirm_suspension(member=1, document=HASH))
     coop.wait(m.SUSPENSION_SECONDS + 1)
-    assert coop.member(1).status == m.SUSPENDED
+    assert coop.member(1).status == MemberStatus.SUSPENDED
     coop.do(BOARD2, members.lift_suspension(member=1))
-    assert coop.member(1).status == m.ACTIVE
+    assert coop.member(1).status == MemberStatus.ACTIVE
 
 
 def test_expulsion_after_its_hearing(coop: Coop) -> None:
@@ -279,7 +279,7 @@ def test_expulsion_after_its_hearing(coop: Coop) -> None:
     assert coop.gov_outcome(members.expel(member=1)).code == MembersError.TOO_EARLY
     coop.run()
     coop.gov(members.expel(member=1))
-    assert coop.member(1).status == m.EXPELLED
+    assert coop.member(1).status == MemberStatus.EXPELLED
     assert coop.code(BOARD1, members.expel(member=1, actor=0)) == Code.ROLE
 
 
@@ -301,7 +301,7 @@ def test_obligations_keep_a_member(coop: Coop) -> None:
     standing.unbind(view, 1, 31)
     coop.state.apply(view.collect_writes())
     coop.do(BOB, members.leave(member=1))
-    assert coop.member(1).status == m.EXITED
+    assert coop.member(1).status == MemberStatus.EXITED
 
 
 def test_a_death_and_the_estate(coop: Coop) -> None:
@@ -326,7 +326,7 @@ def test_a_death_and_the_estate(coop: Coop) -> None:
         == MembersError.STANDING
     )
     coop.do(BOB, members.leave(member=1))
-    assert coop.member(1).status == m.EXITED
+    assert coop.member(1).status == MemberStatus.EXITED
     check_books(coop)
 
 
@@ -341,11 +341,13 @@ def test_the_living_say_so(coop: Coop) -> None:
     coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
     assert coop.ask("members", "eligible_at", coop.height) == 0
     coop.do(ALICE, members.refute_death(ALICE))
-    assert coop.member(1).status == m.ACTIVE
+    assert coop.member(1).status == MemberStatus.ACTIVE
     coop.do(ALICE, assets.transfer(ALICE, BOB, COOP, amount=1, memo=None))
 
 
-@pytest.mark.parametrize("before", [m.PROBATION, m.ACTIVE, m.SUSPENDED, m.EXITING])
+@pytest.mark.parametrize(
+    "before", [MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED, MemberStatus.EXITING]
+)
 def test_a_refuted_death_gives_back_what_was(coop: Coop, before: int) -> None:
     coop.join(ALICE)
     coop.write_member(1, replace(coop.member(1), status=before))
@@ -390,9 +392,13 @@ def test_standing_at_a_height(coop: Coop) -> None:
     def at(height: int) -> Value:
         return coop.ask("members", "standing_at", 1, height)
 
-    assert [at(0), at(joined - 1), at(joined)] == [None, m.APPLICANT, m.ACTIVE]
-    assert [at(suspended - 1), at(suspended), at(suspended + 1)] == [m.ACTIVE, m.SUSPENDED, m.ACTIVE]
-    assert at(m.HEIGHT_LAST) == m.ACTIVE and at(m.HEIGHT_LAST + 1) is None
+    assert [at(0), at(joined - 1), at(joined)] == [None, MemberStatus.APPLICANT, MemberStatus.ACTIVE]
+    assert [at(suspended - 1), at(suspended), at(suspended + 1)] == [
+        MemberStatus.ACTIVE,
+        MemberStatus.SUSPENDED,
+        MemberStatus.ACTIVE,
+    ]
+    assert at(m.HEIGHT_LAST) == MemberStatus.ACTIVE and at(m.HEIGHT_LAST + 1) is None
     heights = (joined - 1, joined, suspended, suspended + 1, 1 << 50)
     assert [coop.ask("members", "eligible_at", height) for height in heights] == [0, 1, 0, 1, 1]
 
@@ -469,7 +475,7 @@ def check_members(coop: Coop) -> None:
     """Check tags, accounts, the count of voters and the newest checkpoints against the records."""
     view = View(coop.state)
     found = {m.MEMBERS.parts(key)[0]: m.Member(*row[1:]) for key, row in m.MEMBERS.scan(view)}  # type: ignore[arg-type]
-    active = [member for member in found.values() if member.status == m.ACTIVE]
+    active = [member for member in found.values() if member.status == MemberStatus.ACTIVE]
     assert standing.count_eligible(view, coop.height) == len(active)
     opened = [member for member in found.values() if member.status in m.OPEN_STATUSES]
     assert len({member.account for member in opened}) == len(opened)

@@ -1,6 +1,5 @@
 """savings: deposits, notice, terms, the exit queue, and interest that is exact to the last part."""
 
-from dataclasses import replace
 from fractions import Fraction
 from random import Random
 from typing import Any
@@ -14,6 +13,7 @@ from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.records import MemberKind
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
@@ -23,6 +23,7 @@ from protocol.finance.day_count import DayCount
 from protocol.money import date_from_days, days_from_date
 from protocol.transition import answer_query
 from protocol.types import Seconds
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.calls import members, savings
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
@@ -354,7 +355,9 @@ def test_only_a_group_saves_as_a_group() -> None:
     assert bank.code(ALICE, savings.open(ALICE, product=1, amount=100)) == SavingsError.KIND
     key = m.MEMBERS.key(bank.numbers[BOB])
     view = View(bank.state)
-    m.put_member(view, bank.numbers[BOB], replace(m.get_member(view, bank.numbers[BOB]), kind=m.GROUP))
+    m.put_member(
+        view, bank.numbers[BOB], replace(m.get_member(view, bank.numbers[BOB]), kind=MemberKind.GROUP)
+    )
     assert m.MEMBERS.get(view, key) is not None
     bank.state.apply(view.collect_writes())
     assert bank.open(BOB, 100) == 1

@@ -1,6 +1,5 @@
 """shares: buying, instalments, pledges, the queue with its limits, par less losses, and joining whole."""
 
-from dataclasses import replace
 from importlib import import_module
 
 import pytest
@@ -10,13 +9,14 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.books import find_balance, list_balances
-from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.shares import records as s
 from protocol.contracts.shares.errors import SharesError
 from protocol.errors import Code, Rejected
 from protocol.params import AMOUNT_MAX, QUERY_ITEMS_MAX
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.calls import assets, members, shares
@@ -116,7 +116,7 @@ def test_join() -> None:
     coop.do(TILL2, assets.confirm_cash(*receipt.results))
     results = coop.do(ALICE, members.pay_fee(ALICE), shares.buy(ALICE, class_=1, shares=10))
     assert results == (10, 10)
-    assert coop.member(1).status == m.ACTIVE and coop.member(1).shares_paid == 10 * PAR
+    assert coop.member(1).status == MemberStatus.ACTIVE and coop.member(1).shares_paid == 10 * PAR
     assert coop.free(ALICE) == 2_000_000 - 10 - 10 * PAR
     assert coop.ask("members", "eligible_at", coop.height) == 1
     assert holding(coop, 1) == (1, 10, 0, 0, 0, coop.time // DAY)
@@ -131,10 +131,10 @@ def test_the_ninth_share_does_not_admit() -> None:
     )
     coop.join(ALICE)
     coop.do(ALICE, shares.buy(ALICE, class_=1, shares=9))
-    assert coop.member(1).status == m.APPLICANT
+    assert coop.member(1).status == MemberStatus.APPLICANT
     assert coop.code(ALICE, shares.request(ALICE, class_=1, shares=1)) == SharesError.STANDING
     coop.do(ALICE, shares.buy(ALICE, class_=1, shares=1))
-    assert coop.member(1).status == m.ACTIVE
+    assert coop.member(1).status == MemberStatus.ACTIVE
     assert coop.code(ALICE, shares.refund(ALICE, class_=1)) == SharesError.STANDING
 
 
@@ -237,7 +237,7 @@ def test_what_was_paid_in_keeps_a_member(coop: Coop) -> None:
     coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=1), members.exit(ALICE))
     assert coop.code(BOB, members.leave(member=1)) == MembersError.OBLIGED
     coop.do(ALICE, shares.return_instalment(ALICE, class_=1), members.leave(member=1))
-    assert coop.member(1).status == m.EXITED
+    assert coop.member(1).status == MemberStatus.EXITED
 
 
 # --- pledges
@@ -308,7 +308,7 @@ def test_minimum_as_long_as_one_is_a_member(coop: Coop) -> None:
     assert coop.code(ALICE, shares.request(ALICE, class_=1, shares=1)) == SharesError.BELOW_MINIMUM
     coop.do(ALICE, members.exit(ALICE), shares.request(ALICE, class_=1, shares=2))
     coop.do(BOB, redeem(), members.leave(member=1))
-    assert coop.member(1).status == m.EXITED and coop.free(ALICE) == 1_000
+    assert coop.member(1).status == MemberStatus.EXITED and coop.free(ALICE) == 1_000
 
 
 def test_the_waiting_time_after_a_purchase(coop: Coop) -> None:
@@ -473,8 +473,8 @@ def check_shares(coop: Coop) -> None:
         assert queued == sum(row[2] for row in requests if row[1] == member)
         assert pledged == sum(n for parts, n in pledges.items() if parts[0] == member)
         record = coop.member(member)
-        assert record.shares_paid == count * PAR and record.status != m.EXITED
-        if record.status == m.ACTIVE and count:
+        assert record.shares_paid == count * PAR and record.status != MemberStatus.EXITED
+        if record.status == MemberStatus.ACTIVE and count:
             assert count - queued >= 2 or not queued
 
 
@@ -515,4 +515,4 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
     coop.gov(calls.ledger.unfreeze(free, ledger.FROZEN_IN))
     coop.do(ALICE, shares.claim(ALICE, COOP))
     assert coop.ask("shares", "exit_plan", 1, None) == ()
-    assert coop.do(BOB, members.leave(member=1)) == (m.EXITED,)
+    assert coop.do(BOB, members.leave(member=1)) == (MemberStatus.EXITED,)

@@ -4,12 +4,11 @@ Every read, write, seek and byte costs gas, so equal gas is an equal number of e
 the rules, as joining is not what is measured.
 """
 
-from dataclasses import replace
-
 import pytest
 
 from protocol.codec import Value
 from protocol.contracts.members import records as m
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
 from protocol.contracts.voting import records as v
@@ -17,6 +16,7 @@ from protocol.contracts.voting.proposals import AFTERWARDS_GAS
 from protocol.elections.stv import CANDIDATES_MAX
 from protocol.params import JOB_GAS_MAX
 from protocol.types import Address
+from protocol.vm.records import replace
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
 from tests.protocol import calls
@@ -35,7 +35,7 @@ def populate(hall: Hall, count: int) -> None:
     for number in range(1_000, 1_000 + count - len(PEOPLE)):
         account = b"many" + number.to_bytes(16, "big")
         m.put_member(view, number, replace(known, account=Address(account), tag=b""))
-        m.STANDINGS.put(view, m.STANDINGS.key(number, height), (SCHEMA, m.ACTIVE))
+        m.STANDINGS.put(view, m.STANDINGS.key(number, height), (SCHEMA, MemberStatus.ACTIVE))
     m.ELIGIBLE.put(view, m.ELIGIBLE.key(height), (SCHEMA, count))
     hall.write(view.collect_writes())
     hall.run()

@@ -5,6 +5,7 @@ import pytest
 from protocol.builtins import LATER_VERSIONS
 from protocol.codec import encode
 from protocol.contracts.members import records as m
+from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import change
 from protocol.contracts.registry.authority import RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY
@@ -46,7 +47,7 @@ def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() ->
     assert (hall.field(new, ELECTORATE), hall.state_of(new)) == (15, v.PASSED)
 
 
-@pytest.mark.parametrize("status", [one for one in m.OPEN_STATUSES if one != m.ACTIVE])
+@pytest.mark.parametrize("status", [one for one in m.OPEN_STATUSES if one != MemberStatus.ACTIVE])
 def test_shares_of_who_is_not_active_do_not_count(status: int) -> None:
     hall = Holders()
     with hall.door() as ctx:
@@ -96,7 +97,7 @@ def test_who_votes_and_is_suspended_before_the_roll_reaches_him_still_counts() -
     number = open_matter(hall)
     hall.vote(number, (ALICE, YES))
     with hall.door() as ctx:
-        change(ctx, 1, hall.member(1), m.SUSPENDED)
+        change(ctx, 1, hall.member(1), MemberStatus.SUSPENDED)
     assert hall.field(number, ELECTORATE) == 100
     for seconds in (1, 1, 1_000):
         hall.run(seconds=seconds)

@@ -11,7 +11,6 @@ from node.cli.member.member_session import say
 from node.cli.member.value_words import name_of, show_percent
 from node.exports.memo_text import show_line
 from node.exports.schedule_form import ScheduleRow, show_date
-from node.messages.message import Bilingual
 from protocol.addresses import parse_address
 from protocol.contracts.lending.records import FORGIVEN, PAID, REFUNDED, TAKEN, WAIVED
 
@@ -179,7 +178,7 @@ def _show_late(one: dict[str, Any]) -> str:
 
 def show_payment(row: dict[str, Any], money: Money) -> str:
     """Write what was paid, forgiven, given back or taken."""
-    what = Bilingual(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
+    what = say(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
     what += say("   reversed", "   已撤销") if row["isReversed"] else ""
     return f"{row['event']:>3}{_show_dated(row['day'], money(row['amount']))}  {what}"
 

@@ -220,7 +220,7 @@ def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
                         "choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换"
                     ),
                 )
-            session.terminal.note(why)
+            session.terminal.note(session.terminal.translate(why))
     home.save_contacts({**contacts, name: text})
     return name
 

@@ -160,7 +160,7 @@ def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value,
             outbox.remove(one.signed.id)
             continue
         is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
-        why = Bilingual("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
+        why = say("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
         why += say("is still open.", "还没有结果。") if is_open else say("was done.", "已经入账。")
         warning = say(
             "Warning: {why} This is a second one. For the first: ",

@@ -23,7 +23,7 @@ from node.terms.notation import (
     YesNo,
 )
 from protocol.contracts.lending.product_records import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE
-from protocol.contracts.savings import records as savings
+from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.finance.allocation import Bucket, FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method, PeriodUnit
@@ -99,11 +99,11 @@ SAVINGS: Final = Form(
             ("kind",),
             Choice(
                 {
-                    "book": savings.DEMAND,
-                    "notice": savings.NOTICE,
-                    "term": savings.TERM,
-                    "monthly": savings.REGULAR,
-                    "group": savings.GROUP,
+                    "book": ProductKind.ON_DEMAND,
+                    "notice": ProductKind.WITH_NOTICE,
+                    "term": ProductKind.FOR_A_TERM,
+                    "monthly": ProductKind.REGULAR,
+                    "group": ProductKind.OF_A_GROUP,
                 }
             ),
             Bilingual(
@@ -170,7 +170,7 @@ SAVINGS: Final = Form(
         Key(
             "basis",
             ("basis",),
-            Choice({"daily": savings.DAILY, "lowest": savings.MINIMUM, "average": savings.AVERAGE}),
+            Choice({"daily": Basis.DAILY, "lowest": Basis.MINIMUM, "average": Basis.AVERAGE}),
             Bilingual(
                 "which balance earns: that of each day, the lowest of the period, or its average",
                 "按哪种余额计息：每日、期内最低或平均",

@@ -4,7 +4,7 @@ from typing import Annotated, TypeAlias, TypeVar
 
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm import kinds
-from protocol.vm.records import AtMost
+from protocol.vm.records import AtMost, Shape
 
 T = TypeVar("T")
 
@@ -25,3 +25,12 @@ Hash: TypeAlias = Annotated[bytes, kinds.HASH]
 Page: TypeAlias = Annotated[tuple[T, ...], AtMost(QUERY_ITEMS_MAX)]
 """As many as a query lists at once."""
 After: TypeAlias = Annotated[T | None, "the last of the previous page"]
+
+
+def wide_integer(name: str, size_bytes: int) -> Shape:
+    """Return the shape of a signed integer beyond 64 bits, which is stored as bytes."""
+    return Shape(
+        kinds.Data(name, size_bytes, size_bytes),
+        read=lambda data: int.from_bytes(data, "big", signed=True),
+        write=lambda number: number.to_bytes(size_bytes, "big", signed=True),
+    )

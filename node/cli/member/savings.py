@@ -18,26 +18,18 @@ from node.cli.member.value_words import show_day, show_percent
 from node.exports.memo_text import show_line
 from node.typed_input import read_amount
 from protocol.addresses import format_address
-from protocol.contracts.savings.records import (
-    ADDRESS_OF,
-    DEMAND,
-    GROUP,
-    MINIMUM,
-    NOTICE,
-    REGULAR,
-    TERM,
-)
+from protocol.contracts.savings.records import ADDRESS_OF, Basis, ProductKind
 
 savings_app = App(name="savings", help="Savings: what you put aside, and what it earns.")
 KINDS = {
-    DEMAND: ("on demand", "活期"),
-    NOTICE: ("{noticeDays} days' notice", "提前 {noticeDays} 天通知"),
-    TERM: ("for {termDays} days", "定期 {termDays} 天"),
-    REGULAR: (
+    ProductKind.ON_DEMAND: ("on demand", "活期"),
+    ProductKind.WITH_NOTICE: ("{noticeDays} days' notice", "提前 {noticeDays} 天通知"),
+    ProductKind.FOR_A_TERM: ("for {termDays} days", "定期 {termDays} 天"),
+    ProductKind.REGULAR: (
         "in months with {monthly} put aside, from the day it is there",
         "每月须存满 {monthly}，存满之日起当月计息",
     ),
-    GROUP: ("on demand, for groups", "活期，限团体"),
+    ProductKind.OF_A_GROUP: ("on demand, for groups", "活期，限团体"),
 }
 LOWEST = ("on the lowest balance of the period", "按期内最低余额")
 MARKS = {"locked": ("locked", "锁定"), "waiting": ("waits", "排队"), "notice": ("notice", "通知")}
@@ -82,7 +74,7 @@ def _describe(row: dict[str, Any], rates: list[int], words: Words) -> str:
         parts.append(say("", "年利率 ") + show_percent(rate) + (above if int(floor) else ""))
     monthly = words.show_amount(int(row["monthly"]), row["asset"])
     parts.append(say(*KINDS[row["kind"]], **{**row, "monthly": monthly}))
-    if row["basis"] == MINIMUM:
+    if row["basis"] == Basis.MINIMUM:
         parts.append(say(*LOWEST))
     return say(", ", "，").join(parts)
 
@@ -244,7 +236,7 @@ def _show_account(row: dict[str, Any], product: dict[str, Any], words: Words) ->
         + f"   {show_line(product['name'])}   {money(row['balance'])}",
         say("  earned   {sum}, not credited yet", "  利息     {sum}，还没有入账", sum=money(row["interest"])),
     ]
-    if product["kind"] == REGULAR:
+    if product["kind"] == ProductKind.REGULAR:
         sums = {"put": money(row["putIn"]), "due": money(product["monthly"])}
         lines.append(say("  month    {put} of {due} put aside", "  本月     已存 {put}，应存 {due}", **sums))
     if row["matures"]:

@@ -40,6 +40,7 @@ from protocol.contracts.ledger.accounts import (
     account_key,
     read_account_key,
 )
+from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX, MEMO_BYTES_MAX
 from protocol.types import TxId
@@ -140,13 +141,16 @@ def _open_account(currency: str, savings: int | None) -> tuple[bytes, Place]:
         asset = find_asset(client, straighten(currency) or None)
         account = account_key(session.me()[1], MEMBER_FREE, asset.number)
     else:
-        from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS, TERM, TERM_DEPOSIT
+        from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS, TERM_DEPOSIT
 
         kept = ask(client, "savings_account", account=read_number(savings, 1, (1 << 32) - 1))
         product = ask(client, "savings_product", product=kept["product"])
         asset = words.asset(product["asset"])
         account = account_key(
-            ADDRESS_OF, TERM_DEPOSIT if product["kind"] == TERM else SAVINGS, asset.number, savings
+            ADDRESS_OF,
+            TERM_DEPOSIT if product["kind"] == ProductKind.FOR_A_TERM else SAVINGS,
+            asset.number,
+            savings,
         )
     assets = {asset.number: Asset(asset.symbol, asset.decimals)}
     return account, Place(

@@ -28,8 +28,8 @@ from protocol.contracts.savings.records import (
     FIXED_RATES_VERSION,
     ID,
     SAVINGS,
-    TERM,
     TERM_DEPOSIT,
+    ProductKind,
     get_product,
     get_savings,
 )
@@ -162,7 +162,7 @@ def _locate(call: Call, params: SavingsStatementParams | SavingsExportParams) ->
         product = get_product(view, get_savings(view, params.account).product)
     return {
         "address": call.name(ADDRESS_OF),
-        "account_class": TERM_DEPOSIT if product.kind == TERM else SAVINGS,
+        "account_class": TERM_DEPOSIT if product.kind == ProductKind.FOR_A_TERM else SAVINGS,
         "asset": product.asset,
         "sub": params.account,
         "from_day": params.from_day,

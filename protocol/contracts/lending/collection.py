@@ -43,6 +43,7 @@ from protocol.contracts.members.status import unbind
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.savings.methods import lock, seize
+from protocol.contracts.savings.records import ProductKind
 from protocol.contracts.security import api as security
 from protocol.contracts.treasury.funds import bear_loss, restore_loss
 from protocol.types import Address
@@ -164,7 +165,7 @@ def _set_off(ctx: Context, loan: Loan, product: Product, amount: int, target: by
         assert type(number) is int
         account = savings.get_savings(view, number)
         kept = savings.get_product(view, account.product)
-        if kept.asset != product.asset or kept.kind == savings.TERM:
+        if kept.asset != product.asset or kept.kind == ProductKind.FOR_A_TERM:
             continue
         waiting = count_waiting(view, kept.asset, number)
         free = savings.find_balance(view, number, kept) - account.locked - waiting

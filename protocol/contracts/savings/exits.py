@@ -8,11 +8,9 @@ no advantage, so nobody has to run.
 *Source*: docs/internals/ledger.md#savings, #d12.
 """
 
-from dataclasses import replace
 from functools import partial
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.books import find_balance as find_class
 from protocol.contracts.ledger.books import list_balances
@@ -21,16 +19,17 @@ from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.interest import change_balance, settle
 from protocol.contracts.savings.records import (
-    ACCOUNT,
     EXITS,
     FREE_USED,
     ID,
-    NOTICE,
     SAVINGS,
-    TERM,
     TERM_DEPOSIT,
     Account,
+    AccountId,
+    Exit,
+    FreeUsed,
     Product,
+    ProductKind,
     find_balance,
     get_product,
     get_savings,
@@ -40,9 +39,11 @@ from protocol.contracts.savings.records import (
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import replace
+from protocol.vm.values import Amount
 from protocol.vm.view import View
 
 CODE_EXIT: Final = 3014
@@ -52,13 +53,13 @@ EXITS_GAS: Final = 600_000
 EXIT_GAS_MAX: Final = 200_000
 """Most that one payment from the queue may use, so that a run that has begun with it ends within its gas."""
 
-WAITS: Final = EventType(
-    ID,
-    5,
-    "waits",
-    (Field("account", ACCOUNT), Field("amount", AMOUNT, "0: no more")),
-    "A withdrawal waits until enough is liquid.",
-)
+
+@event(ID, 5)
+class Waits(EventRecord):
+    """A withdrawal waits until enough is liquid."""
+
+    account: AccountId
+    amount: Annotated[Amount, "0: no more"]
 
 
 def compute_budget(view: View, asset: int, reserve_bp: int) -> int:
@@ -85,16 +86,16 @@ def check_liquid(ctx: Context, member: int, product: Product, amount: int) -> No
         return
     key = FREE_USED.key(product.asset, member)
     row = FREE_USED.get(view, key)
-    used = row[2] if row is not None and row[1] == today else 0
+    used = row.amount if row is not None and row.day == today else 0
     if used + amount > product.daily_free:
         fail(SavingsError.LIQUIDITY, "savings.liquidity", product.daily_free - used, amount)
-    FREE_USED.put(view, key, (SCHEMA, today, used + amount))
+    FREE_USED.put(view, key, FreeUsed(today, used + amount))
 
 
 def count_waiting(view: View, asset: int, number: int) -> int:
     """Return what of an account waits in the queue."""
     row = EXITS.get(view, EXITS.key(asset, number))
-    return 0 if row is None else row[1]
+    return 0 if row is None else row.amount
 
 
 def use_notice(ctx: Context, account: Account, product: Product, amount: int) -> Account:
@@ -103,35 +104,38 @@ def use_notice(ctx: Context, account: Account, product: Product, amount: int) ->
     Raises:
         CallFailed: NO_NOTICE.
     """
-    if product.kind != NOTICE:
+    if product.kind != ProductKind.WITH_NOTICE:
         return account
     if amount > account.notice or ctx.environment.day < account.notice_day:
         fail(SavingsError.NO_NOTICE, "savings.notice", account.notice, amount)
     return replace(account, notice=account.notice - amount)
 
 
-def queue_exit(ctx: Context, owner: Address, number: int, amount: int) -> Value:
-    """Let a withdrawal wait until enough is liquid, in place of what waited before; 0 takes it back."""
+@method(ID, 9, Owner("from"), gas=60, pause_seconds_max=0)
+def queue_exit(
+    ctx: Context, from_: Address, account: AccountId, amount: Annotated[Amount, "0: wait no more"]
+) -> Amount:
+    """Let a withdrawal wait until enough is liquid; returns what waits."""
     view = ctx.view
-    account = get_savings(view, number)
-    product = get_product(view, account.product)
-    member, _ = get_by_account(view, owner)
-    if account.member != member:
-        fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, number)
-    if product.kind == TERM and ctx.environment.day < account.matures:
-        fail(SavingsError.KIND, "savings.term", account.matures, ctx.environment.day)
-    free = find_balance(view, number, product) - account.locked
+    saved = get_savings(view, account)
+    product = get_product(view, saved.product)
+    member, _ = get_by_account(view, from_)
+    if saved.member != member:
+        fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, account)
+    if product.kind == ProductKind.FOR_A_TERM and ctx.environment.day < saved.matures:
+        fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
+    free = find_balance(view, account, product) - saved.locked
     if amount > free:
         fail(SavingsError.NOT_FREE, "savings.free", free, amount)
-    put_savings(view, number, use_notice(ctx, account, product, amount))
-    key = EXITS.key(product.asset, number)
+    put_savings(view, account, use_notice(ctx, saved, product, amount))
+    key = EXITS.key(product.asset, account)
     if amount:
-        EXITS.put(view, key, (SCHEMA, amount))
+        EXITS.put(view, key, Exit(amount))
     elif EXITS.get(view, key) is None:
-        fail(SavingsError.QUEUED, "savings.queue", None, number)
+        fail(SavingsError.QUEUED, "savings.queue", None, account)
     else:
         EXITS.delete(view, key)
-    ctx.emit(WAITS, number, amount)
+    ctx.emit(Waits(account, amount))
     return amount
 
 
@@ -144,9 +148,8 @@ def pay_exits(ctx: Context, product: Product) -> None:
     view, asset = ctx.view, product.asset
     waiting: list[tuple[int, int]] = []
     for key, row in EXITS.scan(view, asset):
-        number = EXITS.parts(key)[1]
-        assert type(number) is int
-        waiting.append((number, row[1]))
+        _, number = EXITS.parts(key)
+        waiting.append((number, row.amount))
     if not waiting:
         return
     asked = sum([amount for _, amount in waiting])
@@ -170,7 +173,7 @@ def _pay(ctx: Context, number: int, asked: int, amount: int) -> None:
     leg(ctx, ledger_key(number, product), target, amount, CODE_EXIT)
     key = EXITS.key(product.asset, number)
     if amount < asked:
-        EXITS.put(view, key, (SCHEMA, asked - amount))
+        EXITS.put(view, key, Exit(asked - amount))
     else:
         EXITS.delete(view, key)
-    ctx.emit(WAITS, number, asked - amount)
+    ctx.emit(Waits(number, asked - amount))

@@ -22,12 +22,11 @@ docs/internals/decisions.md#savings-balances for why its products have one band.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
-from typing import Final
+from typing import Annotated, Final
 
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import MEMBER
+from protocol.contracts.members.records import MemberId
 from protocol.contracts.savings.rates import (
     add_to_sums,
     advance_sums,
@@ -37,31 +36,29 @@ from protocol.contracts.savings.rates import (
     list_bands,
 )
 from protocol.contracts.savings.records import (
-    ACCOUNT,
     ADDRESS_OF,
     ID,
     INTEREST_COST,
     INTEREST_PAYABLE,
-    MINIMUM,
-    REGULAR,
     TAX_PAYABLE,
-    TERM,
     TOTALS,
     Account,
+    AccountId,
+    Basis,
     Product,
+    ProductKind,
     find_balance,
+    get_total,
     ledger_key,
-    pack_exact,
     put_savings,
-    read_exact,
 )
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.money import Rounding, check_amount, date_from_days, days_from_date, mul_div
 from protocol.vm.context import Context
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import replace
+from protocol.vm.values import Amount
 from protocol.vm.view import View
 
 CODE_EARNED: Final = 3002
@@ -69,19 +66,20 @@ CODE_EARNED_BACK: Final = 3004
 CODE_CREDIT: Final = 3006
 CODE_TAX: Final = 3008
 
-CREDITED: Final = EventType(
-    ID,
-    4,
-    "credited",
-    (Field("account", ACCOUNT), Field("member", MEMBER), Field("amount", AMOUNT, "after tax")),
-    "Interest was credited.",
-)
+
+@event(ID, 4)
+class Credited(EventRecord):
+    """Interest was credited."""
+
+    account: AccountId
+    member: MemberId
+    amount: Annotated[Amount, "after tax"]
 
 
 def find_renewal(product: Product, day: int, later: int = 0) -> int:
     """Return the first day of the period a day lies in, or of a later one: a month for regular savings, what
     is credited together for others."""
-    return _find_period(1 if product.kind == REGULAR else product.posting_months, day, later)
+    return _find_period(1 if product.kind == ProductKind.REGULAR else product.posting_months, day, later)
 
 
 def find_posting(product: Product, day: int, later: int = 0) -> int:
@@ -101,7 +99,7 @@ def compute_more(
 ) -> tuple[int, int, int]:
     """Compute exactly (earned since the account was settled, base, put in this month) of a day."""
     bands = list_bands(product.floors, account.base)
-    renewed = 0 if product.kind == REGULAR else balance
+    renewed = 0 if product.kind == ProductKind.REGULAR else balance
     turned = list_bands(product.floors, renewed)
     earned, is_new = _grow(view, account.product, product, (bands, turned), account.as_of, day)
     return (earned, renewed, 0) if is_new else (earned, account.base, account.put_in)
@@ -117,7 +115,7 @@ def _grow(
 ) -> tuple[int, bool]:
     """Compute what bands earn, with others from the day of renewal on; also say whether it has come."""
     turn = end_day + 1
-    if product.kind == REGULAR or product.basis == MINIMUM:
+    if product.kind == ProductKind.REGULAR or product.basis == Basis.MINIMUM:
         turn = find_renewal(product, first_day, 1)
     earned = compute_earned(view, number, product, bands[0], first_day, min(turn, end_day))
     if turn > end_day:
@@ -136,26 +134,26 @@ def settle(ctx: Context, number: int, account: Account, product: Product) -> Acc
         return account
     before = balance = find_balance(view, number, product)
     plain = _earn(view, account, product, before, today)
-    if product.kind == TERM:
+    if product.kind == ProductKind.FOR_A_TERM:
         return _keep_rates(ctx, number, account, plain, product)
     if find_posting(product, account.as_of, 1) > today:
         return plain
     settle_total(ctx, account.product, product)
     for day in _list_postings(product, account.as_of, today):
         account = _earn(view, account, product, balance, day)
-        amount, net = _pay_interest(ctx, number, account, product, read_exact(account.earned))
+        amount, net = _pay_interest(ctx, number, account, product, account.earned)
         if not amount:
             continue
         balance += net
         account = replace(
             account,
-            earned=pack_exact(read_exact(account.earned) - amount * ACCRUAL_UNIT),
-            base=0 if product.kind == REGULAR else balance,
+            earned=account.earned - amount * ACCRUAL_UNIT,
+            base=0 if product.kind == ProductKind.REGULAR else balance,
         )
         if net:
-            ctx.emit(CREDITED, number, account.member, net)
+            ctx.emit(Credited(number, account.member, net))
     account = _earn(view, account, product, balance, today)
-    gone = read_exact(plain.earned) - read_exact(account.earned)
+    gone = plain.earned - account.earned
     change = (_subtract(product, plain.base, account.base), _subtract(product, before, balance))
     _settle_total(ctx, account.product, product, gone, change)
     return account
@@ -171,12 +169,12 @@ def _keep_rates(ctx: Context, number: int, before: Account, plain: Account, prod
         none = [0] * len(product.floors)
         _settle_total(ctx, before.product, product, -more, (none, none))
         add_to_sums(ctx.view, plain, fixed, list_bands(product.floors, plain.base))
-    return replace(plain, earned=pack_exact(read_exact(plain.earned) + more))
+    return replace(plain, earned=plain.earned + more)
 
 
 def _earn(view: View, account: Account, product: Product, balance: int, day: int) -> Account:
     more, base, put_in = compute_more(view, account, product, balance, day)
-    earned = pack_exact(read_exact(account.earned) + more)
+    earned = account.earned + more
     return replace(account, earned=earned, as_of=day, base=base, put_in=put_in)
 
 
@@ -210,11 +208,11 @@ def change_balance(
         credited: interest that the account has got.
     """
     assert account.as_of == ctx.environment.day, "what it has earned depends on what it had"
-    month = max(account.put_in + put_in, 0) if product.kind == REGULAR else 0
+    month = max(account.put_in + put_in, 0) if product.kind == ProductKind.REGULAR else 0
     base, gone = after, 0
-    if product.kind == REGULAR:
+    if product.kind == ProductKind.REGULAR:
         base = after if month >= product.monthly else 0
-    elif product.basis == MINIMUM and _begin_period(account, product) < account.as_of:
+    elif product.basis == Basis.MINIMUM and _begin_period(account, product) < account.as_of:
         base = min(account.base, after)
         gone = compute_open(ctx.view, account, product) - compute_open(
             ctx.view, replace(account, base=base), product
@@ -225,12 +223,12 @@ def change_balance(
     fixed = find_fixed(ctx.view, number, account)
     if fixed is not None:
         add_to_sums(ctx.view, account, fixed, change[0])
-    return replace(account, earned=pack_exact(read_exact(account.earned) - gone), base=base, put_in=month)
+    return replace(account, earned=account.earned - gone, base=base, put_in=month)
 
 
 def compute_open(view: View, account: Account, product: Product) -> int:
     """Compute exactly what of a settled account's interest a fall of its balance can still take back."""
-    if product.basis != MINIMUM:
+    if product.basis != Basis.MINIMUM:
         return 0
     bands, begin = list_bands(product.floors, account.base), _begin_period(account, product)
     return compute_earned(view, account.product, product, bands, begin, account.as_of)
@@ -253,20 +251,23 @@ def _settle_total(
     Rules: 1. class 2060 holds the whole units that are owed, never less than nothing.
     """
     view, today = ctx.view, ctx.environment.day
-    row = TOTALS.get(view, TOTALS.key(number))
-    assert row is not None, "a product has its sum"
-    _, kept, earned_bytes, as_of, booked, job, balances, credited = row
-    bands, renewed = list(kept), [0] * len(kept) if product.kind == REGULAR else list(balances)
-    more, is_new = _grow(view, number, product, (bands, renewed), as_of, today)
-    earned = read_exact(earned_bytes) + more + advance_sums(view, number, product, as_of, today) - gone
+    row = get_total(view, number)
+    bands, balances = list(row.bands), list(row.balances)
+    renewed = [0] * len(bands) if product.kind == ProductKind.REGULAR else balances
+    more, is_new = _grow(view, number, product, (bands, renewed), row.as_of, today)
+    earned = row.earned + more + advance_sums(view, number, product, row.as_of, today) - gone
     target = check_amount(max(earned // ACCRUAL_UNIT, 0))
-    _book(ctx, number, product, target - booked)
-    new = _add(renewed if is_new else bands, change[0])
-    TOTALS.put(
-        view,
-        TOTALS.key(number),
-        (SCHEMA, new, pack_exact(earned), today, target, job, _add(list(balances), change[1]), credited),
+    _book(ctx, number, product, target - row.booked)
+    earning, lying = change
+    new = replace(
+        row,
+        bands=_add(renewed if is_new else bands, earning),
+        earned=earned,
+        as_of=today,
+        booked=target,
+        balances=_add(balances, lying),
     )
+    TOTALS.put(view, TOTALS.key(number), new)
 
 
 def _add(bands: list[int], change: list[int]) -> tuple[int, ...]:
@@ -288,7 +289,7 @@ def credit(ctx: Context, number: int, account: Account, product: Product) -> Acc
     """Credit an account that is settled and ends today with what it has earned in this period."""
     settle_total(ctx, account.product, product)
     before = find_balance(ctx.view, number, product)
-    earned = read_exact(account.earned) - compute_open(ctx.view, account, product)
+    earned = account.earned - compute_open(ctx.view, account, product)
     amount, net = _pay_interest(ctx, number, account, product, earned)
     if not amount:
         return account
@@ -309,9 +310,8 @@ def _pay_interest(
     if not amount:
         return 0, 0
     owed = account_key(ADDRESS_OF, INTEREST_PAYABLE, product.asset, account.product)
-    row = TOTALS.get(view, TOTALS.key(account.product))
-    assert row is not None, "a product has its sum"
-    booked = row[4]
+    row = get_total(view, account.product)
+    booked = row.booked
     if amount > booked:  # the roundings of many accounts can be more than the sum has whole units
         _book(ctx, account.product, product, amount - booked)
         booked = amount
@@ -322,5 +322,5 @@ def _pay_interest(
         leg(ctx, owed, kept, tax, CODE_TAX)
     if amount > tax:
         leg(ctx, owed, ledger_key(number, product), amount - tax, CODE_CREDIT)
-    TOTALS.put(view, TOTALS.key(account.product), (*row[:4], booked - amount, *row[5:]))
+    TOTALS.put(view, TOTALS.key(account.product), replace(row, booked=booked - amount))
     return amount, amount - tax

@@ -3,130 +3,145 @@
 What waits because too little is liquid is `exits.py`.
 """
 
-from dataclasses import replace
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import MEMBER, MemberKind, MemberStatus, get_by_account
+from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import DAYS
+from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total
 from protocol.contracts.savings.rates import fix_rates, take_change
 from protocol.contracts.savings.records import (
-    ACCOUNT,
     ACCOUNTS,
     ACCOUNTS_MAX,
-    AVERAGE,
     BY_MEMBER,
     BY_PRODUCT,
     COUNTER,
-    DAILY,
     DAY_LAST,
     FIXED_RATES_VERSION,
-    GROUP,
     ID,
-    NOTICE,
-    PRODUCT,
     PRODUCTS,
     RATE_HISTORY,
-    REGULAR,
-    TERM,
     TOTALS,
     Account,
+    AccountId,
+    Basis,
     Product,
+    ProductId,
+    ProductKind,
+    RateChange,
+    Rates,
+    Total,
     find_balance,
     get_product,
     get_savings,
+    get_total,
     ledger_key,
     note_deposit,
-    pack_exact,
     put_savings,
-    read_exact,
 )
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, compute_midnight, mul_div
+from protocol.params import PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, Field
-from protocol.vm.tables import SCHEMA, pack_record
+from protocol.vm.contract import Owner, System
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import Inline, replace
+from protocol.vm.values import Amount, Positive, Uint16, Uint32
 
 CODE_DEPOSIT: Final = 3010
 CODE_WITHDRAW: Final = 3012
 
-DAILY_METHOD: Final = 12
-CREDIT_METHOD: Final = 13
 CREDIT_ITEMS: Final = 40
 CREDIT_GAS: Final = 500_000
 """A run credits no more accounts once it has credited so many, or used so much; the rest waits a second."""
 
-_OF_ACCOUNT: Final = (Field("account", ACCOUNT), Field("member", MEMBER))
-PRODUCT_MADE: Final = EventType(
-    ID, 1, "product_made", (Field("product", PRODUCT),), "Members can save in a new way."
-)
-OPENED: Final = EventType(
-    ID, 2, "opened", (*_OF_ACCOUNT, Field("product", PRODUCT)), "A member has a savings account."
-)
-MOVED: Final = EventType(
-    ID,
-    3,
-    "moved",
-    (*_OF_ACCOUNT, Field("paid_in", AMOUNT), Field("paid_out", AMOUNT)),
-    "Money was put aside, or taken back.",
-)
+
+@event(ID, 1)
+class ProductMade(EventRecord):
+    """Members can save in a new way."""
+
+    product: ProductId
+
+
+@event(ID, 2)
+class Opened(EventRecord):
+    """A member has a savings account."""
+
+    account: AccountId
+    member: MemberId
+    product: ProductId
+
+
+@event(ID, 3)
+class Moved(EventRecord):
+    """Money was put aside, or taken back."""
+
+    account: AccountId
+    member: MemberId
+    paid_in: Amount
+    paid_out: Amount
 
 
 # --- products
 
 
-def create_product(ctx: Context, rates: tuple[int, ...], *values: Value) -> Value:
-    """Create a product with its rates; returns its number."""
+@method(ID, 1, *DECIDERS, gas=200)
+def create_product(
+    ctx: Context, rates: Annotated[Rates, "one for each band"], product: Inline[Product]
+) -> ProductId:
+    """Create a product; returns its number."""
     view, environment = ctx.view, ctx.environment
-    product = Product(*values)  # type: ignore[arg-type]
     floors = product.floors
     if floors[0] != 0 or list(floors) != sorted(set(floors)):
         fail(SavingsError.TERMS, "savings.floors", 0, floors[0])
-    if (product.kind == TERM) != (product.term_days > 0) or (product.kind == NOTICE) != (
-        product.notice_days > 0
-    ):
+    if (product.kind == ProductKind.FOR_A_TERM) != (product.term_days > 0) or (
+        product.kind == ProductKind.WITH_NOTICE
+    ) != (product.notice_days > 0):
         fail(SavingsError.TERMS, "savings.kind", product.kind, product.term_days or product.notice_days)
-    if (product.kind == REGULAR) != (product.monthly > 0):
+    if (product.kind == ProductKind.REGULAR) != (product.monthly > 0):
         fail(SavingsError.TERMS, "savings.monthly", product.kind, product.monthly)
-    if (product.basis != DAILY and product.kind in (TERM, REGULAR)) or (
-        product.basis == AVERAGE and len(floors) > 1
+    if (product.basis != Basis.DAILY and product.kind in (ProductKind.FOR_A_TERM, ProductKind.REGULAR)) or (
+        product.basis == Basis.AVERAGE and len(floors) > 1
     ):
-        fail(SavingsError.TERMS, "savings.basis", DAILY, product.basis)
+        fail(SavingsError.TERMS, "savings.basis", Basis.DAILY, product.basis)
     if product.reserve_bp >= WHOLE_BP:
         fail(SavingsError.TERMS, "savings.reserve_bp", WHOLE_BP - 1, product.reserve_bp)
-    _, products, accounts = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
-    number = products + 1
-    COUNTER.put(view, COUNTER.key(), (SCHEMA, number, accounts))
-    PRODUCTS.put(view, PRODUCTS.key(number), pack_record(product))
+    number = COUNTER.count_up(view, "products")
+    PRODUCTS.put(view, PRODUCTS.key(number), product)
     none, today = (0,) * len(floors), environment.day
-    TOTALS.put(
-        view,
-        TOTALS.key(number),
-        (SCHEMA, none, pack_exact(0), today, 0, 0, none, find_posting(product, today)),
+    total = Total(
+        bands=none,
+        earned=0,
+        as_of=today,
+        booked=0,
+        job=0,
+        balances=none,
+        credited=find_posting(product, today),
     )
+    TOTALS.put(view, TOTALS.key(number), total)
     _put_rates(ctx, number, get_product(view, number), rates)
-    ctx.emit(PRODUCT_MADE, number)
+    ctx.emit(ProductMade(number))
     return number
 
 
-def set_rates(ctx: Context, number: int, rates: tuple[int, ...]) -> Value:
-    """Set what a product earns from today on; what was earned stays.
+@method(ID, 2, *DECIDERS, gas=40)
+def set_rates(ctx: Context, product: ProductId, rates: Rates) -> bool:
+    """Set what a product earns from today on.
 
     Rules: 1. from version 2 on, term deposits keep theirs until they mature.
     """
-    product = get_product(ctx.view, number)
-    if product.kind == TERM and ctx.contract.version >= FIXED_RATES_VERSION:
-        fix_rates(ctx.view, number, ctx.environment.day)
-    _put_rates(ctx, number, product, rates)
+    terms = get_product(ctx.view, product)
+    if terms.kind == ProductKind.FOR_A_TERM and ctx.contract.version >= FIXED_RATES_VERSION:
+        fix_rates(ctx.view, product, ctx.environment.day)
+    _put_rates(ctx, product, terms, rates)
     return True
 
 
@@ -134,52 +149,65 @@ def _put_rates(ctx: Context, number: int, product: Product, rates: tuple[int, ..
     if len(rates) != len(product.floors):
         fail(SavingsError.TERMS, "savings.rates", len(product.floors), len(rates))
     key = RATE_HISTORY.key(number, DAY_LAST - ctx.environment.day)
-    RATE_HISTORY.put(ctx.view, key, (SCHEMA, rates))
+    RATE_HISTORY.put(ctx.view, key, RateChange(rates))
 
 
 # --- accounts
 
 
-def open_savings(ctx: Context, owner: Address, number: int, amount: int) -> Value:
+@method(ID, 3, Owner("from"), gas=100)
+def open_(ctx: Context, from_: Address, product: ProductId, amount: Positive) -> AccountId:
     """Open an account with a first deposit; returns its number."""
     view, today = ctx.view, ctx.environment.day
-    product = get_product(view, number)
-    member, record = get_by_account(view, owner)
+    terms = get_product(view, product)
+    member, record = get_by_account(view, from_)
     if record.status not in (MemberStatus.ACTIVE, MemberStatus.PROBATION):
         fail(SavingsError.STANDING, "savings.open", MemberStatus.ACTIVE, record.status)
-    if product.kind == GROUP and record.kind != MemberKind.GROUP:
+    if terms.kind == ProductKind.OF_A_GROUP and record.kind != MemberKind.GROUP:
         fail(SavingsError.KIND, "savings.group", MemberKind.GROUP, record.kind)
     count = sum([1 for _ in ACCOUNTS.scan_index(view, BY_MEMBER, member)])
     if count >= ACCOUNTS_MAX:
         fail(SavingsError.TERMS, "savings.accounts", ACCOUNTS_MAX, count + 1)
-    if amount < max(product.minimum, 1):
-        fail(SavingsError.BELOW_MINIMUM, "savings.minimum", max(product.minimum, 1), amount)
-    _, products, accounts = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
-    new = accounts + 1
-    COUNTER.put(view, COUNTER.key(), (SCHEMA, products, new))
-    matures = today + product.term_days if product.kind == TERM else 0
-    account = Account(member, number, pack_exact(0), today, 0, 0, 0, today, matures, 0, 0)
+    if amount < max(terms.minimum, 1):
+        fail(SavingsError.BELOW_MINIMUM, "savings.minimum", max(terms.minimum, 1), amount)
+    new = COUNTER.count_up(view, "accounts")
+    matures = today + terms.term_days if terms.kind == ProductKind.FOR_A_TERM else 0
+    account = Account(
+        member,
+        product,
+        earned=0,
+        as_of=today,
+        locked=0,
+        notice=0,
+        notice_day=0,
+        opened=today,
+        matures=matures,
+        base=0,
+        put_in=0,
+    )
     put_savings(view, new, account)
-    open_account(view, ledger_key(new, product))
+    open_account(view, ledger_key(new, terms))
     bind(view, member, ID)
-    ctx.emit(OPENED, new, member, number)
-    _pay_in(ctx, owner, new, account, product, amount)
+    ctx.emit(Opened(new, member, product))
+    _pay_in(ctx, from_, new, account, terms, amount)
     return new
 
 
-def deposit(ctx: Context, owner: Address, number: int, amount: int) -> Value:
-    """Put more into an account that is not for a term; returns the balance."""
-    account, product = _find(ctx, owner, number)
-    if product.kind == TERM:
-        fail(SavingsError.KIND, "savings.term", None, number)
-    _, record = get_by_account(ctx.view, owner)
+@method(ID, 4, Owner("from"), gas=100)
+def deposit(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
+    """Put more aside; returns the balance."""
+    saved, product = _find(ctx, from_, account)
+    if product.kind == ProductKind.FOR_A_TERM:
+        fail(SavingsError.KIND, "savings.term", None, account)
+    _, record = get_by_account(ctx.view, from_)
     if record.status not in (MemberStatus.ACTIVE, MemberStatus.PROBATION, MemberStatus.SUSPENDED):
         fail(SavingsError.STANDING, "savings.deposit", MemberStatus.ACTIVE, record.status)
-    _pay_in(ctx, owner, number, account, product, amount)
-    return find_balance(ctx.view, number, product)
+    _pay_in(ctx, from_, account, saved, product, amount)
+    return find_balance(ctx.view, account, product)
 
 
-def withdraw(ctx: Context, owner: Address, number: int, amount: int) -> Value:
+@method(ID, 5, Owner("from"), gas=100, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
     """Take money back; returns the balance.
 
     Rules: 1. what is locked or waits in the queue stays. 2. the minimum stays, unless all is taken. 3. with
@@ -187,79 +215,80 @@ def withdraw(ctx: Context, owner: Address, number: int, amount: int) -> Value:
         only what is always free in a day.
     """
     view = ctx.view
-    account, product = _find(ctx, owner, number)
-    if product.kind == TERM:
-        fail(SavingsError.KIND, "savings.term", account.matures, ctx.environment.day)
-    account = settle(ctx, number, account, product)
-    balance = find_balance(view, number, product)
-    _check_free(ctx, number, account, product, balance, amount)
-    account = use_notice(ctx, account, product, amount)
-    check_liquid(ctx, account.member, product, amount)
-    _pay_out(ctx, number, account, product, owner, amount)
+    saved, product = _find(ctx, from_, account)
+    if product.kind == ProductKind.FOR_A_TERM:
+        fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
+    saved = settle(ctx, account, saved, product)
+    balance = find_balance(view, account, product)
+    _check_free(ctx, account, saved, product, balance, amount)
+    saved = use_notice(ctx, saved, product, amount)
+    check_liquid(ctx, saved.member, product, amount)
+    _pay_out(ctx, account, saved, product, from_, amount)
     return balance - amount
 
 
-def give_notice(ctx: Context, owner: Address, number: int, amount: int) -> Value:
-    """Give notice of a withdrawal, in place of an older one; returns the first day of it."""
-    account, product = _find(ctx, owner, number)
-    if product.kind != NOTICE:
-        fail(SavingsError.KIND, "savings.notice", NOTICE, product.kind)
+@method(ID, 6, Owner("from"), gas=40, pause_seconds_max=0)
+def give_notice(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Uint32:
+    """Give notice of a withdrawal; returns the first day of it."""
+    saved, product = _find(ctx, from_, account)
+    if product.kind != ProductKind.WITH_NOTICE:
+        fail(SavingsError.KIND, "savings.notice", ProductKind.WITH_NOTICE, product.kind)
     day = ctx.environment.day + product.notice_days
-    put_savings(ctx.view, number, replace(account, notice=amount, notice_day=day))
+    put_savings(ctx.view, account, replace(saved, notice=amount, notice_day=day))
     return day
 
 
-def end_term(ctx: Context, owner: Address, number: int) -> Value:
-    """Take a term deposit back, with all its interest at the end, or less a part of it before; returns it.
+@method(ID, 7, Owner("from"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+def end_term(ctx: Context, from_: Address, account: AccountId) -> Amount:
+    """Take a term deposit back; returns the amount.
 
-    Rules: 1. interest that was credited already stays.
+    Rules: 1. ended early, it loses a part of its interest. 2. interest that was credited already stays.
     """
     view, today = ctx.view, ctx.environment.day
-    account, product = _find(ctx, owner, number)
-    if product.kind != TERM:
-        fail(SavingsError.KIND, "savings.term", TERM, product.kind)
-    bound = account.locked + count_waiting(view, product.asset, number)
+    saved, product = _find(ctx, from_, account)
+    if product.kind != ProductKind.FOR_A_TERM:
+        fail(SavingsError.KIND, "savings.term", ProductKind.FOR_A_TERM, product.kind)
+    bound = saved.locked + count_waiting(view, product.asset, account)
     if bound:
         fail(SavingsError.NOT_FREE, "savings.locked", 0, bound)
-    account = settle(ctx, number, account, product)
-    if today < account.matures:
-        kept = mul_div(
-            max(read_exact(account.earned), 0), WHOLE_BP - product.break_bp, WHOLE_BP, Rounding.FLOOR
-        )
-        lost = read_exact(account.earned) - kept
-        account = replace(account, earned=pack_exact(kept))
-        _forget_earned(ctx, account.product, lost)
-    account = credit(ctx, number, account, product)
-    balance = find_balance(view, number, product)
-    check_liquid(ctx, account.member, product, balance)
-    _pay_out(ctx, number, account, product, owner, balance)
-    _end(ctx, number)
+    saved = settle(ctx, account, saved, product)
+    if today < saved.matures:
+        kept = mul_div(max(saved.earned, 0), WHOLE_BP - product.break_bp, WHOLE_BP, Rounding.FLOOR)
+        lost = saved.earned - kept
+        saved = replace(saved, earned=kept)
+        _forget_earned(ctx, saved.product, lost)
+    saved = credit(ctx, account, saved, product)
+    balance = find_balance(view, account, product)
+    check_liquid(ctx, saved.member, product, balance)
+    _pay_out(ctx, account, saved, product, from_, balance)
+    _end(ctx, account)
     return balance
 
 
-def close(ctx: Context, owner: Address, number: int) -> Value:
-    """Close an account: its interest is credited and all of it paid out; returns the amount."""
+@method(ID, 8, Owner("from"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+def close(ctx: Context, from_: Address, account: AccountId) -> Amount:
+    """Close an account with all that it has earned; returns the amount."""
     view = ctx.view
-    account, product = _find(ctx, owner, number)
-    if product.kind == TERM and find_balance(view, number, product):
-        fail(SavingsError.KIND, "savings.term", account.matures, ctx.environment.day)
-    account = settle(ctx, number, account, product)
-    put_savings(view, number, account)
-    account = credit(ctx, number, account, product)
-    balance = find_balance(view, number, product)
+    saved, product = _find(ctx, from_, account)
+    if product.kind == ProductKind.FOR_A_TERM and find_balance(view, account, product):
+        fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
+    saved = settle(ctx, account, saved, product)
+    put_savings(view, account, saved)
+    saved = credit(ctx, account, saved, product)
+    balance = find_balance(view, account, product)
     if balance:
-        _check_free(ctx, number, account, product, balance, balance)
-        account = use_notice(ctx, account, product, balance)
-        check_liquid(ctx, account.member, product, balance)
-        _pay_out(ctx, number, account, product, owner, balance)
-    _end(ctx, number)
+        _check_free(ctx, account, saved, product, balance, balance)
+        saved = use_notice(ctx, saved, product, balance)
+        check_liquid(ctx, saved.member, product, balance)
+        _pay_out(ctx, account, saved, product, from_, balance)
+    _end(ctx, account)
     return balance
 
 
 def _end(ctx: Context, number: int) -> None:
     """Forget an account that is empty, with the part of a unit that it has earned."""
     account = get_savings(ctx.view, number)
-    _forget_earned(ctx, account.product, read_exact(account.earned))
+    _forget_earned(ctx, account.product, account.earned)
     ACCOUNTS.delete(ctx.view, ACCOUNTS.key(number))
     unbind(ctx.view, account.member, ID)
 
@@ -302,7 +331,7 @@ def _pay_in(
     leg(ctx, source, ledger_key(number, product), amount, CODE_DEPOSIT)
     _wake(ctx, account.product)
     note_deposit(view, account.member, ctx.environment.day)
-    ctx.emit(MOVED, number, account.member, amount, 0)
+    ctx.emit(Moved(number, account.member, paid_in=amount, paid_out=0))
 
 
 def _pay_out(
@@ -314,7 +343,7 @@ def _pay_out(
     target = account_key(owner, MEMBER_FREE, product.asset)
     open_account(view, target)
     leg(ctx, ledger_key(number, product), target, amount, CODE_WITHDRAW)
-    ctx.emit(MOVED, number, account.member, 0, amount)
+    ctx.emit(Moved(number, account.member, paid_in=0, paid_out=amount))
 
 
 def _forget_earned(ctx: Context, number: int, lost: int) -> None:
@@ -322,9 +351,8 @@ def _forget_earned(ctx: Context, number: int, lost: int) -> None:
     view = ctx.view
     product = get_product(view, number)
     settle_total(ctx, number, product)
-    row = TOTALS.get(view, TOTALS.key(number))
-    assert row is not None, "a product has its sum"
-    TOTALS.put(view, TOTALS.key(number), (*row[:2], pack_exact(read_exact(row[2]) - lost), *row[3:]))
+    row = get_total(view, number)
+    TOTALS.put(view, TOTALS.key(number), replace(row, earned=row.earned - lost))
     settle_total(ctx, number, product)
 
 
@@ -333,73 +361,73 @@ def _forget_earned(ctx: Context, number: int, lost: int) -> None:
 
 def _wake(ctx: Context, number: int) -> None:
     """Let a product be brought up every day from now on, as long as somebody saves in it."""
-    row = TOTALS.get(ctx.view, TOTALS.key(number))
-    assert row is not None, "a product has its sum"
-    if row[5]:
+    row = get_total(ctx.view, number)
+    if row.job:
         return
     midnight = compute_midnight(ctx.environment.day + 1, ctx.environment.utc_offset_seconds)
-    daily = ((), ((ID, DAILY_METHOD, 0, (number,)),))
+    daily = ((), (run_day.instruction(number),))
     job = sched.schedule(ctx, daily, (), midnight + 60, (DAYS, 1), catches_up=False)
-    TOTALS.put(ctx.view, TOTALS.key(number), (*row[:5], job, *row[6:]))
+    TOTALS.put(ctx.view, TOTALS.key(number), replace(row, job=job))
 
 
 def _sleep(ctx: Context, number: int) -> None:
     """Run no more when nothing is saved and no whole unit is owed."""
-    row = TOTALS.get(ctx.view, TOTALS.key(number))
-    assert row is not None, "a product has its sum"
-    if not any(row[6]) and not row[4] and row[5]:
-        sched.cancel(ctx, row[5])
-        TOTALS.put(ctx.view, TOTALS.key(number), (*row[:5], 0, *row[6:]))
+    row = get_total(ctx.view, number)
+    if not any(row.balances) and not row.booked and row.job:
+        sched.cancel(ctx, row.job)
+        TOTALS.put(ctx.view, TOTALS.key(number), replace(row, job=0))
 
 
-def run_day(ctx: Context, number: int) -> Value:
-    """Bring the books of a product up to today, pay who waits, and begin to credit when a period has ended.
+@method(ID, 12, System("sched:savings"), gas=200)
+def run_day(ctx: Context, product: ProductId) -> bool:
+    """Bring a product up to today, by the chain itself.
 
     Rules: 1. a product in which nobody saves rests until somebody does. 2. term deposits are settled once
         after a change of rates, so that the books follow the rates that they keep.
     """
     view = ctx.view
-    product = get_product(view, number)
-    settle_total(ctx, number, product)
-    pay_exits(ctx, product)
-    row = TOTALS.get(view, TOTALS.key(number))
-    assert row is not None, "a product has its sum"
-    turn = find_posting(product, ctx.environment.day)
-    if row[7] < turn and product.kind != TERM:
-        TOTALS.put(view, TOTALS.key(number), (*row[:7], turn))
-        _credit_later(ctx, number, 0)
-    elif take_change(view, number, ctx.environment.day):
-        _credit_later(ctx, number, 0)
-    _sleep(ctx, number)
+    terms = get_product(view, product)
+    settle_total(ctx, product, terms)
+    pay_exits(ctx, terms)
+    row = get_total(view, product)
+    turn = find_posting(terms, ctx.environment.day)
+    if row.credited < turn and terms.kind != ProductKind.FOR_A_TERM:
+        TOTALS.put(view, TOTALS.key(product), replace(row, credited=turn))
+        _credit_later(ctx, product, 0)
+    elif take_change(view, product, ctx.environment.day):
+        _credit_later(ctx, product, 0)
+    _sleep(ctx, product)
     return True
 
 
-def credit_some(ctx: Context, number: int, after: int) -> Value:
-    """Credit the interest of some accounts of a product, and come again for the rest; returns how many."""
+@method(ID, 13, System("sched:savings"), gas=200)
+def credit_some(
+    ctx: Context, product: ProductId, after: Annotated[Uint32, "number of the last account that was credited"]
+) -> Uint16:
+    """Credit the interest of some accounts, by the chain itself; returns how many."""
     view, begun = ctx.view, ctx.view.gas_used
-    product = get_product(view, number)
+    terms = get_product(view, product)
     found: list[int] = []
-    for _, account in ACCOUNTS.scan_index(view, BY_PRODUCT, number, after=(after,)):
-        assert type(account) is int
+    for _, account in ACCOUNTS.scan_index(view, BY_PRODUCT, product, after=(after,)):
         found.append(account)
         if len(found) > CREDIT_ITEMS:
             break
     done = 0
     while done < min(len(found), CREDIT_ITEMS) and view.gas_used - begun < CREDIT_GAS:
         account = found[done]
-        put_savings(view, account, settle(ctx, account, get_savings(view, account), product))
+        put_savings(view, account, settle(ctx, account, get_savings(view, account), terms))
         done += 1
     if done < len(found):
-        _credit_later(ctx, number, found[done - 1])
+        _credit_later(ctx, product, found[done - 1])
     return done
 
 
 def _credit_later(ctx: Context, number: int, after: int) -> None:
-    program = ((), ((ID, CREDIT_METHOD, 0, (number, after)),))
+    program = ((), (credit_some.instruction(number, after),))
     sched.schedule(ctx, program, (), int(ctx.environment.time) + 1)
 
 
-# --- doors for the contracts above
+# --- called by security and lending
 
 
 def lock(ctx: Context, number: int, amount: int) -> None:
@@ -435,4 +463,4 @@ def seize(ctx: Context, number: int, amount: int, target: bytes, code: int) -> N
     account = change_balance(inside, number, account, product, before, before - amount)
     put_savings(view, number, replace(account, locked=account.locked - amount))
     leg(inside, ledger_key(number, product), target, amount, code)
-    inside.emit(MOVED, number, account.member, 0, amount)
+    inside.emit(Moved(number, account.member, paid_in=0, paid_out=amount))

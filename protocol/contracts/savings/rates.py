@@ -4,12 +4,9 @@ When the rates of a term product change, the old ones are kept once, for all acc
 deposit earns the product's rates plus a *difference* until it matures, so nothing is written before a change,
 and deposits of version 1 need no migration. The product's sum earns the difference of all of them, from sums
 by day of maturity. A deposit joins these sums when it is first settled after the day of the change.
-
-Knows no ledger (`interest.py`).
 """
 
 from itertools import takewhile
-from typing import NamedTuple
 
 from protocol.contracts.savings.records import (
     COUNTER,
@@ -19,20 +16,14 @@ from protocol.contracts.savings.records import (
     MATURING,
     RATE_HISTORY,
     Account,
+    Fixed,
+    FixedSums,
     Product,
-    pack_exact,
-    read_exact,
+    Sums,
 )
 from protocol.finance.day_count import DayCount, position
-from protocol.vm.tables import SCHEMA
+from protocol.vm.records import replace
 from protocol.vm.view import View
-
-
-class Fixed(NamedTuple):
-    """The rates that a deposit keeps, and the day on which its product left them."""
-
-    rates: tuple[int, ...]
-    since: int
 
 
 def list_bands(floors: tuple[int, ...], balance: int) -> list[int]:
@@ -48,11 +39,10 @@ def compute_earned(
     convention = DayCount(product.day_count)
     total, end = 0, end_day
     for key, row in RATE_HISTORY.scan(view, number, start=RATE_HISTORY.key(number, DAY_LAST - end_day)):
-        from_last = RATE_HISTORY.parts(key)[1]
-        assert type(from_last) is int
+        _, from_last = RATE_HISTORY.parts(key)
         begin = max(first_day, DAY_LAST - from_last)
         if begin < end:
-            total += _weigh(bands, row[1]) * (position(end, convention) - position(begin, convention))
+            total += _weigh(bands, row.rates) * (position(end, convention) - position(begin, convention))
             end = begin
         if end <= first_day:
             break
@@ -61,7 +51,8 @@ def compute_earned(
 
 def get_rates(view: View, number: int) -> tuple[int, ...]:
     """Return the newest rates of a product."""
-    return next(RATE_HISTORY.scan(view, number))[1][1]
+    _, newest = next(RATE_HISTORY.scan(view, number))
+    return newest.rates
 
 
 def _weigh(bands: list[int], rates: tuple[int, ...]) -> int:
@@ -73,24 +64,26 @@ def _weigh(bands: list[int], rates: tuple[int, ...]) -> int:
 
 def fix_rates(view: View, number: int, today: int) -> None:
     """Let the deposits of a term product keep their rates; to be called before the product's change."""
-    _, _, newest = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
+    counter = COUNTER.get(view, COUNTER.key())
+    newest = counter.accounts if counter else 0
     key = FIXED_RATES.key(number, newest)
     if not newest or FIXED_RATES.get(view, key) is not None:
         return
     rates = get_rates(view, number)
-    FIXED_RATES.put(view, key, (SCHEMA, rates, today))
-    sums = FIXED_SUMS.get(view, FIXED_SUMS.key(number)) or (SCHEMA, (0,) * len(rates), pack_exact(0), 0)
-    FIXED_SUMS.put(view, FIXED_SUMS.key(number), (*sums[:3], today))
+    FIXED_RATES.put(view, key, Fixed(rates, since=today))
+    fixed = FIXED_SUMS.get(view, FIXED_SUMS.key(number))
+    kept = fixed.sums if fixed else Sums((0,) * len(rates), 0)
+    FIXED_SUMS.put(view, FIXED_SUMS.key(number), FixedSums(kept, changed=today))
 
 
 def take_change(view: View, number: int, today: int) -> bool:
     """Return whether deposits wait to join the sums, and forget a change that all of them can follow
     today."""
-    sums = FIXED_SUMS.peek(view, FIXED_SUMS.key(number))
-    if sums is None or not sums[3]:
+    fixed = FIXED_SUMS.peek(view, FIXED_SUMS.key(number))
+    if fixed is None or not fixed.changed:
         return False
-    if sums[3] < today:
-        FIXED_SUMS.put(view, FIXED_SUMS.key(number), (*sums[:3], 0))
+    if fixed.changed < today:
+        FIXED_SUMS.put(view, FIXED_SUMS.key(number), replace(fixed, changed=0))
     return True
 
 
@@ -100,7 +93,7 @@ def find_fixed(view: View, number: int, account: Account) -> Fixed | None:
     if not account.matures or FIXED_SUMS.peek(view, FIXED_SUMS.key(account.product)) is None:
         return None
     for _, row in FIXED_RATES.scan(view, account.product, start=FIXED_RATES.key(account.product, number)):
-        return Fixed(*row[1:]) if row[2] < account.matures else None
+        return row if row.since < account.matures else None
     return None
 
 
@@ -126,10 +119,10 @@ def add_to_sums(view: View, account: Account, fixed: Fixed, change: list[int]) -
     if not fixed.since < account.as_of < account.matures:
         return
     weight, key = _weigh(change, fixed.rates), MATURING.key(account.product, account.matures)
-    row = MATURING.get(view, key) or (SCHEMA, (0,) * len(change), pack_exact(0))
-    bands, weighed = _add(row[1], row[2], change, weight)
-    if any(bands):
-        MATURING.put(view, key, (SCHEMA, bands, weighed))
+    row = MATURING.get(view, key) or Sums((0,) * len(change), 0)
+    new = _add(row, change, weight)
+    if any(new.bands):
+        MATURING.put(view, key, new)
     else:
         MATURING.delete(view, key)
     _add_to_product(view, account.product, change, weight)
@@ -137,15 +130,16 @@ def add_to_sums(view: View, account: Account, fixed: Fixed, change: list[int]) -
 
 def advance_sums(view: View, number: int, product: Product, first_day: int, today: int) -> int:
     """Return the exact difference of all deposits between two days, and take out those that have matured."""
-    sums = FIXED_SUMS.peek(view, FIXED_SUMS.key(number))
-    if sums is None or first_day == today:
+    fixed = FIXED_SUMS.peek(view, FIXED_SUMS.key(number))
+    if fixed is None or first_day == today:
         return 0
-    total = _compute_difference(view, number, product, list(sums[1]), read_exact(sums[2]), first_day, today)
+    total = _compute_difference(
+        view, number, product, list(fixed.sums.bands), fixed.sums.weight, first_day, today
+    )
     last = MATURING.key(number, today)
     for key, row in list(takewhile(lambda found: found[0] <= last, MATURING.scan(view, number))):
-        matured = MATURING.parts(key)[1]
-        assert type(matured) is int
-        bands, weight = [-amount for amount in row[1]], -read_exact(row[2])
+        _, matured = MATURING.parts(key)
+        bands, weight = [-amount for amount in row.bands], -row.weight
         total += _compute_difference(view, number, product, bands, weight, matured, today)
         MATURING.delete(view, key)
         _add_to_product(view, number, bands, weight)
@@ -153,13 +147,11 @@ def advance_sums(view: View, number: int, product: Product, first_day: int, toda
 
 
 def _add_to_product(view: View, number: int, change: list[int], weight: int) -> None:
-    sums = FIXED_SUMS.get(view, FIXED_SUMS.key(number))
-    assert sums is not None, "fixed rates have their sums"
-    FIXED_SUMS.put(view, FIXED_SUMS.key(number), (SCHEMA, *_add(sums[1], sums[2], change, weight), sums[3]))
+    fixed = FIXED_SUMS.get(view, FIXED_SUMS.key(number))
+    assert fixed is not None, "fixed rates have their sums"
+    FIXED_SUMS.put(view, FIXED_SUMS.key(number), replace(fixed, sums=_add(fixed.sums, change, weight)))
 
 
-def _add(
-    bands: tuple[int, ...], weighed: bytes, change: list[int], weight: int
-) -> tuple[tuple[int, ...], bytes]:
-    added = tuple([amount + more for amount, more in zip(bands, change, strict=True)])
-    return added, pack_exact(read_exact(weighed) + weight)
+def _add(sums: Sums, change: list[int], weight: int) -> Sums:
+    bands = tuple([amount + more for amount, more in zip(sums.bands, change, strict=True)])
+    return Sums(bands, sums.weight + weight)

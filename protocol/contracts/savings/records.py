@@ -1,34 +1,25 @@
-"""What savings keeps: products with their rates, accounts, what all of them have earned, and the exit queue.
+"""Records of savings: products, rates, accounts, what all of them have earned, and the exit queue."""
 
-Knows no movement (`methods.py`, `exits.py`).
-"""
-
-from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key, get_account
-from protocol.contracts.members.records import MEMBER
+from protocol.contracts.members.records import MemberId
 from protocol.contracts.savings.errors import SavingsError
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import RATE_UNIT, DayCount
 from protocol.money import date_from_days
 from protocol.types import Address, ContractId
 from protocol.vm.contract import compute_contract_address
-from protocol.vm.keys import KeyPart, uint_key
+from protocol.vm.keys import uint_key
 from protocol.vm.kinds import (
-    AMOUNT,
-    ASSET,
-    U16,
-    U32,
-    U48,
-    Data,
-    Field,
+    Choice,
     Integer,
-    Many,
     Text,
 )
-from protocol.vm.tables import SCHEMA, Index, Table, pack_record, read_record
-from protocol.vm.view import Row, View
+from protocol.vm.records import AtMost, Inline, Record
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import Amount, AssetId, Uint16, Uint32, Uint48, wide_integer
+from protocol.vm.view import View
 
 ID: Final = ContractId(30)
 ADDRESS_OF: Final[Address] = compute_contract_address("savings")
@@ -38,16 +29,6 @@ TERM_DEPOSIT: Final = 2030
 INTEREST_PAYABLE: Final = 2060
 TAX_PAYABLE: Final = 2090
 INTEREST_COST: Final = 5010
-
-DEMAND: Final = 1
-NOTICE: Final = 2
-TERM: Final = 3
-REGULAR: Final = 4
-GROUP: Final = 5
-
-DAILY: Final = 1
-MINIMUM: Final = 2
-AVERAGE: Final = 3
 
 
 BANDS_MAX: Final = 6
@@ -62,246 +43,218 @@ DAY_LAST: Final = (1 << 32) - 1
 REGULAR_MONTHS: Final = 24
 """Months for which it is kept whether a member has put something aside."""
 
-PRODUCT: Final = Integer("savings product", 1, (1 << 16) - 1)
 ACCOUNT: Final = Integer("savings account", 1, (1 << 32) - 1)
-PRODUCT_KIND: Final = Integer("product kind", DEMAND, GROUP)
-RATE: Final = Integer("rate in ppm a year", 0, RATE_MAX_PPM)
-RATES: Final = Many(RATE, BANDS_MAX, 1)
-EXACT: Final = Data("exact interest", EXACT_BYTES, EXACT_BYTES)
-BASIS_POINTS: Final = Integer("basis points", 0, WHOLE_BP)
-BASIS: Final = Integer("balance basis", DAILY, AVERAGE)
-DAY_COUNT: Final = Integer("day count", min(DayCount), max(DayCount))
+
+ProductId: TypeAlias = Annotated[int, Integer("savings product", 1, (1 << 16) - 1)]
+AccountId: TypeAlias = Annotated[int, ACCOUNT]
+Rate: TypeAlias = Annotated[int, Integer("rate in ppm a year", 0, RATE_MAX_PPM)]
+Rates: TypeAlias = Annotated[tuple[Rate, ...], AtMost(BANDS_MAX, low=1)]
+Bands: TypeAlias = Annotated[tuple[Amount, ...], AtMost(BANDS_MAX, low=1)]
+Exact: TypeAlias = Annotated[int, wide_integer("exact interest", EXACT_BYTES)]
+BasisPoints: TypeAlias = Annotated[int, Integer("basis points", 0, WHOLE_BP)]
 
 
-@dataclass(frozen=True, slots=True)
-class Product:
-    """What members can put money into, in the order of its record."""
+class ProductKind(Choice):
+    """When savings can be taken back, and by whom they are made."""
 
-    name: str
-    asset: int
-    kind: int
-    day_count: int
-    floors: tuple[int, ...]
-    minimum: int
-    notice_days: int
-    term_days: int
-    break_bp: int
-    posting_months: int
-    withholding_bp: int
-    reserve_bp: int
-    daily_free: int
-    basis: int
-    monthly: int
+    ON_DEMAND: Final = 1
+    WITH_NOTICE: Final = 2
+    FOR_A_TERM: Final = 3
+    REGULAR: Final = 4
+    OF_A_GROUP: Final = 5
 
 
-@dataclass(frozen=True, slots=True)
-class Account:
-    """A member's account, in the order of its record.
+class Basis(Choice):
+    """Which balance earns."""
 
-    Args:
-        earned: exact interest since it was last credited; below zero by less than half a unit after rounding.
-        as_of: day up to which it has earned.
-        locked: what a guarantee holds; it stays and earns.
-        notice: amount that notice was given for.
-        base: amount that earns, as of that day (`interest.py`).
-        put_in: net amount put aside in the month of that day, not less than nothing.
+    DAILY: Final = 1
+    MINIMUM: Final = 2
+    AVERAGE: Final = 3
+
+    @classmethod
+    def words(cls) -> dict[int, str]:
+        """Return them as members read them."""
+        return {
+            cls.DAILY: "each day's balance",
+            cls.MINIMUM: "the lowest of the period",
+            cls.AVERAGE: "its average",
+        }
+
+
+class DayCounts(Choice):
+    """The conventions of `DayCount`."""
+
+    @classmethod
+    def words(cls) -> dict[int, str]:
+        """Return them as bankers write them."""
+        return dict(enumerate(("30/360", "30E/360", "ACT/360", "ACT/365F", "ACT/364", "ACT/ACT"), 1))
+
+
+class Product(Record):
+    """What members can save in."""
+
+    name: Annotated[str, Text("name", 64)]
+    asset: AssetId
+    kind: Annotated[int, Integer("product kind", ProductKind.ON_DEMAND, ProductKind.OF_A_GROUP), ProductKind]
+    day_count: Annotated[int, Integer("day count", min(DayCount), max(DayCount)), DayCounts]
+    floors: Annotated[Bands, "where each band begins; the first at 0"]
+    minimum: Annotated[Amount, "kept as long as the account is open"]
+    notice_days: Annotated[int, Integer("days", 0, NOTICE_DAYS_MAX)]
+    term_days: Annotated[int, Integer("days", 0, TERM_DAYS_MAX)]
+    break_bp: Annotated[BasisPoints, "of the interest that is lost when a term is broken"]
+    posting_months: Annotated[int, Integer("months", 1, 12), "how often interest is credited"]
+    withholding_bp: Annotated[BasisPoints, "of the interest, kept back as tax"]
+    reserve_bp: Annotated[BasisPoints, "liquid assets for deposits, below which withdrawals wait"]
+    daily_free: Annotated[Amount, "that a member may always withdraw in a day"]
+    basis: Annotated[int, Integer("balance basis", Basis.DAILY, Basis.AVERAGE), Basis, "what earns"]
+    monthly: Annotated[Amount, "that a regular saver puts aside; a month earns once it is there"]
+
+
+PRODUCTS: Final = Table(ID, 1, "product", (uint_key("product", 16),), Product)
+
+
+class RateChange(Record):
+    """Rates from a day on, newest first."""
+
+    rates: Annotated[Rates, "one for each band"]
+
+
+RATE_HISTORY: Final = Table(
+    ID, 2, "rates", (uint_key("product", 16), uint_key("day_from_end", 32)), RateChange
+)
+
+
+class Total(Record):
+    """What all accounts of a product have earned."""
+
+    bands: Annotated[Bands, "sum over all accounts of what earns in each band"]
+    earned: Annotated[Exact, "of all accounts, not credited yet"]
+    as_of: Uint32
+    booked: Annotated[Amount, "of it, in class 2060"]
+    job: Annotated[Uint48, "that runs every day; 0 while nobody saves"]
+    balances: Annotated[Bands, "sum over all accounts of what lies in each band"]
+    credited: Annotated[Uint32, "day as of which interest was credited last, or is being credited"]
+
+
+TOTALS: Final = Table(ID, 3, "total", (uint_key("product", 16),), Total)
+
+
+BY_MEMBER: Final = Index(5, "by_member", (uint_key("member", 32),), lambda _, row: (row.member,))
+BY_PRODUCT: Final = Index(6, "by_product", (uint_key("product", 16),), lambda _, row: (row.product,))
+
+
+class Account(Record):
+    """Savings accounts.
+
+    After rounding, `earned` can be below zero by less than half a unit. What is locked stays and earns.
     """
 
-    member: int
-    product: int
-    earned: bytes
-    as_of: int
-    locked: int
-    notice: int
-    notice_day: int
-    opened: int
-    matures: int
-    base: int
-    put_in: int
+    member: MemberId
+    product: ProductId
+    earned: Annotated[Exact, "since interest was last credited, in ppm * parts of a year"]
+    as_of: Annotated[Uint32, "day up to which it has earned"]
+    locked: Annotated[Amount, "held by guarantees"]
+    notice: Annotated[Amount, "that may be withdrawn from the day of notice on"]
+    notice_day: Uint32
+    opened: Uint32
+    matures: Annotated[Uint32, "of a term deposit; 0: none"]
+    base: Annotated[Amount, "that earns"]
+    put_in: Annotated[Amount, "in the month up to which it has earned, less what was taken"]
 
 
-def pack_exact(value: int) -> bytes:
-    """Return an accumulator as the bytes that are kept."""
-    return value.to_bytes(EXACT_BYTES, "big", signed=True)
+ACCOUNTS: Final = Table(ID, 4, "account", (uint_key("account", 32),), Account, (BY_MEMBER, BY_PRODUCT))
 
 
-def read_exact(data: bytes) -> int:
-    """Return an accumulator."""
-    return int.from_bytes(data, "big", signed=True)
+class Exit(Record):
+    """Withdrawals that wait for liquidity."""
+
+    amount: Amount
 
 
-PRODUCT_FIELDS: Final = (
-    Field("name", Text("name", 64)),
-    Field("asset", ASSET),
-    Field("kind", PRODUCT_KIND, "1 on demand, 2 with notice, 3 for a term, 4 regular, 5 of a group"),
-    Field("day_count", DAY_COUNT, "1 30/360, 2 30E/360, 3 ACT/360, 4 ACT/365F, 5 ACT/364, 6 ACT/ACT"),
-    Field("floors", Many(AMOUNT, BANDS_MAX, 1), "where each band begins; the first at 0"),
-    Field("minimum", AMOUNT, "kept as long as the account is open"),
-    Field("notice_days", Integer("days", 0, NOTICE_DAYS_MAX)),
-    Field("term_days", Integer("days", 0, TERM_DAYS_MAX)),
-    Field("break_bp", BASIS_POINTS, "of the interest that is lost when a term is broken"),
-    Field("posting_months", Integer("months", 1, 12), "how often interest is credited"),
-    Field("withholding_bp", BASIS_POINTS, "of the interest, kept back as tax"),
-    Field("reserve_bp", BASIS_POINTS, "liquid assets for deposits, below which withdrawals wait"),
-    Field("daily_free", AMOUNT, "that a member may always withdraw in a day"),
-    Field("basis", BASIS, "what earns: 1 each day's balance, 2 the lowest of the period, 3 its average"),
-    Field("monthly", AMOUNT, "that a regular saver puts aside; a month earns once it is there"),
-)
-PRODUCTS: Final[Table[Row]] = Table(
-    ID, 1, "product", (uint_key("product", 16),), PRODUCT_FIELDS, doc="What members can save in."
-)
-
-RatesRow: TypeAlias = tuple[int, tuple[int, ...]]
-RATE_HISTORY: Final[Table[RatesRow]] = Table(
-    ID,
-    2,
-    "rates",
-    (uint_key("product", 16), uint_key("day_from_end", 32)),
-    (Field("rates", RATES, "one for each band"),),
-    doc="Rates from a day on, newest first.",
-)
-
-TotalRow: TypeAlias = tuple[int, tuple[int, ...], bytes, int, int, int, tuple[int, ...], int]
-"""(schema, sums of the bands that earn, earned, as of, booked, daily job, sums of the bands of balances,
-credited)"""
-TOTALS: Final[Table[TotalRow]] = Table(
-    ID,
-    3,
-    "total",
-    (uint_key("product", 16),),
-    (
-        Field("bands", Many(AMOUNT, BANDS_MAX, 1), "sum over all accounts of what earns in each band"),
-        Field("earned", EXACT, "of all accounts, not credited yet"),
-        Field("as_of", U32),
-        Field("booked", AMOUNT, "of it, in class 2060"),
-        Field("job", U48, "that runs every day; 0 while nobody saves"),
-        Field("balances", Many(AMOUNT, BANDS_MAX, 1), "sum over all accounts of what lies in each band"),
-        Field("credited", U32, "day as of which interest was credited last, or is being credited"),
-    ),
-    doc="What all accounts of a product have earned.",
-)
+EXITS: Final = Table(ID, 7, "exit", (uint_key("asset", 32), uint_key("account", 32)), Exit)
 
 
-def _select_member(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    member = row[1]
-    assert type(member) is int
-    return (member,)
+class FreeUsed(Record):
+    """What a member has withdrawn on a day although liquidity was short."""
+
+    day: Uint32
+    amount: Amount
 
 
-def _select_product(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    product = row[2]
-    assert type(product) is int
-    return (product,)
+FREE_USED: Final = Table(ID, 8, "free_used", (uint_key("asset", 32), uint_key("member", 32)), FreeUsed)
 
 
-BY_MEMBER: Final = Index(5, "by_member", (uint_key("member", 32),), _select_member)
-BY_PRODUCT: Final = Index(6, "by_product", (uint_key("product", 16),), _select_product)
-ACCOUNT_FIELDS: Final = (
-    Field("member", MEMBER),
-    Field("product", PRODUCT),
-    Field("earned", EXACT, "since interest was last credited, in ppm * parts of a year"),
-    Field("as_of", U32, "day up to which it has earned"),
-    Field("locked", AMOUNT, "held by guarantees"),
-    Field("notice", AMOUNT, "that may be withdrawn from the day of notice on"),
-    Field("notice_day", U32),
-    Field("opened", U32),
-    Field("matures", U32, "of a term deposit; 0: none"),
-    Field("base", AMOUNT, "that earns"),
-    Field("put_in", AMOUNT, "in the month up to which it has earned, less what was taken"),
-)
-ACCOUNTS: Final[Table[Row]] = Table(
-    ID,
-    4,
-    "account",
-    (uint_key("account", 32),),
-    ACCOUNT_FIELDS,
-    (BY_MEMBER, BY_PRODUCT),
-    doc="Savings accounts.",
-)
+class Counter(Record):
+    """Newest numbers."""
 
-ExitRow: TypeAlias = tuple[int, int]
-EXITS: Final[Table[ExitRow]] = Table(
-    ID,
-    7,
-    "exit",
-    (uint_key("asset", 32), uint_key("account", 32)),
-    (Field("amount", AMOUNT),),
-    doc="Withdrawals that wait for liquidity.",
-)
-FreeRow: TypeAlias = tuple[int, int, int]
-FREE_USED: Final[Table[FreeRow]] = Table(
-    ID,
-    8,
-    "free_used",
-    (uint_key("asset", 32), uint_key("member", 32)),
-    (Field("day", U32), Field("amount", AMOUNT)),
-    doc="What a member has withdrawn on a day although liquidity was short.",
-)
-CounterRow: TypeAlias = tuple[int, int, int]
-COUNTER: Final[Table[CounterRow]] = Table(
-    ID, 9, "counter", (), (Field("products", U16), Field("accounts", U32)), doc="Newest numbers."
-)
+    products: Uint16
+    accounts: Uint32
 
-MonthsRow: TypeAlias = tuple[int, int, int]
-"""(schema, newest month, bits)"""
-DEPOSIT_MONTHS: Final[Table[MonthsRow]] = Table(
-    ID,
-    10,
-    "deposit_months",
-    (uint_key("member", 32),),
-    (Field("month", U32, "newest, from year 0"), Field("bits", U32, "bit n: n months before it")),
-    doc="In which of the last months a member has put something aside.",
-)
+
+COUNTER: Final = Table(ID, 9, "counter", (), Counter)
+
+
+class DepositMonths(Record):
+    """In which of the last months a member has put something aside."""
+
+    month: Annotated[Uint32, "newest, from year 0"]
+    bits: Annotated[Uint32, "bit n: n months before it"]
+
+    def compute_bits(self, month: int) -> int:
+        """Compute the bits as seen from a later month."""
+        return self.bits << min(month - self.month, REGULAR_MONTHS) & (1 << REGULAR_MONTHS) - 1
+
+
+DEPOSIT_MONTHS: Final = Table(ID, 10, "deposit_months", (uint_key("member", 32),), DepositMonths)
 
 FIXED_RATES_VERSION: Final = 2
-FixedRow: TypeAlias = tuple[int, tuple[int, ...], int]
-FIXED_RATES: Final[Table[FixedRow]] = Table(
-    ID,
-    11,
-    "fixed_rates",
-    (uint_key("product", 16), uint_key("newest_account", 32)),
-    (Field("rates", RATES), Field("since", U32, "day on which the product left them")),
-    doc="Rates that term deposits keep: those up to an account, and above that of the record before.",
+
+
+class Fixed(Record):
+    """Rates that term deposits keep: those up to an account, and above that of the record before."""
+
+    rates: Rates
+    since: Annotated[Uint32, "day on which the product left them"]
+
+
+FIXED_RATES: Final = Table(
+    ID, 11, "fixed_rates", (uint_key("product", 16), uint_key("newest_account", 32)), Fixed
 )
-_FIXED_FIELDS: Final = (
-    Field("bands", Many(AMOUNT, BANDS_MAX, 1), "sum of what lies in each band"),
-    Field("weight", EXACT, "sum of amount * rate"),
-)
-SumsRow: TypeAlias = tuple[int, tuple[int, ...], bytes, int]
-FIXED_SUMS: Final[Table[SumsRow]] = Table(
-    ID,
-    12,
-    "fixed_sums",
-    (uint_key("product", 16),),
-    (*_FIXED_FIELDS, Field("changed", U32, "day of a change whose deposits are not in it yet; 0: none")),
-    doc="The deposits of a product that keep older rates.",
-)
-MaturingRow: TypeAlias = tuple[int, tuple[int, ...], bytes]
-MATURING: Final[Table[MaturingRow]] = Table(
-    ID,
-    13,
-    "maturing",
-    (uint_key("product", 16), uint_key("day", 32)),
-    _FIXED_FIELDS,
-    doc="The deposits that keep older rates, by the day on which they mature.",
-)
+
+
+class Sums(Record):
+    """The deposits that keep older rates, by the day on which they mature."""
+
+    bands: Annotated[Bands, "sum of what lies in each band"]
+    weight: Annotated[Exact, "sum of amount * rate"]
+
+
+class FixedSums(Record):
+    """The deposits of a product that keep older rates."""
+
+    sums: Inline[Sums]
+    changed: Annotated[Uint32, "day of a change whose deposits are not in it yet; 0: none"]
+
+
+FIXED_SUMS: Final = Table(ID, 12, "fixed_sums", (uint_key("product", 16),), FixedSums)
+
+MATURING: Final = Table(ID, 13, "maturing", (uint_key("product", 16), uint_key("day", 32)), Sums)
 
 
 def note_deposit(view: View, member: int, day: int) -> None:
     """Note that a member has put something aside in the month of a day."""
     month, key = count_months(day), DEPOSIT_MONTHS.key(member)
-    _, newest, bits = DEPOSIT_MONTHS.get(view, key) or (SCHEMA, month, 0)
-    moved = bits << min(month - newest, REGULAR_MONTHS) & (1 << REGULAR_MONTHS) - 1 | 1
-    if (newest, bits) != (month, moved):
-        DEPOSIT_MONTHS.put(view, key, (SCHEMA, month, moved))
+    old = DEPOSIT_MONTHS.get(view, key) or DepositMonths(month, bits=0)
+    new = DepositMonths(month, old.compute_bits(month) | 1)
+    if new != old:
+        DEPOSIT_MONTHS.put(view, key, new)
 
 
 def count_deposit_months(view: View, member: int, day: int) -> int:
     """Return in how many of the last 24 months, with that of the day, a member has put something aside."""
     month = count_months(day)
-    _, newest, bits = DEPOSIT_MONTHS.get(view, DEPOSIT_MONTHS.key(member)) or (SCHEMA, month, 0)
-    kept = bits << min(month - newest, REGULAR_MONTHS) & (1 << REGULAR_MONTHS) - 1
-    return kept.bit_count()
+    old = DEPOSIT_MONTHS.get(view, DEPOSIT_MONTHS.key(member)) or DepositMonths(month, bits=0)
+    return old.compute_bits(month).bit_count()
 
 
 def count_months(day: int) -> int:
@@ -316,8 +269,7 @@ def get_product(view: View, number: int) -> Product:
     Raises:
         CallFailed: NO_PRODUCT.
     """
-    row = PRODUCTS.need(view, PRODUCTS.key(number), SavingsError.NO_PRODUCT, "savings.product", number)
-    return read_record(Product, row)
+    return PRODUCTS.need(view, PRODUCTS.key(number), SavingsError.NO_PRODUCT, "savings.product", number)
 
 
 def get_savings(view: View, number: int) -> Account:
@@ -326,18 +278,24 @@ def get_savings(view: View, number: int) -> Account:
     Raises:
         CallFailed: NO_ACCOUNT.
     """
-    row = ACCOUNTS.need(view, ACCOUNTS.key(number), SavingsError.NO_ACCOUNT, "savings.account", number)
-    return read_record(Account, row)
+    return ACCOUNTS.need(view, ACCOUNTS.key(number), SavingsError.NO_ACCOUNT, "savings.account", number)
+
+
+def get_total(view: View, product: int) -> Total:
+    """Return the sums of a product that exists."""
+    total = TOTALS.get(view, TOTALS.key(product))
+    assert total is not None, "a product has its sum"
+    return total
 
 
 def put_savings(view: View, number: int, account: Account) -> None:
     """Write an account."""
-    ACCOUNTS.put(view, ACCOUNTS.key(number), pack_record(account))
+    ACCOUNTS.put(view, ACCOUNTS.key(number), account)
 
 
 def ledger_key(number: int, product: Product) -> bytes:
     """Return the ledger account in which the money of an account lies."""
-    account_class = TERM_DEPOSIT if product.kind == TERM else SAVINGS
+    account_class = TERM_DEPOSIT if product.kind == ProductKind.FOR_A_TERM else SAVINGS
     return account_key(ADDRESS_OF, account_class, product.asset, number)
 
 
@@ -351,8 +309,7 @@ def list_saved(view: View, member: int) -> tuple[tuple[int, int], ...]:
     """List (asset, minor units) of what a member saves, ascending."""
     found: dict[int, int] = {}
     for (number,), row in ACCOUNTS.page(view, BY_MEMBER, member):
-        assert type(number) is int and type(row[2]) is int
-        product = get_product(view, row[2])
+        product = get_product(view, row.product)
         found[product.asset] = found.get(product.asset, 0) + find_balance(view, number, product)
     return tuple(sorted(found.items()))
 

@@ -16,5 +16,5 @@ once, since it never was at risk. A member who leaves over a vote is paid ahead 
 
 *Source*: docs/internals/ledger.md#shares.
 
-Read `records.py`, `methods.py` (buying), `queue.py` (leaving), `contract.py`.
+Read `records.py`, `methods.py` (buying), `queue.py` (leaving), `queries.py`, `contract.py`.
 """

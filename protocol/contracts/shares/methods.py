@@ -5,24 +5,27 @@ What makes it smaller is `queue.py`.
 
 from typing import Final
 
-from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import MEMBER, Member, MemberStatus, get_by_account
+from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account
 from protocol.contracts.members.status import set_shares_paid
 from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
-    CLASS,
     CLASSES,
-    COUNT,
     COUNTER,
     ESCROW,
     ID,
     PLEDGES,
-    ClassRow,
-    HoldingRow,
+    ClassId,
+    Holding,
+    NewClass,
+    Pledge,
+    ShareClass,
+    Shares,
+    SomeShares,
+    Terms,
     capital_key,
     get_class,
     get_holding,
@@ -32,124 +35,137 @@ from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import ADDRESS, AMOUNT, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import GOV, Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import Inline, replace
+from protocol.vm.values import Amount, Positive
 from protocol.vm.view import View
 
 CODE_BUY: Final = 2302
 CODE_INSTALMENT: Final = 2304
 CODE_INSTALMENT_BACK: Final = 2306
 
-CREATED: Final = EventType(ID, 1, "class_created", (Field("class", CLASS),), "A class of shares exists.")
-BOUGHT: Final = EventType(
-    ID,
-    2,
-    "bought",
-    (Field("member", MEMBER), Field("class", CLASS), Field("shares", COUNT), Field("paid", AMOUNT)),
-    "A member has paid shares.",
-)
-INSTALMENT: Final = EventType(
-    ID,
-    3,
-    "instalment",
-    (Field("member", MEMBER), Field("class", CLASS), Field("amount", AMOUNT)),
-    "A member has paid towards a share.",
-)
-PLEDGED: Final = EventType(
-    ID,
-    4,
-    "pledged",
-    (Field("member", MEMBER), Field("class", CLASS), Field("keeper", ADDRESS), Field("shares", COUNT)),
-    "So many shares of a member are pledged to a keeper now.",
-)
+
+@event(ID, 1)
+class ClassCreated(EventRecord):
+    """A class of shares exists."""
+
+    class_: ClassId
 
 
-def create_class(
-    ctx: Context, name: str, asset: int, par: int, membership: bool, minimum: int, maximum: int, *terms: int
-) -> Value:
-    """Create a class; returns its number."""
-    view = ctx.view
-    _check_terms(minimum, maximum)
-    _, classes, requests = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
-    number = classes + 1
-    COUNTER.put(view, COUNTER.key(), (SCHEMA, number, requests))
-    after, cap, solvency, dividend = terms
-    row = (SCHEMA, name, asset, par, membership, minimum, maximum, after, cap, solvency, dividend, 0, 0)
-    CLASSES.put(view, CLASSES.key(number), row)
-    ctx.emit(CREATED, number)
+@event(ID, 2)
+class Bought(EventRecord):
+    """A member has paid shares."""
+
+    member: MemberId
+    class_: ClassId
+    shares: Shares
+    paid: Amount
+
+
+@event(ID, 3)
+class Instalment(EventRecord):
+    """A member has paid towards a share."""
+
+    member: MemberId
+    class_: ClassId
+    amount: Amount
+
+
+@event(ID, 4)
+class Pledged(EventRecord):
+    """So many shares of a member are pledged to a keeper now."""
+
+    member: MemberId
+    class_: ClassId
+    keeper: Address
+    shares: Shares
+
+
+@method(ID, 1, GOV, gas=20)
+def create_class(ctx: Context, new: Inline[NewClass]) -> ClassId:
+    """Create a class of shares; returns its number."""
+    _check_terms(new.terms)
+    number = COUNTER.count_up(ctx.view, "classes")
+    CLASSES.put(
+        ctx.view, CLASSES.key(number), ShareClass(new.name, new.asset, new.par, new.membership, new.terms)
+    )
+    ctx.emit(ClassCreated(number))
     return number
 
 
-def set_terms(ctx: Context, number: int, minimum: int, maximum: int, *terms: int) -> Value:
-    """Change what may change in a class; asset and par may not."""
-    row = get_class(ctx.view, number)
-    _check_terms(minimum, maximum)
-    after, cap, solvency, dividend = terms
-    new = (*row[:5], minimum, maximum, after, cap, solvency, dividend, *row[11:])
-    CLASSES.put(ctx.view, CLASSES.key(number), new)
+@method(ID, 2, GOV, gas=20)
+def set_terms(ctx: Context, class_: ClassId, terms: Inline[Terms]) -> bool:
+    """Change limits of a class; asset and par stay."""
+    row = get_class(ctx.view, class_)
+    _check_terms(terms)
+    CLASSES.put(ctx.view, CLASSES.key(class_), replace(row, terms=terms))
     return True
 
 
-def _check_terms(minimum: int, maximum: int) -> None:
-    if minimum > maximum:
-        fail(SharesError.TERMS, "shares.minimum", maximum, minimum)
+def _check_terms(terms: Terms) -> None:
+    if terms.minimum > terms.maximum:
+        fail(SharesError.TERMS, "shares.minimum", terms.maximum, terms.minimum)
 
 
-def buy(ctx: Context, account: Address, number: int, count: int) -> Value:
+@method(ID, 3, Owner("from"), gas=40)
+def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Shares:
     """Pay shares from the free balance; returns how many the member holds."""
     view = ctx.view
-    member, record, row, holding = _find(view, account, number)
-    _check_buyer(record, row, holding, count)
-    amount = check_amount(count * row[3])
-    capital = capital_key(member, row[2])
+    member, record, row, holding = _find(view, from_, class_)
+    _check_buyer(record, row, holding, shares)
+    amount = check_amount(shares * row.par)
+    capital = capital_key(member, row.asset)
     open_account(view, capital)
-    leg(ctx, account_key(account, MEMBER_FREE, row[2]), capital, amount, CODE_BUY)
-    _add(ctx, member, record, number, row, holding, count, holding[2])
-    return holding[1] + count
+    leg(ctx, account_key(from_, MEMBER_FREE, row.asset), capital, amount, CODE_BUY)
+    _add(ctx, member, record, class_, row, holding, shares, holding.instalment)
+    return holding.count + shares
 
 
-def pay_instalment(ctx: Context, account: Address, number: int, amount: int) -> Value:
-    """Pay towards shares; what makes whole ones becomes capital. Returns how many it made."""
+@method(ID, 4, Owner("from"), gas=40)
+def pay_instalment(ctx: Context, from_: Address, class_: ClassId, amount: Positive) -> Shares:
+    """Pay towards shares; returns how many became whole."""
     view = ctx.view
-    member, record, row, holding = _find(view, account, number)
-    count, rest = divmod(holding[2] + amount, row[3])
+    member, record, row, holding = _find(view, from_, class_)
+    count, rest = divmod(holding.instalment + amount, row.par)
     _check_buyer(record, row, holding, count + (rest > 0))
-    waiting = account_key(ADDRESS_OF, ESCROW, row[2], member)
+    waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
     open_account(view, waiting)
-    leg(ctx, account_key(account, MEMBER_FREE, row[2]), waiting, amount, CODE_INSTALMENT)
-    ctx.emit(INSTALMENT, member, number, amount)
+    leg(ctx, account_key(from_, MEMBER_FREE, row.asset), waiting, amount, CODE_INSTALMENT)
+    ctx.emit(Instalment(member, class_, amount))
     if count:
-        capital = capital_key(member, row[2])
+        capital = capital_key(member, row.asset)
         open_account(view, capital)
-        leg(ctx, waiting, capital, check_amount(count * row[3]), CODE_BUY)
-    _add(ctx, member, record, number, row, holding, count, rest)
+        leg(ctx, waiting, capital, check_amount(count * row.par), CODE_BUY)
+    _add(ctx, member, record, class_, row, holding, count, rest)
     return count
 
 
-def return_instalment(ctx: Context, account: Address, number: int) -> Value:
+@method(ID, 5, Owner("from"), gas=40)
+def return_instalment(ctx: Context, from_: Address, class_: ClassId) -> Amount:
     """Take back what was paid towards a share; returns the amount."""
     view = ctx.view
-    member, _, row, holding = _find(view, account, number)
-    amount = holding[2]
+    member, _, row, holding = _find(view, from_, class_)
+    amount = holding.instalment
     if not amount:
         fail(SharesError.NOTHING, "shares.instalment", 0, 0)
-    waiting = account_key(ADDRESS_OF, ESCROW, row[2], member)
-    leg(ctx, waiting, account_key(account, MEMBER_FREE, row[2]), amount, CODE_INSTALMENT_BACK)
-    put_holding(ctx, member, number, holding, (SCHEMA, holding[1], 0, *holding[3:]))
+    waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
+    leg(ctx, waiting, account_key(from_, MEMBER_FREE, row.asset), amount, CODE_INSTALMENT_BACK)
+    put_holding(ctx, member, class_, holding, replace(holding, instalment=0))
     return amount
 
 
-def _find(view: View, account: Address, number: int) -> tuple[int, Member, ClassRow, HoldingRow]:
+def _find(view: View, account: Address, number: int) -> tuple[int, Member, ShareClass, Holding]:
     member, record = get_by_account(view, account)
     return member, record, get_class(view, number), get_holding(view, member, number)
 
 
-def _check_buyer(record: Member, row: ClassRow, holding: HoldingRow, count: int) -> None:
+def _check_buyer(record: Member, row: ShareClass, holding: Holding, count: int) -> None:
     if record.status not in (MemberStatus.APPLICANT, MemberStatus.PROBATION, MemberStatus.ACTIVE):
         fail(SharesError.STANDING, "shares.buy", None, record.status)
-    if holding[1] + count > row[6]:
-        fail(SharesError.MAX_HOLDING, "shares.maximum", row[6], holding[1] + count)
+    if holding.count + count > row.terms.maximum:
+        fail(SharesError.MAX_HOLDING, "shares.maximum", row.terms.maximum, holding.count + count)
 
 
 def _add(
@@ -157,53 +173,56 @@ def _add(
     member: int,
     record: Member,
     number: int,
-    row: ClassRow,
-    holding: HoldingRow,
+    row: ShareClass,
+    holding: Holding,
     count: int,
     rest: int,
 ) -> None:
-    since = ctx.environment.day if count else holding[5]
-    new = (SCHEMA, holding[1] + count, rest, holding[3], holding[4], since)
+    since = ctx.environment.day if count else holding.since_day
+    new = replace(holding, count=holding.count + count, instalment=rest, since_day=since)
     put_holding(ctx, member, number, holding, new)
     if count:
-        ctx.emit(BOUGHT, member, number, count, count * row[3])
-        if row[4]:
-            set_shares_paid(ctx, member, check_amount(record.shares_paid + count * row[3]))
+        ctx.emit(Bought(member, number, count, count * row.par))
+        if row.membership:
+            set_shares_paid(ctx, member, check_amount(record.shares_paid + count * row.par))
 
 
-def pledge(ctx: Context, account: Address, number: int, count: int, keeper: Address) -> Value:
-    """Bind shares until the keeper frees them; returns how many are pledged to the keeper."""
+@method(ID, 6, Owner("from"), gas=40)
+def pledge(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares, keeper: Address) -> Shares:
+    """Bind shares until a keeper frees them; returns how many are pledged to it."""
     view = ctx.view
-    member, _, _, holding = _find(view, account, number)
+    member, _, _, holding = _find(view, from_, class_)
     if not auth.is_open(view, keeper):
         fail(Code.NO_ACCOUNT, "shares.keeper", None, keeper)
-    free = holding[1] - holding[3] - holding[4]
-    if count > free:
-        fail(SharesError.TOO_FEW, "shares.free", free, count)
-    new = (SCHEMA, holding[1], holding[2], holding[3] + count, *holding[4:])
-    put_holding(ctx, member, number, holding, new)
-    key = PLEDGES.key(member, number, keeper)
+    if shares > holding.free:
+        fail(SharesError.TOO_FEW, "shares.free", holding.free, shares)
+    new = replace(holding, pledged=holding.pledged + shares)
+    put_holding(ctx, member, class_, holding, new)
+    key = PLEDGES.key(member, class_, keeper)
     old = PLEDGES.get(view, key)
-    total = count if old is None else old[1] + count
-    PLEDGES.put(view, key, (SCHEMA, total))
-    ctx.emit(PLEDGED, member, number, keeper, total)
+    total = shares if old is None else old.shares + shares
+    PLEDGES.put(view, key, Pledge(total))
+    ctx.emit(Pledged(member, class_, keeper, total))
     return total
 
 
-def release_pledge(ctx: Context, keeper: Address, member: int, number: int, count: int) -> Value:
-    """Free pledged shares; returns how many stay pledged to the keeper."""
+@method(ID, 7, Owner("keeper"), gas=40)
+def release_pledge(
+    ctx: Context, keeper: Address, member: MemberId, class_: ClassId, shares: SomeShares
+) -> Shares:
+    """Free pledged shares; returns how many stay pledged."""
     view = ctx.view
-    key = PLEDGES.key(member, number, keeper)
+    key = PLEDGES.key(member, class_, keeper)
     old = PLEDGES.get(view, key)
-    held = 0 if old is None else old[1]
-    if count > held:
-        fail(SharesError.NO_PLEDGE, "shares.pledge", held, count)
-    if count == held:
+    held = 0 if old is None else old.shares
+    if shares > held:
+        fail(SharesError.NO_PLEDGE, "shares.pledge", held, shares)
+    if shares == held:
         PLEDGES.delete(view, key)
     else:
-        PLEDGES.put(view, key, (SCHEMA, held - count))
-    holding = get_holding(view, member, number)
-    new = (SCHEMA, holding[1], holding[2], holding[3] - count, *holding[4:])
-    put_holding(ctx, member, number, holding, new)
-    ctx.emit(PLEDGED, member, number, keeper, held - count)
-    return held - count
+        PLEDGES.put(view, key, Pledge(held - shares))
+    holding = get_holding(view, member, class_)
+    new = replace(holding, pledged=holding.pledged - shares)
+    put_holding(ctx, member, class_, holding, new)
+    ctx.emit(Pledged(member, class_, keeper, held - shares))
+    return held - shares

@@ -45,13 +45,12 @@ from protocol.vm.context import QueryContext
 from protocol.vm.declare import query
 from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Inline, Record
-from protocol.vm.values import Amount, AssetId, Balance, Page, Uint16
+from protocol.vm.values import After, Amount, AssetId, Balance, Page, Uint16
 
 CASH: Final = (CUSTODY, CASHIER_FLOAT)
 SHARE_CAPITAL: Final = 3010
 
-_AFTER: Final = "the last of the previous page"
-_AFTER_OR_0: Final = f"{_AFTER}; 0: from the start"
+_AFTER_OR_0: Final = "the last of the previous page; 0: from the start"
 
 
 class FundAnswer(Record):
@@ -150,9 +149,7 @@ def query_line(ctx: QueryContext, line: LineId) -> LineAnswer | None:
 
 
 @query(ID)
-def query_budget(
-    ctx: QueryContext, fund: FundId, after: Annotated[LineId | None, _AFTER]
-) -> Page[LineAnswer]:
+def query_budget(ctx: QueryContext, fund: FundId, after: After[LineId]) -> Page[LineAnswer]:
     """List the budget lines of a fund: amount, spent, committed."""
     page = LINES.page(ctx.view, LINES_OF_FUND, fund, after=() if after is None else (after,))
     return tuple([LineAnswer(line, row) for (line,), row in page])
@@ -169,7 +166,7 @@ def query_payment(ctx: QueryContext, payment: PaymentId) -> PaymentAnswer | None
 def query_waiting(
     ctx: QueryContext,
     state: Annotated[int, Integer("state", PaymentState.REQUESTED, PaymentState.APPROVED), PaymentState],
-    after: Annotated[PaymentId | None, _AFTER],
+    after: After[PaymentId],
 ) -> Annotated[tuple[PaymentAnswer, ...], AtMost(QUERY_ITEMS_MAX // 2)]:
     """List payments that wait for approval, or for their time; oldest first."""
     page = PAYMENTS.page(ctx.view, OPEN_PAYMENTS, state, after=() if after is None else (after,))
@@ -184,9 +181,7 @@ def query_stream(ctx: QueryContext, stream: StreamId) -> StreamAnswer | None:
 
 
 @query(ID)
-def query_streams(
-    ctx: QueryContext, payee: Address, after: Annotated[StreamId | None, _AFTER]
-) -> Page[StreamAnswer]:
+def query_streams(ctx: QueryContext, payee: Address, after: After[StreamId]) -> Page[StreamAnswer]:
     """List the streams of a payee."""
     page = STREAMS.page(ctx.view, STREAMS_OF_PAYEE, payee, after=() if after is None else (after,))
     return tuple([StreamAnswer(stream, row, row.compute_due(ctx.time)) for (stream,), row in page])

@@ -19,7 +19,7 @@ from protocol import codec
 from protocol.codec import Value
 from protocol.contracts.members.records import MEMBER, get_by_account
 from protocol.contracts.members.status import change, check_step, count_eligible
-from protocol.contracts.shares.queue import REDEEM_ALL_METHOD
+from protocol.contracts.shares.queue import redeem_all
 from protocol.contracts.shares.records import HOLDINGS, count_issued_at
 from protocol.contracts.shares.records import ID as SHARES_ID
 from protocol.contracts.voting.errors import VotingError
@@ -140,7 +140,7 @@ def begin_leaving(ctx: Context, account: Address, number: int) -> tuple[int, byt
     if not shares:
         return member, b""
     shares_contract = ctx.registry.by_id[SHARES_ID]
-    call = (SHARES_ID, REDEEM_ALL_METHOD, NO_ACTOR, (member,))
+    call = (SHARES_ID, redeem_all.id, NO_ACTOR, (member,))
     return member, codec.encode((((SHARES_ID, shares_contract.version),), (call,)))
 
 

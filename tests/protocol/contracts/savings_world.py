@@ -6,6 +6,7 @@ from typing import Any
 from protocol.codec import Value
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.interest import compute_more
+from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount
 from protocol.vm.context import Context, Environment
 from protocol.vm.program import literal
@@ -18,7 +19,7 @@ YEAR = 365
 PRODUCT: dict[str, Any] = {
     "name": "Savings book",
     "asset": COOP,
-    "kind": s.DEMAND,
+    "kind": ProductKind.ON_DEMAND,
     "day_count": int(DayCount.ACT_365F),
     "floors": (0,),
     "minimum": 0,
@@ -29,7 +30,7 @@ PRODUCT: dict[str, Any] = {
     "withholding_bp": 0,
     "reserve_bp": 0,
     "daily_free": 0,
-    "basis": s.DAILY,
+    "basis": Basis.DAILY,
     "monthly": 0,
 }
 
@@ -74,12 +75,12 @@ class Bank(Coop):
         total = s.TOTALS.get(view, s.TOTALS.key(account.product))
         assert total is not None
         more, _, _ = compute_more(view, account, kept, self.balance(number), total[3])
-        return Fraction(s.read_exact(account.earned) + more, ACCRUAL_UNIT)
+        return Fraction(account.earned + more, ACCRUAL_UNIT)
 
     def exact_total(self, number: int = 1) -> Fraction:
         total = s.TOTALS.get(View(self.state), s.TOTALS.key(number))
         assert total is not None
-        return Fraction(s.read_exact(total[2]), ACCRUAL_UNIT)
+        return Fraction(total.earned, ACCRUAL_UNIT)
 
     def context(self) -> Context:
         from protocol.builtins import REGISTRY

@@ -18,6 +18,7 @@ from protocol.contracts.savings import records as s
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
 from protocol.contracts.savings.rates import list_bands
+from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.errors import CallFailed, Code
 from protocol.finance.day_count import DayCount
 from protocol.money import date_from_days, days_from_date
@@ -67,7 +68,7 @@ def test_the_minimum_stays_unless_all_is_taken() -> None:
 
 
 def test_notice_is_given_waited_for_and_used_up() -> None:
-    bank = Bank(kind=s.NOTICE, notice_days=30)
+    bank = Bank(kind=ProductKind.WITH_NOTICE, notice_days=30)
     account = bank.open(ALICE, 1_000)
     assert bank.code(ALICE, savings.withdraw(ALICE, account, amount=1)) == SavingsError.NO_NOTICE
     (day,) = bank.do(ALICE, savings.give_notice(ALICE, account, amount=400))
@@ -135,15 +136,15 @@ def test_who_is_suspended_keeps_saving_but_opens_nothing() -> None:
     [
         {"floors": (1,)},
         {"floors": (0, 10, 10)},
-        {"kind": s.TERM},
+        {"kind": ProductKind.FOR_A_TERM},
         {"term_days": 5},
-        {"kind": s.NOTICE},
+        {"kind": ProductKind.WITH_NOTICE},
         {"reserve_bp": 10_000},
-        {"kind": s.REGULAR},
+        {"kind": ProductKind.REGULAR},
         {"monthly": 1},
-        {"kind": s.REGULAR, "monthly": 1, "basis": s.MINIMUM},
-        {"kind": s.TERM, "term_days": 5, "basis": s.MINIMUM},
-        {"basis": s.AVERAGE, "floors": (0, 10)},
+        {"kind": ProductKind.REGULAR, "monthly": 1, "basis": Basis.MINIMUM},
+        {"kind": ProductKind.FOR_A_TERM, "term_days": 5, "basis": Basis.MINIMUM},
+        {"basis": Basis.AVERAGE, "floors": (0, 10)},
     ],
 )
 def test_products_that_contradict_themselves(changes: dict[str, Any]) -> None:
@@ -217,7 +218,7 @@ def test_more_accounts_than_one_run_credits() -> None:
 
 
 def test_a_term_deposit_earns_to_its_end_and_loses_a_part_when_broken() -> None:
-    bank = Bank(kind=s.TERM, term_days=90, break_bp=5_000, day_count=int(DayCount.ACT_360))
+    bank = Bank(kind=ProductKind.FOR_A_TERM, term_days=90, break_bp=5_000, day_count=int(DayCount.ACT_360))
     kept, broken = bank.open(ALICE, 360_000), bank.open(BOB, 360_000)
     assert bank.code(ALICE, savings.deposit(ALICE, kept, amount=1)) == SavingsError.KIND
     assert bank.code(ALICE, savings.withdraw(ALICE, kept, amount=1)) == SavingsError.KIND
@@ -241,10 +242,10 @@ def test_a_term_deposit_earns_to_its_end_and_loses_a_part_when_broken() -> None:
 
 KINDS: dict[str, dict[str, Any]] = {
     "daily": {},
-    "minimum": {"basis": s.MINIMUM},
-    "average": {"basis": s.AVERAGE, "floors": (0,)},
-    "regular": {"kind": s.REGULAR, "monthly": 5_000},
-    "notice": {"kind": s.NOTICE, "notice_days": 10, "basis": s.MINIMUM},
+    "minimum": {"basis": Basis.MINIMUM},
+    "average": {"basis": Basis.AVERAGE, "floors": (0,)},
+    "regular": {"kind": ProductKind.REGULAR, "monthly": 5_000},
+    "notice": {"kind": ProductKind.WITH_NOTICE, "notice_days": 10, "basis": Basis.MINIMUM},
 }
 
 
@@ -261,7 +262,7 @@ def first_of_next_month(bank: Bank) -> tuple[int, int]:
 
 
 def test_the_lowest_balance_of_a_period_earns_over_all_of_it() -> None:
-    bank = Bank(basis=s.MINIMUM, posting_months=1, day_count=int(DayCount.THIRTY_E_360))
+    bank = Bank(basis=Basis.MINIMUM, posting_months=1, day_count=int(DayCount.THIRTY_E_360))
     account = bank.open(ALICE, 72_000)
     year, month = first_of_next_month(bank)
     until(bank, year, month, 1)
@@ -294,7 +295,7 @@ def bank_rest(bank: Bank, account: int) -> Fraction:
 
 
 def test_who_closes_an_account_loses_what_its_lowest_balance_earned_in_the_period() -> None:
-    bank = Bank(basis=s.MINIMUM, posting_months=12)
+    bank = Bank(basis=Basis.MINIMUM, posting_months=12)
     account = bank.open(ALICE, 365_000)
     bank.days(40, 10)
     bank.run(seconds=2)
@@ -305,7 +306,7 @@ def test_who_closes_an_account_loses_what_its_lowest_balance_earned_in_the_perio
 
 
 def test_the_first_period_of_an_account_begins_when_it_is_opened() -> None:
-    bank = Bank(basis=s.MINIMUM, posting_months=12)
+    bank = Bank(basis=Basis.MINIMUM, posting_months=12)
     account = bank.open(ALICE, 730_000)
     bank.run(seconds=3 * DAY)
     bank.do(ALICE, savings.withdraw(ALICE, account, amount=365_000))
@@ -314,7 +315,7 @@ def test_the_first_period_of_an_account_begins_when_it_is_opened() -> None:
 
 
 def test_on_the_first_day_of_a_period_every_movement_counts() -> None:
-    bank = Bank(basis=s.MINIMUM, posting_months=1)
+    bank = Bank(basis=Basis.MINIMUM, posting_months=1)
     account = bank.open(ALICE, 1_000)
     year, month = first_of_next_month(bank)
     until(bank, year, month, 1)
@@ -326,7 +327,7 @@ def test_on_the_first_day_of_a_period_every_movement_counts() -> None:
 
 
 def test_a_month_of_regular_saving_earns_once_its_deposit_is_complete() -> None:
-    bank = Bank(kind=s.REGULAR, monthly=100, posting_months=12, day_count=int(DayCount.ACT_365F))
+    bank = Bank(kind=ProductKind.REGULAR, monthly=100, posting_months=12, day_count=int(DayCount.ACT_365F))
     account = bank.open(ALICE, 99)
     assert bank.account(account).base == 0
     bank.do(ALICE, savings.deposit(ALICE, account, amount=1))
@@ -351,7 +352,7 @@ def test_a_month_of_regular_saving_earns_once_its_deposit_is_complete() -> None:
 
 
 def test_only_a_group_saves_as_a_group() -> None:
-    bank = Bank(kind=s.GROUP)
+    bank = Bank(kind=ProductKind.OF_A_GROUP)
     assert bank.code(ALICE, savings.open(ALICE, product=1, amount=100)) == SavingsError.KIND
     key = m.MEMBERS.key(bank.numbers[BOB])
     view = View(bank.state)
@@ -420,7 +421,7 @@ def _split(random: Random, days: int, most: int) -> list[int]:
     return [end - begin for begin, end in zip([0, *ends], ends, strict=False)]
 
 
-def find_total(bank: Bank) -> s.TotalRow:
+def find_total(bank: Bank) -> s.Total:
     total = s.TOTALS.get(View(bank.state), s.TOTALS.key(1))
     assert total is not None
     return total

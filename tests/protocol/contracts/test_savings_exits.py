@@ -11,6 +11,7 @@ from protocol.contracts.savings import records as s
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import compute_budget
 from protocol.contracts.savings.methods import lock
+from protocol.contracts.savings.records import ProductKind
 from protocol.errors import CallFailed
 from protocol.vm.view import View
 from tests.protocol.calls import ledger, savings
@@ -145,7 +146,7 @@ def test_when_more_wait_than_a_day_pays_they_take_turns(monkeypatch: pytest.Monk
 
 
 def test_a_term_deposit_whose_end_has_come_waits_like_others() -> None:
-    bank = Bank(money=10_000, kind=s.TERM, term_days=10, reserve_bp=2_000)
+    bank = Bank(money=10_000, kind=ProductKind.FOR_A_TERM, term_days=10, reserve_bp=2_000)
     account = bank.open(ALICE, 1_000)
     assert bank.code(ALICE, savings.queue_exit(ALICE, account, amount=400)) == SavingsError.KIND
     bank.run(seconds=8 * DAY)

@@ -9,6 +9,7 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.contract import VERSION_2
 from protocol.contracts.savings.methods import CODE_WITHDRAW, lock, seize
+from protocol.contracts.savings.records import ProductKind
 from protocol.vm.program import literal
 from protocol.vm.view import View
 from tests.protocol.calls import savings
@@ -33,7 +34,7 @@ def set_rates(bank: Bank, *rates: int) -> None:
     ],
 )
 def test_a_deposit_keeps_its_rate_for_its_term(taken: str, rate: int, days: int, back: int) -> None:
-    bank = Bank(kind=s.TERM, term_days=YEAR, break_bp=5_000)
+    bank = Bank(kind=ProductKind.FOR_A_TERM, term_days=YEAR, break_bp=5_000)
     if taken == "before":
         bank.take(VERSION_2)
     account = bank.open(ALICE, 100_000)
@@ -60,7 +61,7 @@ def test_money_on_demand_follows_the_rate() -> None:
 def test_accounts_and_books_agree_with_a_plain_model(seed: int) -> None:
     """Deposits are opened, seized and ended while rates change, also within one day."""
     chance, rates, term, floor, today = Random(seed), (100_000, 150_000), 12, 5_000, 0
-    bank = Bank(rates, kind=s.TERM, term_days=term, floors=(0, floor))
+    bank = Bank(rates, kind=ProductKind.FOR_A_TERM, term_days=term, floors=(0, floor))
     bank.take(VERSION_2)
     promised: dict[int, tuple[tuple[int, int], int]] = {}
     earned: dict[int, Fraction] = {}

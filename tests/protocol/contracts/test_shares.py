@@ -293,7 +293,7 @@ def test_first_come_first_served(coop: Coop) -> None:
 def test_position_is_bounded(coop: Coop) -> None:
     view = View(coop.state)
     for n in range(QUERY_ITEMS_MAX + 2):
-        s.REQUESTS.put(view, s.REQUESTS.key(1, n + 1), (1, 1, 1, 0))
+        s.REQUESTS.put(view, s.REQUESTS.key(1, n + 1), s.Request(member=1, shares=1, day=0))
     coop.state.apply(view.collect_writes())
     assert coop.ask("shares", "position", 1, QUERY_ITEMS_MAX) == (QUERY_ITEMS_MAX - 1, QUERY_ITEMS_MAX - 1)
     assert coop.ask("shares", "position", 1, QUERY_ITEMS_MAX + 2) == (QUERY_ITEMS_MAX, QUERY_ITEMS_MAX)
@@ -498,7 +498,7 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
         assert coop.ask("shares", "exit_plan", 1, row[:2]) == plan[at:]
     assert coop.ask("shares", "exit_plan", 1, (1, 0)) == plan
     for limit in (4, 5, 6):
-        monkeypatch.setattr(import_module("protocol.contracts.shares.contract"), "QUERY_ITEMS_MAX", limit)
+        monkeypatch.setattr(import_module("protocol.contracts.shares.queries"), "QUERY_ITEMS_MAX", limit)
         assert coop.ask("shares", "exit_plan", 1, None) == plan[:limit]
     assert coop.ask("shares", "exit_plan", 1, (4, 1)) == plan[4:]
     coop.do(ALICE, members.exit(ALICE))

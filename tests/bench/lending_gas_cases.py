@@ -85,8 +85,7 @@ def _found_short(hall: Assembly) -> None:
 
 def accept(hall: Assembly, who: Person, loan: int) -> Value:
     offer = hall.ask("lending", "offer", loan, int(hall.time) // DAY)
-    assert type(offer) is tuple
-    return lending.accept(who, loan, offer[0], offer[2])
+    return lending.accept(who, loan, offer.terms_hash, offer.annual_ppm)
 
 
 def lending_cases(hall: Assembly) -> list[Case]:

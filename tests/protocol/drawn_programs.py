@@ -148,8 +148,8 @@ class Drawer:
             if type(call) is not tuple or call[0] == 0:
                 continue
             contract, number, actor, arguments = call
-            method: Method = ALL_METHODS.methods[contract, number][1]  # type: ignore[index]
-            assert type(arguments) is tuple
+            method: Method = ALL_METHODS.methods[contract, number][1]
+            assert isinstance(arguments, tuple)
             args = [
                 self._argument(contract, method, f.name, f.kind, calls)
                 if random.random() < rate
@@ -157,10 +157,10 @@ class Drawer:
                 for f, value in zip(method.arguments, arguments, strict=True)
             ]
             who: Actor = None
-            if type(actor) is tuple:
+            if isinstance(actor, tuple):
                 who = (case.actors[actor[0]], actor[1])  # type: ignore[index, assignment]
             elif actor != NONE:
-                who = case.actors[actor]  # type: ignore[index]
+                who = case.actors[actor]
             if rate and method.owner_at >= 0 and random.random() < 0.8:
                 who = self._owner(args[method.owner_at])
             calls.append((contract, number, who, tuple(args)))  # type: ignore[arg-type]
@@ -193,8 +193,8 @@ class Drawer:
         terms: Any = self._town.ask("grants", "grant", grant)
         if terms is None:
             return otherwise
-        args[method.owner_at] = terms[1]
-        return (Address(terms[2]), grant) if terms[2] in BY_ADDRESS else otherwise
+        args[method.owner_at] = terms.grantor
+        return (Address(terms.grantee), grant) if terms.grantee in BY_ADDRESS else otherwise
 
     def _checks(self, calls: int) -> tuple[Value, ...]:
         """Draw an assertion at the end: one in three holds for sure, one never, one as it happens."""
@@ -248,7 +248,7 @@ class Drawer:
             return 1970 + (time - 200 * random.choice((0, 1)) * DAY) // (365 * DAY + DAY // 4)
         if name == "hash":
             pending: Any = town.ask("multisig", "pending", self._number("pending", 1, 1 << 20))
-            return sha256(PAY_OUT) if pending is None else pending[2]
+            return sha256(PAY_OUT) if pending is None else pending.hash
         if method in ("retry", "cancel") and contract == 3 and random.random() < 0.9:
             jobs: Any = town.ask("sched", "by_owner", PEOPLE[0].address)
             return PEOPLE[0].address if name == "owner" else random.choice(jobs) if jobs else 1
@@ -318,7 +318,9 @@ class Drawer:
             payee = random.choice(PEOPLE).address
             return stored(assets.transfer(source, payee, COOP, random.choice(AMOUNTS), memo=None))
         case = random.choice(self._cases)
-        return stored(*[call for call in case.calls if type(call) is tuple and call[2] in (0, NONE)]) or b"x"
+        return (
+            stored(*[call for call in case.calls if isinstance(call, tuple) and call[2] in (0, NONE)]) or b"x"
+        )
 
 
 def _shift(value: Value, by: int) -> Value:
@@ -344,7 +346,7 @@ def _find_results(kind: Kind, calls: list[Drawn]) -> list[Value]:
 
 def list_actors(draft: Draft) -> list[Address]:
     """List whose authority a program uses, sorted, as an envelope does."""
-    actors = {a[0] if type(a) is tuple else a for _, _, a, _ in draft.calls}
+    actors = {a[0] if isinstance(a, tuple) else a for _, _, a, _ in draft.calls}
     return sorted(a for a in actors if a is not None)  # type: ignore[type-var]
 
 
@@ -354,10 +356,10 @@ def list_instructions(draft: Draft) -> tuple[Value, ...]:
     calls: list[Value] = []
     for contract, number, actor, args in draft.calls:
         index: Value = NO_ACTOR
-        if type(actor) is tuple:
+        if isinstance(actor, tuple):
             index = (at[actor[0]], actor[1])
         elif actor is not None and not draft.is_gov:
-            index = at[actor]  # type: ignore[index]
+            index = at[actor]
         calls.append((contract, number, index, args))
     return (*calls, *draft.checks)
 

@@ -1,9 +1,9 @@
 """A small founded chain for the tests of the ledger tower: people, an asset, cashiers, blocks by hand."""
 
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, TypeVar
 
-from protocol import crypto
+from protocol import crypto, transition
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
@@ -33,8 +33,12 @@ from protocol.types import (
     TimeMs,
 )
 from protocol.vm.contract import Contract, Registry
+from protocol.vm.declare import Question
 from protocol.vm.view import JournalRow, MemoryState, View
+from tests.protocol.answers import name_fields
 from tests.protocol.calls import assets, auth
+
+R = TypeVar("R")
 
 START_MS = 1_767_225_600_000  # 2026-01-01T00:00:00Z
 NONE = 255
@@ -225,5 +229,14 @@ class World:
         rows = [row for row in self.journal.get(account, []) if row.sequence < before]
         return tuple(reversed(rows))[:limit]
 
-    def ask(self, contract: str, query: str, *arguments: Value) -> Value:
-        return answer_query(self.state, Seconds(self.time_ms // 1_000), contract, query, arguments, self)
+    def ask(self, contract: str, query: str, *arguments: Value) -> Any:
+        """Ask a query by name, as a client does; the fields of the answer have names."""
+        answer = answer_query(self.state, Seconds(self.time_ms // 1_000), contract, query, arguments, self)
+        running = transition.REGISTRY.at(get_versions(View(self.state)))  # a test may have replaced it
+        assert running is not None
+        return name_fields(running.find_query(contract, query).result, answer)
+
+    def read(self, question: Question[R]) -> R:
+        """Ask a declared query, and return its record."""
+        contract = self.running.by_id[question.contract]
+        return question.read(self.ask(contract.name, question.name, *question.arguments))

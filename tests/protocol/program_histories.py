@@ -266,10 +266,9 @@ class History:
     def _stop_upgrades(self) -> None:
         """Call upgrades off that a validator says it has: nobody here has another version to go on with."""
         upgrades = self.town.ask("registry", "upgrades")
-        assert type(upgrades) is tuple
+        assert isinstance(upgrades, tuple)
         for row in upgrades:
-            assert type(row) is tuple
-            self.town.gov(registry.cancel_upgrade(row[0]))
+            self.town.gov(registry.cancel_upgrade(row.contract))
 
     def _learn(self, called: tuple[tuple[int, int], ...], results: tuple[object, ...]) -> None:
         for (contract, number), result in zip(called, results, strict=False):
@@ -307,7 +306,7 @@ class _Watched:
 
 
 def _list_called(tx: SignedTransaction) -> tuple[tuple[int, int], ...]:
-    instructions = tx.tx.program[1]  # type: ignore[index]
+    instructions = tx.tx.program[1]
     return tuple((call[0], call[1]) for call in instructions)  # type: ignore[index, union-attr, misc]
 
 
@@ -316,7 +315,7 @@ def _strip(key: bytes, raw: bytes | None) -> object:
     if raw is None or key[:3] != ledger.ACCOUNT.prefix:
         return raw
     row = decode(raw, STATE_VALUE_BYTES_MAX)
-    assert type(row) is tuple
+    assert isinstance(row, tuple)
     return row[:7]
 
 

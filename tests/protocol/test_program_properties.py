@@ -97,7 +97,7 @@ def make(world: World, step: Step, time: int) -> SignedTransaction:
     if mine and number < 4:  # mostly a grant that can be used
         number = mine[number % len(mine)] if kind in ("pull", "job") else number
         terms: Any = world.ask("grants", "grant", mine[number % len(mine)] if kind == "sponsored" else number)
-        other = next((p for p in MEMBERS if terms is not None and p.address == terms[1]), other)
+        other = next((p for p in MEMBERS if terms is not None and p.address == terms.grantor), other)
     match kind:
         case "pull":
             call = transfer(other.address, to, amount, (0, number))
@@ -111,7 +111,7 @@ def make(world: World, step: Step, time: int) -> SignedTransaction:
             call = pending(me, to, amount * 3, time + 1_000)
         case "approve":
             answer = world.ask("multisig", "pending", number)
-            digest = answer[2] if type(answer) is tuple else bytes(32)
+            digest = answer.hash if isinstance(answer, tuple) else bytes(32)
             call = calls.multisig.approve(me.address, number, digest)
         case _:
             return world.pay(me, to, amount, payer=other.address, gas=60_000, valid_until=time)
@@ -175,6 +175,6 @@ def test_any_history_keeps_books_and_limits(history: list[tuple[list[Step], int]
             assert receipt.is_ok or [e.contract for e in receipt.events] == [calls.sched.id]
             rolled = crypto.digest(crypto.Domain.JOURNAL, rolled, raw)
         history_row = world.ask("sched", "history")
-        assert rolled == (history_row[1] if type(history_row) is tuple else bytes(32))
+        assert rolled == (history_row.hash if isinstance(history_row, tuple) else bytes(32))
         check_books(world)
         check_limits(world)

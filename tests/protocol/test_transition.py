@@ -95,7 +95,7 @@ def test_founding_fails_as_a_whole(bad: Value, code: int) -> None:
 def test_founding_program_at_the_limit_and_one_beyond() -> None:
     longest = program(*[calls.auth.open(ALICE, actor=NONE)] * PROGRAM_STORED_INSTRUCTIONS_MAX)
     apply_genesis(genesis((longest,)))
-    assert type(longest) is tuple and type(longest[1]) is tuple
+    assert isinstance(longest, tuple) and isinstance(longest[1], tuple)
     with pytest.raises(Rejected) as failure:
         apply_genesis(genesis((((), (*longest[1], longest[1][0])),)))
     assert failure.value.code == Code.LIMIT
@@ -142,7 +142,7 @@ def test_failed_program_uses_nonce_and_gas_and_nothing_else(world: World) -> Non
     assert execution.journal == () and execution.touched == ((ALICE.address,),)
     assert refused(world, tx).code == Code.NONCE_USED
     answer = world.ask("auth", "account", ALICE.address)
-    assert type(answer) is tuple and answer[2] == auth.QUOTA_CAPACITY - receipt.gas
+    assert answer.free_gas == auth.QUOTA_CAPACITY - receipt.gas
 
 
 # --- admission
@@ -171,7 +171,7 @@ def test_nonces_of_a_lane_count_up_by_one(world: World) -> None:
     world.ok(world.pay(ALICE, BOB, 1, lane=0, sequence=1), world.pay(ALICE, BOB, 1, lane=15, sequence=1))
     assert refused(world, world.pay(ALICE, BOB, 1, lane=3, sequence=3)).code == Code.NONCE_USED
     answer = world.ask("auth", "account", ALICE.address)
-    assert type(answer) is tuple and answer[1] == (1, 0, 0, 3, *[0] * 11, 1)
+    assert answer.lanes == (1, 0, 0, 3, *[0] * 11, 1)
 
 
 def test_unordered_runs_once_and_is_forgotten_after_its_expiry(world: World) -> None:
@@ -432,17 +432,17 @@ def test_query_that_cannot_be_asked(
 def test_statement_is_proven_by_the_account(world: World) -> None:
     world.ok(*[world.pay(ALICE, BOB, n) for n in (1, 2, 3)])
     rows = world.ask("assets", "statement", ALICE.address, COOP, None, 2)
-    assert type(rows) is tuple
-    assert [row[0] for row in rows if type(row) is tuple] == [4, 3]
+    assert isinstance(rows, tuple)
+    assert [row.sequence for row in rows if isinstance(row, tuple)] == [4, 3]
     newest = rows[0]
     assert newest == (4, world.time_ms // 1_000, 2, 2, BOB.address, 2010, 0, 0, 3, 1606, b"", 994)
     account = ledger.account_key(ALICE.address, ledger.MEMBER_FREE, COOP)
     state = world.ask("ledger", "account", (ALICE.address, ledger.MEMBER_FREE, COOP, 0))
-    assert type(state) is tuple
+    assert isinstance(state, tuple)
     rolled = bytes(32)
     for row in world.journal[account]:
         rolled = crypto.digest(crypto.Domain.JOURNAL, rolled, row.raw)
-    assert state[-1] == rolled
+    assert state.journal_hash == rolled
     assert (
         transition.answer_query(
             world.state, Seconds(0), "assets", "statement", (ALICE.address, COOP, None, 9), None

@@ -83,7 +83,7 @@ class Founded(World):
         self.do(who, "shares.buy", who.address, 1, table["shares"]["least"])
         if not table["admission"]["by_itself"]:
             self.decide("members.admit", number)
-        assert self.ask("members", "member", number)[3] == MemberStatus.ACTIVE
+        assert self.ask("members", "member", number).status == MemberStatus.ACTIVE
         return int(number)
 
     def borrow(self, who: Person, number: int, guarantor: Person, savings: int) -> None:
@@ -100,7 +100,7 @@ class Founded(World):
         else:
             assert self.do(who, "lending.decide", loan) == lending.APPROVED
         offer: Any = self.ask("lending", "offer", loan, self.day)
-        self.do(who, "lending.accept", who.address, loan, offer[0], offer[2])
+        self.do(who, "lending.accept", who.address, loan, offer.terms_hash, offer.annual_ppm)
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -82,7 +82,7 @@ class Chain(World):
         ).code
 
     def free(self, who: Person) -> Value:
-        return self.ask("assets", "balance", who.address, COOP)[0]  # type: ignore[index]
+        return self.ask("assets", "balance", who.address, COOP).posted
 
 
 def test_add_use_upgrade_take_out_and_replay(versions: tuple[Contract, Contract]) -> None:

@@ -62,10 +62,10 @@ class Founded(Lender):
         (number,) = self.gov(call("members.apply", 1, who.address, HASH, None, actor=NO_ACTOR))
         self.gov(call("members.attest_kyc", number, 1, 1 << 31, HASH, tag_of(who), actor=NO_ACTOR))
         self.ok(self.cash_in(who, 40 * PRICE))
-        if rules[1]:
+        if rules.entry_fee:
             self.do(who, call("members.pay_fee", who.address))
-        self.do(who, call("shares.buy", who.address, 1, terms[5]))
-        if not rules[5]:
+        self.do(who, call("shares.buy", who.address, 1, terms.minimum))
+        if not rules.by_itself:
             self.gov(call("members.admit", number, actor=NO_ACTOR))
         assert isinstance(number, int)
         return number
@@ -98,7 +98,7 @@ def test_members_of_each_kind_join_save_borrow_and_vote(kind: str) -> None:
         coop.do(who, call("voting.vote", who.address, proposal, YES))
     coop.days(16)
     row = coop.ask("voting", "proposal", proposal)
-    assert isinstance(row, tuple) and row[10] == EXECUTED
+    assert row.state == EXECUTED
     assert coop.ask("treasury", "fund", 3) is not None
     check_books(coop)
 

@@ -113,8 +113,8 @@ class Coop(World):
 
     def free(self, who: Person) -> int:
         balance = self.ask("assets", "balance", who.address, COOP)
-        assert type(balance) is tuple and type(balance[0]) is int
-        return balance[0]
+        assert type(balance.posted) is int
+        return balance.posted
 
 
 def attest(number: Value, tag: bytes, level: int = 1, until: int = 1 << 31) -> Value:

@@ -125,8 +125,7 @@ class Lender(Coop):
     def terms(self, loan: int) -> tuple[Value, Value]:
         """Return the hash of the terms of today, and what they cost a year."""
         offer = self.ask("lending", "offer", loan, self.day)
-        assert type(offer) is tuple
-        return offer[0], offer[2]
+        return offer.terms_hash, offer.annual_ppm
 
     def borrow(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
         loan = self.ask_for(who, principal, rows, number)
@@ -145,12 +144,12 @@ class Lender(Coop):
 
     def now(self, number: int) -> tuple[Any, ...]:
         found = self.ask("lending", "state", number)
-        assert type(found) is tuple
+        assert isinstance(found, tuple)
         return found
 
     def rows_of(self, number: int) -> tuple[tuple[int, ...], ...]:
         found = self.ask("lending", "rows", number)
-        assert type(found) is tuple
+        assert isinstance(found, tuple)
         return found  # type: ignore[return-value]
 
     def balance(self, account_class: int, number: int = 1) -> int:

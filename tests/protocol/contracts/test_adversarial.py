@@ -33,6 +33,7 @@ from protocol.errors import Code, Rejected
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Gas
 from protocol.vm.kinds import AMOUNT
+from tests.protocol.answers import pick
 from tests.protocol.calls import assets, shares, treasury
 from tests.protocol.contracts.coop_world import BOARD1, DAY, Coop, check_books
 from tests.protocol.contracts.test_shares import PAR, create
@@ -80,7 +81,7 @@ def test_ten_thousand_payments_of_one_unit_lose_nothing(coop: Coop) -> None:
     for _ in range(2 * PAR + 1):
         coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=1))
     holdings = coop.ask("shares", "holdings", 1)
-    assert type(holdings) is tuple and holdings[0][:3] == (1, 2, 1)  # type: ignore[index]
+    assert isinstance(holdings, tuple) and pick(holdings[0], "class_", "count", "instalment") == (1, 2, 1)
     check_books(coop)
 
 

@@ -82,7 +82,7 @@ def test_symbol_at_the_limit_and_one_beyond() -> None:
     longest = "A1" * (SYMBOL_CHARS_MAX // 2)
     world = World((*founding(), create_asset(longest)))
     found = world.ask("assets", "by_symbol", longest)
-    assert type(found) is tuple and found[:2] == (2, longest)
+    assert (found.asset, found.symbol) == (2, longest)
     assert founding_code(create_asset(longest + "A")) == Code.TYPE
 
 
@@ -125,9 +125,9 @@ def test_cash_in_opens_the_member_and_counts_what_is_issued(world: World) -> Non
     assert receipt.events[-1].fields == (TILL.address, STRANGER.address, COOP, 7)
     assert world.ask("auth", "account", STRANGER.address) is not None
     asset = world.ask("assets", "asset", COOP)
-    assert type(asset) is tuple and asset[-1] == 1_007
+    assert asset.issued == 1_007
     cashier = world.ask("assets", "cashier", TILL.address, COOP)
-    assert type(cashier) is tuple and cashier[4:] == (1_007, 1_007)
+    assert (cashier.cashed_in, cashier.float) == (1_007, 1_007)
     totals = world.ask("ledger", "totals", COOP)
     assert totals == ((COOP, 1020, 0, 1_007, 0, 0, 0, 0), (COOP, 2010, 0, 0, 0, 1_007, 0, 0))
 
@@ -220,7 +220,7 @@ def test_cash_out_reserves_and_pays_when_the_cashier_confirms(world: World) -> N
     world.ok(confirm(world, 1, TILL))
     assert balance(world, ALICE) == (600, 600, 0, 0)
     asset = world.ask("assets", "asset", COOP)
-    assert type(asset) is tuple and asset[-1] == 600
+    assert asset.issued == 600
 
 
 def test_cash_out_by_silence_costs_nothing(world: World) -> None:
@@ -324,15 +324,14 @@ def test_lists_are_bounded() -> None:
     many = [create_asset(f"A{n}") for n in range(QUERY_ITEMS_MAX + 1)]
     world = World((*founding(), *many))
     first = world.ask("assets", "assets", 0)
-    assert type(first) is tuple and len(first) == QUERY_ITEMS_MAX
+    assert isinstance(first, tuple) and len(first) == QUERY_ITEMS_MAX
     last = first[-1]
-    assert type(last) is tuple
-    rest = world.ask("assets", "assets", last[0])
-    assert type(rest) is tuple and len(rest) == 2
+    rest = world.ask("assets", "assets", last.asset)
+    assert isinstance(rest, tuple) and len(rest) == 2
     names = [(0, ALICE.address, ledger.MEMBER_FREE, n + 1, 0) for n in range(QUERY_ITEMS_MAX + 1)]
     opened = [program(calls.ledger.open(name, flags=None)) for name in names]
     world = World((*founding(), *opened))
     for contract, query in (("assets", "balances"), ("ledger", "accounts")):
         answer = world.ask(contract, query, ALICE.address)
-        assert type(answer) is tuple and len(answer) == QUERY_ITEMS_MAX
+        assert isinstance(answer, tuple) and len(answer) == QUERY_ITEMS_MAX
     assert auth.ID == 2

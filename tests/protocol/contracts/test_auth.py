@@ -90,7 +90,7 @@ def test_role_name_at_the_limit_and_one_beyond() -> None:
 def test_roles_query_is_bounded() -> None:
     grants = [program(calls.auth.grant_role(ALICE, f"r{n}")) for n in range(QUERY_ITEMS_MAX + 1)]
     answer = World((*founding(), *grants)).ask("auth", "roles", ALICE.address)
-    assert type(answer) is tuple and len(answer) == QUERY_ITEMS_MAX
+    assert isinstance(answer, tuple) and len(answer) == QUERY_ITEMS_MAX
 
 
 def test_account_that_does_not_exist() -> None:
@@ -106,11 +106,11 @@ def test_policy_is_revealed_once_and_kept() -> None:
     world.ok(as_club(world, ALICE.key, CAROL.key))
     assert world.ask("auth", "account", CLUB.address) is not None
     answer = world.ask("auth", "account", CLUB.address)
-    assert type(answer) is tuple and answer[0] == 1 and answer[3] == TWO_OF_THREE
+    assert answer.policy_version == 1 and answer.policy == TWO_OF_THREE
     world.ok(as_club(world, BOB.key, CAROL.key, reveal=None))
     world.ok(as_club(world, ALICE.key, BOB.key))  # a second reveal, perhaps sent at the same time
     answer = world.ask("auth", "account", CLUB.address)
-    assert type(answer) is tuple and answer[0] == 1
+    assert answer.policy_version == 1
 
 
 @pytest.mark.parametrize(
@@ -224,8 +224,8 @@ def test_set_policy_replaces_it_and_counts_versions() -> None:
 
 
 def _tagged(policy: Value) -> Value:
-    assert type(policy) is tuple and type(policy[1]) is tuple
-    return (0, *[(0, *leaf) for leaf in policy[1] if type(leaf) is tuple])
+    assert isinstance(policy, tuple) and isinstance(policy[1], tuple)
+    return (0, *[(0, *leaf) for leaf in policy[1] if isinstance(leaf, tuple)])
 
 
 def test_set_policy_refuses_what_is_no_policy() -> None:

@@ -67,7 +67,7 @@ class Year(Strict):
         return loan
 
     def pay_due(self, who: Person, loan: int) -> None:
-        due = self.now(loan)[1]
+        due = self.now(loan).due
         if due:
             self.pay(who, loan, due)
 

@@ -162,7 +162,7 @@ def test_anybody_helps_a_count_and_the_chain_goes_on_with_one_job(monkeypatch: p
     number = held(hall, 1, FEW)
     hall.do(EVE, voting.execute(number))
     due = hall.ask("sched", "due", None)
-    assert hall.state_of(number) == v.COUNTING and type(due) is tuple and len(due) == 1
+    assert hall.state_of(number) == v.COUNTING and isinstance(due, tuple) and len(due) == 1
     for _ in range(40):
         hall.run()
     assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
@@ -199,8 +199,8 @@ def test_a_vacant_seat_is_filled_over_several_runs_one_seat_at_a_time(
     hall = Assembly()
     number = held(hall, 2, {ALICE: (1, 2), BOB: (1, 2), CAROL: (1, 3), DAN: (3,), EVE: (4, 3)})
     row = hall.ask("voting", "election", number)
-    assert type(row) is tuple and type(row[5]) is tuple and len(row[5]) == 2
-    first, second = row[5]
+    assert isinstance(row.elected, tuple) and len(row.elected) == 2
+    first, second = row.elected
     assert type(first) is int and type(second) is int
     for seat in (first, second):
         hall.gov(members.revoke_role(PEOPLE[seat].address, "auditor"))

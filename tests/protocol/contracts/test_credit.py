@@ -54,9 +54,9 @@ class Bureau(Coop):
 
     def score(self, who: Person) -> tuple[int, tuple[int, ...]]:
         found = self.ask("credit", "score", self.numbers[who])
-        assert type(found) is tuple
+        assert isinstance(found, tuple)
         score, parts, as_of = found
-        assert type(score) is int and type(parts) is tuple and as_of == int(self.time) // DAY
+        assert type(score) is int and isinstance(parts, tuple) and as_of == int(self.time) // DAY
         assert score == sum([int(str(part)) for part in parts])
         with self.door() as ctx:
             assert api.score(ctx, self.numbers[who]).score == score
@@ -284,7 +284,7 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
         api.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
     assert bureau.score(ALICE)[1][2] == 120  # 500 by 1,000
     rows = bureau.ask("credit", "explain", number)
-    assert type(rows) is tuple and rows[5] == (6, 41, 50, 820, 1_000, 0, 450, 1)
+    assert isinstance(rows, tuple) and rows[5] == (6, 41, 50, 820, 1_000, 0, 450, 1)
     with bureau.door() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 0, 360)
@@ -311,7 +311,7 @@ def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
         for _ in range(3):
             api.note_guarantee(ctx, bureau.numbers[BOB], True, False)
     rows = bureau.ask("credit", "explain", bureau.numbers[ALICE])
-    assert type(rows) is tuple and rows[4] == (5, 53, 100, 666, 500, 0, 2, 1)
+    assert isinstance(rows, tuple) and rows[4] == (5, 53, 100, 666, 500, 0, 2, 1)
     assert bureau.score(BOB)[1][4] == 100
 
 

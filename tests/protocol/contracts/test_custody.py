@@ -69,14 +69,12 @@ def done(world: World, who: Person, call: Value, seconds: int = 1) -> Value:
 
 def status(world: World) -> Value:
     row = world.ask("assets", "asset", COOP)
-    assert type(row) is tuple
-    return row[6]
+    return row.status
 
 
 def balance(world: World, who: Person) -> Value:
     row = world.ask("assets", "balance", who.address, COOP)
-    assert type(row) is tuple
-    return row[:2]
+    return (row.posted, row.available)
 
 
 def settle(world: World, amount: int = 600, ref: bytes = b"s1") -> None:
@@ -92,8 +90,8 @@ def test_cash_goes_to_the_custodian_and_comes_back(world: World) -> None:
     assert (tolerance, books) == (10, 600)
     assert done(world, TILL, calls.assets.draw(TILL, BANK, COOP, amount=100, ref=b"d1")) == 100
     cashier = world.ask("assets", "cashier", TILL.address, COOP)
-    assert type(cashier) is tuple and cashier[-1] == 500
-    assert world.ask("assets", "custodians", COOP)[0][-1] == 500  # type: ignore[index]
+    assert cashier.float == 500
+    assert world.ask("assets", "custodians", COOP)[0].books == 500
 
 
 def test_a_custodian_cannot_receive_what_no_cashier_has(world: World) -> None:

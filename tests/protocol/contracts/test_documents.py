@@ -73,9 +73,9 @@ def test_documents_of_an_account_come_in_pages(world: World) -> None:
         world.ok(world.tx(register(commitment=n.to_bytes(32, "big"))))
     world.ok(world.tx(register(BOB, b"\xff" * 32), actors=(BOB,)))
     first = world.ask("docs", "by_owner", ALICE.address, 0)
-    assert type(first) is tuple and [row[0] for row in first] == list(range(1, QUERY_ITEMS_MAX + 1))
+    assert isinstance(first, tuple) and [row.document for row in first] == list(range(1, QUERY_ITEMS_MAX + 1))
     rest = world.ask("docs", "by_owner", ALICE.address, QUERY_ITEMS_MAX)
-    assert type(rest) is tuple and [row[0] for row in rest] == [QUERY_ITEMS_MAX + 1]
+    assert isinstance(rest, tuple) and [row.document for row in rest] == [QUERY_ITEMS_MAX + 1]
 
 
 def test_a_view_key_is_a_key_and_can_be_taken_back(world: World) -> None:

@@ -88,7 +88,7 @@ def test_the_elected_hold_the_office_for_its_term() -> None:
     assert hall.state_of(number) == v.EXECUTED
     assert [hall.holds(who) for who in PEOPLE] == [False, True, True, False, False]
     row = hall.ask("voting", "election", number)
-    assert type(row) is tuple and row[5] == (1, 2)
+    assert row.elected == (1, 2)
 
 
 def test_approval_counts_who_is_named_most() -> None:

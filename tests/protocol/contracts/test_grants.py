@@ -79,8 +79,8 @@ def exceeded(world: World, tx: SignedTransaction, rule: str, code: int = Code.GR
 
 def balance(world: World, person: Person) -> int:
     answer = world.ask("assets", "balance", person.address, COOP)
-    assert type(answer) is tuple and type(answer[0]) is int
-    return answer[0]
+    assert type(answer.posted) is int
+    return answer.posted
 
 
 # --- limits
@@ -304,7 +304,7 @@ def test_queries() -> None:
     assert world.ask("grants", "by_grantor", ALICE.address) == (1, 2)
     assert world.ask("grants", "by_grantee", CAROL.address) == (2,)
     answer = world.ask("grants", "grant", 1)
-    assert type(answer) is tuple and answer[6] == 4 and answer[-2] == (7,)
+    assert answer.uses == 4 and answer.spent == (7,)
 
 
 # --- sponsors
@@ -324,8 +324,8 @@ def code_of(world: World, tx: SignedTransaction) -> int:
 
 def free_gas(world: World, person: Person) -> int:
     answer = world.ask("auth", "account", person.address)
-    assert type(answer) is tuple and type(answer[2]) is int
-    return answer[2]
+    assert type(answer.free_gas) is int
+    return answer.free_gas
 
 
 def test_sponsor_pays_the_gas_and_the_signer_keeps_the_nonce() -> None:
@@ -335,10 +335,10 @@ def test_sponsor_pays_the_gas_and_the_signer_keeps_the_nonce() -> None:
     (receipt,) = world.ok(tx)
     assert free_gas(world, BOB) >= before[0] and before[1] - receipt.gas + 3 >= free_gas(world, ALICE)
     answer = world.ask("auth", "account", BOB.address)
-    assert type(answer) is tuple and answer[1] == (0, 0, 1)
+    assert answer.lanes == (0, 0, 1)
     assert code_of(world, tx) == Code.NONCE_USED
     answer = world.ask("grants", "grant", 1)
-    assert type(answer) is tuple and answer[-1] == receipt.gas
+    assert answer.gas_used == receipt.gas
 
 
 def test_sponsored_gas_at_the_limit_and_one_beyond() -> None:
@@ -354,7 +354,7 @@ def test_sponsor_pays_for_programs_that_fail_too() -> None:
     world = granted(methods=(), gas=60_000)
     receipt = world.failed(world.pay(BOB, CAROL, 1 << 40, payer=ALICE.address, gas=50_000))
     answer = world.ask("grants", "grant", 1)
-    assert type(answer) is tuple and answer[-1] == receipt.gas
+    assert answer.gas_used == receipt.gas
 
 
 def test_who_is_not_sponsored() -> None:
@@ -414,7 +414,7 @@ def test_fee_of_a_sponsor_counts_against_the_caps_at_the_limit_and_one_beyond() 
             world.ok(tx)
             assert balance(world, ALICE) == 950_000
             answer = world.ask("grants", "grant", 1)
-            assert type(answer) is tuple and answer[-2] == (50_000,)
+            assert answer.spent == (50_000,)
         else:
             assert code_of(world, tx) == Code.GRANT_EXCEEDED
 

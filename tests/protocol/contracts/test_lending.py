@@ -17,6 +17,7 @@ from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
 from protocol.vm.view import View
+from tests.protocol.answers import pick
 from tests.protocol.calls import auth, lending, members, savings
 from tests.protocol.contracts.coop_world import BOARD1, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, COMMITTEE2, OFFICER, Lender, check_lending
@@ -35,17 +36,17 @@ def test_a_loan_is_asked_for_decided_accepted_and_paid_out_in_one_block() -> Non
     assert bank.balance(l.PRINCIPAL) == 120_000 and bank.balance(l.FEE_INCOME) == -1_700
     assert bank.balance(l.ALLOWANCE) == -1_200 == -bank.balance(l.PROVISIONS)
     rows = bank.rows_of(loan)
-    assert [row[1] + row[2] for row in rows[:-1]] == [10_662] * 11
-    assert sum(row[1] for row in rows) == 120_000
+    assert [row.principal + row.interest for row in rows[:-1]] == [10_662] * 11
+    assert sum(row.principal for row in rows) == 120_000
     check_lending(bank)
 
 
 def test_a_quote_says_what_it_costs() -> None:
     bank = Lender(fee_flat=1_000)
     quote = bank.ask("lending", "quote", 1, 120_000, 12, bank.day)
-    assert type(quote) is tuple
+    assert isinstance(quote, tuple)
     interest, fee, service, rate, rows = quote
-    assert type(interest) is int and type(rate) is int and type(rows) is tuple
+    assert type(interest) is int and type(rate) is int and isinstance(rows, tuple)
     assert (fee, len(rows)) == (1_000, 12) and service == 120_000 + interest
     assert 120_000 < rate < 160_000
 
@@ -54,8 +55,27 @@ def test_a_decision_can_be_made_again_from_its_record() -> None:
     bank = Lender(dsr_bp=3_000)
     loan = bank.borrow(ALICE)
     record = bank.ask("lending", "decision", loan)
-    assert type(record) is tuple and record[-1] is True
-    found = Findings(*record[:-1])  # type: ignore[arg-type]
+    assert record.is_automatic is True
+    found = Findings(
+        *pick(
+            record,
+            "day",
+            "months",
+            "shares",
+            "loans",
+            "debt",
+            "savings",
+            "service",
+            "income",
+            "equity",
+            "cover",
+            "guarantors",
+            "score",
+            "carried",
+            "rate_ppm",
+            "is_insider",
+        )
+    )  # type: ignore[arg-type]
     kept = get_product(View(bank.state), 1)
     assert find_refusal(kept, found) is None and find_referral(kept, 120_000, found) is None
     assert found.debt == 120_000 and found.income == 1_000_000 and found.loans == 0
@@ -67,7 +87,7 @@ def test_debt_is_what_is_out_of_other_loans_and_the_new_one() -> None:
     assert bank.code(ALICE, lending.decide(bank.ask_for(ALICE, 100_000))) == LendingError.COMMITTEE
     loan = bank.ask_for(ALICE, 99_999)
     assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
-    assert bank.ask("lending", "decision", loan)[4] == 199_999  # type: ignore[index]
+    assert bank.ask("lending", "decision", loan).debt == 199_999
 
 
 @pytest.mark.parametrize(
@@ -131,7 +151,7 @@ def test_beyond_the_policy_a_committee_decides_without_the_borrower() -> None:
     assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE2, lending.approve(loan)) == (l.APPROVED,)
     bank.accept(ALICE, loan)
-    assert bank.ask("lending", "decision", loan)[-1] is False  # type: ignore[index]
+    assert bank.ask("lending", "decision", loan).is_automatic is False
 
 
 def test_an_insider_is_decided_on_by_others() -> None:
@@ -213,9 +233,9 @@ def test_every_instalment_on_its_day_closes_the_loan() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     for row in bank.rows_of(loan):
-        bank.days(row[0] - bank.day)
-        assert bank.now(loan)[1] == row[1] + row[2]
-        bank.pay(ALICE, loan, row[1] + row[2])
+        bank.days(row.due_day - bank.day)
+        assert bank.now(loan).due == row.principal + row.interest
+        bank.pay(ALICE, loan, row.principal + row.interest)
         check_lending(bank)
     assert bank.loan(loan).status == l.CLOSED
     assert -bank.balance(l.INTEREST_INCOME) == bank.loan(loan).interest
@@ -236,7 +256,7 @@ def test_too_much_pays_it_off_and_the_rest_goes_back(rule: FutureRule) -> None:
     bank = Lender(early_rule=int(rule))
     loan = bank.borrow(ALICE)
     bank.days(40)
-    payoff = bank.now(loan)[2]
+    payoff = bank.now(loan).payoff
     assert bank.pay(BOB, loan, payoff + 77) == 0
     assert bank.loan(loan).status == l.CLOSED and bank.balance(l.ADVANCES) == -77
     check_lending(bank)
@@ -253,8 +273,10 @@ def test_what_is_paid_early_waits_for_the_next_row() -> None:
     rows = bank.rows_of(loan)
     bank.pay(ALICE, loan, 11_000)
     assert bank.balance(l.ADVANCES) == -11_000
-    bank.days(rows[0][0] - bank.day)
-    assert bank.now(loan)[1] == 0 and bank.balance(l.ADVANCES) == -(11_000 - rows[0][1] - rows[0][2])
+    bank.days(rows[0].due_day - bank.day)
+    assert bank.now(loan).due == 0 and bank.balance(l.ADVANCES) == -(
+        11_000 - rows[0].principal - rows[0].interest
+    )
     check_lending(bank)
 
 
@@ -263,14 +285,14 @@ def test_early_money_makes_instalments_smaller_or_fewer() -> None:
     for rule in (FutureRule.REDUCE_INSTALMENT, FutureRule.REDUCE_TERM):
         bank = Lender(early_rule=int(rule))
         loan = bank.borrow(ALICE)
-        bank.days(bank.rows_of(loan)[0][0] - bank.day)
-        bank.pay(ALICE, loan, bank.rows_of(loan)[0][1] + bank.rows_of(loan)[0][2] + 50_000)
+        bank.days(bank.rows_of(loan)[0].due_day - bank.day)
+        bank.pay(ALICE, loan, bank.rows_of(loan)[0].principal + bank.rows_of(loan)[0].interest + 50_000)
         check_lending(bank)
-        found[rule] = [row[1] + row[2] for row in bank.rows_of(loan)[1:]]
+        found[rule] = [row.principal + row.interest for row in bank.rows_of(loan)[1:]]
         for n, row in enumerate(bank.rows_of(loan)):
             if n and bank.loan(loan).status == l.ACTIVE:
-                bank.days(row[0] - bank.day, 5)
-                bank.pay(ALICE, loan, max(bank.now(loan)[1], 1))
+                bank.days(row.due_day - bank.day, 5)
+                bank.pay(ALICE, loan, max(bank.now(loan).due, 1))
         assert bank.loan(loan).status == l.CLOSED
         check_lending(bank)
     smaller, fewer = found[FutureRule.REDUCE_INSTALMENT], found[FutureRule.REDUCE_TERM]
@@ -283,9 +305,11 @@ def test_what_is_due_is_paid_as_far_as_there_is_money_and_no_more() -> None:
     loan = bank.borrow(ALICE)
     row = bank.rows_of(loan)[0]
     assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (0,)
-    bank.days(row[0] - bank.day)
+    bank.days(row.due_day - bank.day)
     assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=1_000)) == (1_000,)
-    assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (row[1] + row[2] - 1_000,)
+    assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (
+        row.principal + row.interest - 1_000,
+    )
     assert bank.do(ALICE, lending.pay_due(ALICE, loan, at_most=50_000)) == (0,)
     check_lending(bank)
 
@@ -296,22 +320,22 @@ def test_what_is_due_is_paid_as_far_as_there_is_money_and_no_more() -> None:
 def test_classes_follow_the_days_and_what_is_set_aside_follows_the_classes() -> None:
     bank = Lender(floor_bp=0)
     loan = bank.borrow(ALICE)
-    first = bank.rows_of(loan)[0][0]
+    first = bank.rows_of(loan)[0].due_day
     bank.days(first - bank.day + 30)
     assert (bank.stored(loan).loan_class, bank.balance(l.ALLOWANCE)) == (0, -1_200)
     for late, bp in ((31, 500), (61, 2_500), (91, 5_000), (181, 7_500)):
         bank.days(first + late - bank.day)
         assert bank.balance(l.ALLOWANCE) == -120_000 * bp // 10_000
         check_lending(bank)
-    assert bank.now(loan)[0] == 181
+    assert bank.now(loan).days_late == 181
 
 
 def test_the_floor_sets_more_aside_than_the_classes_do() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
-    bank.days(bank.rows_of(loan)[0][0] - bank.day + 31)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day + 31)
     assert bank.balance(l.ALLOWANCE) == -42_000
-    bank.pay(ALICE, loan, bank.now(loan)[1])
+    bank.pay(ALICE, loan, bank.now(loan).due)
     bank.days(1)
     assert bank.balance(l.ALLOWANCE) > -1_200
     check_lending(bank)
@@ -320,11 +344,11 @@ def test_the_floor_sets_more_aside_than_the_classes_do() -> None:
 def test_interest_is_no_income_from_substandard_on_until_it_is_paid() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
-    bank.days(bank.rows_of(loan)[0][0] - bank.day + 61)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day + 61)
     earned = bank.balance(l.INTEREST_INCOME)
     bank.days(100)
     assert bank.balance(l.INTEREST_INCOME) == earned
-    bank.pay(ALICE, loan, bank.now(loan)[1])
+    bank.pay(ALICE, loan, bank.now(loan).due)
     assert bank.balance(l.INTEREST_INCOME) < earned
     now = bank.balance(l.INTEREST_INCOME)
     bank.days(5)
@@ -336,13 +360,13 @@ def test_penalties_arise_after_grace_and_stop_at_the_cap() -> None:
     bank = Lender(grace_days=5, penalty_flat=100, penalty_ppm=1_000, cap_bp=1_000)
     loan = bank.borrow(ALICE)
     first = bank.rows_of(loan)[0]
-    bank.days(first[0] - bank.day + 5)
-    assert bank.now(loan)[1] == first[1] + first[2]
+    bank.days(first.due_day - bank.day + 5)
+    assert bank.now(loan).due == first.principal + first.interest
     bank.days(1)
-    assert bank.now(loan)[1] == first[1] + first[2] + 100
+    assert bank.now(loan).due == first.principal + first.interest + 100
     bank.days(3)
-    charged = 100 + (3 * first[1] * 1_000 + 500_000) // 1_000_000
-    assert bank.now(loan)[1] == first[1] + first[2] + charged
+    charged = 100 + (3 * first.principal * 1_000 + 500_000) // 1_000_000
+    assert bank.now(loan).due == first.principal + first.interest + charged
     check_lending(bank)
     bank.days(300, 3)
     assert bank.loan(loan).interest + bank.stored(loan).penalty_charged <= 12_000
@@ -354,7 +378,7 @@ def test_penalties_arise_after_grace_and_stop_at_the_cap() -> None:
 def test_penalties_are_forgiven_within_a_limit() -> None:
     bank = Lender(penalty_flat=1_500)
     loan = bank.borrow(ALICE)
-    bank.days(bank.rows_of(loan)[0][0] - bank.day + 2)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day + 2)
     assert bank.code(ALICE, lending.waive(loan, of_interest=False, amount=1)) == Code.ROLE
     assert bank.code(OFFICER, lending.waive(loan, of_interest=False, amount=1_001)) == LendingError.TOO_MUCH
     assert bank.do(OFFICER, lending.waive(loan, of_interest=False, amount=1_000)) == (500,)
@@ -375,14 +399,14 @@ def test_a_day_without_due_rows_asks_for_no_loan() -> None:
 
 def test_a_product_without_loans_runs_no_job() -> None:
     bank = Lender()
-    assert bank.ask("lending", "total", 1)[11] == 0  # type: ignore[index]
+    assert bank.ask("lending", "total", 1).job == 0
     loan = bank.borrow(ALICE)
-    assert bank.ask("lending", "total", 1)[11]  # type: ignore[index]
+    assert bank.ask("lending", "total", 1).job
     bank.pay(ALICE, loan, 125_000)
     bank.days(2)
-    assert bank.ask("lending", "total", 1)[11] == 0  # type: ignore[index]
+    assert bank.ask("lending", "total", 1).job == 0
     bank.do(OFFICER, lending.reverse(loan, event=1))
-    assert bank.ask("lending", "total", 1)[11]  # type: ignore[index]
+    assert bank.ask("lending", "total", 1).job
     check_lending(bank)
 
 
@@ -428,7 +452,7 @@ def test_the_payment_that_closed_a_loan_is_reversed() -> None:
     other = bank.borrow(BOB)
     bank.pay(BOB, other, 125_000)
     bank.do(OFFICER, lending.reverse(other, event=1))
-    assert bank.loan(other).status == l.ACTIVE and bank.now(other)[2] == 120_000
+    assert bank.loan(other).status == l.ACTIVE and bank.now(other).payoff == 120_000
     check_lending(bank)
 
 

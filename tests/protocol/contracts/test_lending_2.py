@@ -52,11 +52,11 @@ class Borrowed(Lender):
     @property
     def payoff(self) -> int:
         check_lending(self)
-        return int(self.now(1)[2])
+        return int(self.now(1).payoff)
 
     @property
     def instalments(self) -> list[int]:
-        return [row[1] + row[2] for row in self.rows_of(1)]
+        return [row.principal + row.interest for row in self.rows_of(1)]
 
 
 def by_version(first: Any, second: Any) -> pytest.MarkDecorator:
@@ -101,7 +101,7 @@ def test_daily_interest_of_who_pays_a_day_early(version: int, expected: tuple[in
     for month in range(1, 13):
         bank.go(month, -1)
         bank.pay(ALICE, 1, INSTALMENT if month < 12 else bank.payoff)
-    assert (bank.rows_of(1)[1][2], bank.stored(1).interest_paid) == expected
+    assert (bank.rows_of(1)[1].interest, bank.stored(1).interest_paid) == expected
 
 
 @by_version(1, 0)
@@ -113,7 +113,7 @@ def test_collateral_is_free_when_interest_was_paid_last(version: int, expected: 
     bank.do(ALICE, security.pledge_document(ALICE, loan=1, document=HASH))
     bank.run(seconds=10 * DAY)
     bank.pay(ALICE, 1, 120_000)
-    bank.pay(ALICE, 1, bank.now(1)[2])
+    bank.pay(ALICE, 1, bank.now(1).payoff)
     assert bank.loan(1).status == l.CLOSED and len(list_collateral(View(bank.state), 1)) == expected
 
 
@@ -131,7 +131,7 @@ def test_the_cap_holds_between_due_days(version: int, expected: int, changes: di
     bank.go(8, -2)
     claim: Any = bank.ask("lending", "claim", 1)
     assert (claim is not None) == ("charge_off_days" in changes)
-    assert min((claim[0] if claim else bank.payoff) - 128_400, 1) == expected
+    assert min((claim.owed if claim else bank.payoff) - 128_400, 1) == expected
 
 
 def test_nothing_beyond_the_cap_is_income() -> None:
@@ -162,7 +162,7 @@ def test_who_pays_those_instalments_has_paid_the_loan(is_daily: bool) -> None:
     bank = Borrowed(2, is_daily=is_daily, **LONG)
     for month, amount in enumerate(bank.instalments, 1):
         bank.go(month)
-        assert bank.now(1)[1] == amount
+        assert bank.now(1).due == amount
         bank.pay(ALICE, 1, amount)
     assert bank.payoff == 0 and bank.loan(1).status == l.CLOSED
 
@@ -215,7 +215,7 @@ def test_grace_and_free_months_are_given_once(version: int, expected: int, is_da
     bank.go(3)
     bank.plan(12)
     bank.go(4)
-    assert bank.now(1)[1] == expected
+    assert bank.now(1).due == expected
 
 
 @pytest.mark.parametrize("is_daily", [False, True])

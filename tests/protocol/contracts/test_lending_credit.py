@@ -31,13 +31,13 @@ def test_what_is_paid_with_another_loan_counts_nothing(days: int, principal: int
     bank = Lender()
     loan = bank.borrow(ALICE)
     row = bank.rows_of(loan)[0]
-    assert row[1] == 9_462
-    bank.days(row[0] - bank.day - days)
+    assert row.principal == 9_462
+    bank.days(row.due_day - bank.day - days)
     bank.borrow(ALICE, principal)
     bank.days(days)
-    bank.pay(ALICE, loan, row[1] + row[2])
+    bank.pay(ALICE, loan, row.principal + row.interest)
     assert len(marks(bank)) == counts
-    assert bank.rows_of(loan)[0][10] is not counts
+    assert bank.rows_of(loan)[0].is_fresh is not counts
     bank.do(OFFICER, lending.reverse(loan, event=1))
     assert not marks(bank)
     check_lending(bank)
@@ -47,10 +47,10 @@ def test_a_row_that_an_advance_pays_counts_though_nobody_looked_that_day() -> No
     bank = Lender()
     loan = bank.borrow(ALICE)
     row = bank.rows_of(loan)[0]
-    bank.pay(ALICE, loan, row[1] + row[2])
-    bank.run(seconds=(row[0] - bank.day + 3) * DAY)
+    bank.pay(ALICE, loan, row.principal + row.interest)
+    bank.run(seconds=(row.due_day - bank.day + 3) * DAY)
     bank.run(seconds=DAY)
-    assert bank.rows_of(loan)[0][9] == row[0] and len(facts(bank).marks) == 1
+    assert bank.rows_of(loan)[0].paid_day == row.due_day and len(facts(bank).marks) == 1
 
 
 def test_a_loss_counts_until_it_is_paid_and_as_late_as_it_was() -> None:

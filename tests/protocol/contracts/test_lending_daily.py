@@ -123,7 +123,7 @@ def test_a_loan_that_fails_holds_up_no_other_and_is_looked_at_again(failing: int
     for n in range(c.LOANS_MAX):
         c.LOANS.put(view, c.LOANS.key(member, 500 + n), note)
     bank.write(view.collect_writes())
-    bank.days(bank.rows_of(first)[0][0] - bank.day - 1)
+    bank.days(bank.rows_of(first)[0].due_day - bank.day - 1)
     told = [event for _ in range(3) for event in run_day(bank)]
     put_off = [event.fields for event in told if event.event == daily_job.PUT_OFF.id]
     assert put_off and set(put_off) == {(failing, member, CreditError.TOO_MANY)}
@@ -142,7 +142,7 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
     bank = Lender()
     loan = bank.borrow(ALICE)
     multiply(bank, loan, 4)
-    bank.days(bank.rows_of(loan)[0][0] - bank.day - 1)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
     monkeypatch.setattr(daily_job, "RUN_GAS", 5_600)
     sizes = [sum(event.event == daily_job.FELL_DUE.id for event in run_day(bank))]
     while sizes[-1]:
@@ -151,7 +151,7 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
     assert sizes == [3, 2, 0]
     monkeypatch.setattr(daily_job, "LOAN_GAS_MAX", 1_000)
     monkeypatch.setattr(daily_job, "RUN_GAS", 500_000)
-    bank.days(bank.rows_of(loan)[1][0] - bank.day - 1)
+    bank.days(bank.rows_of(loan)[1].due_day - bank.day - 1)
     told = run_day(bank)
     assert [event.fields[0] for event in told if event.event == daily_job.PUT_OFF.id] == [1, 2, 3, 4, 5]
     assert {event.fields[2] for event in told if event.event == daily_job.PUT_OFF.id} == {int(Code.GAS)}
@@ -166,6 +166,6 @@ def test_what_breaks_an_invariant_stops_the_job_of_its_product() -> None:
     assert total is not None
     l.TOTALS.put(view, l.TOTALS.key(1), (*total[:7], 1, *total[8:]))
     bank.write(view.collect_writes())
-    bank.days(bank.rows_of(loan)[0][0] - bank.day - 1)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
     (receipt,) = bank.run(seconds=DAY).job_receipts
     assert receipt.code == Code.INVARIANT and bank.stored(loan).due_n == 0

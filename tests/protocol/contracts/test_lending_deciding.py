@@ -50,7 +50,7 @@ def test_a_product_asks_for_so_many_guarantors() -> None:
     assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     assert accept(bank, ALICE, loan) == (0, "")
     record = bank.ask("lending", "decision", loan)
-    assert type(record) is tuple and record[9:11] == (2, 2), "cover, and who gives it"
+    assert (record.cover, record.guarantors) == (2, 2), "cover, and who gives it"
     assert bank.gov_outcome(product(guarantors_min=4, guarantors_max=3)).code == LendingError.TERMS
     bank.gov(product(guarantors_min=3, guarantors_max=3))
 
@@ -104,7 +104,7 @@ def test_a_guarantor_who_leaves_before_the_loan_takes_the_approval_with_him() ->
     assert accept(bank, ALICE, loan) == (LendingError.COMMITTEE, "lending.coverage_bp")
     assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPROVED,), "people can want it all the same"
     assert accept(bank, ALICE, loan) == (0, "")
-    assert bank.ask("lending", "decision", loan)[-1] is False  # type: ignore[index]
+    assert bank.ask("lending", "decision", loan).is_automatic is False
     check_lending(bank)
 
 
@@ -207,7 +207,7 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
     )
     assert bank.ask("lending", "loans", member) == ()
     bank.days(1)
-    assert bank.ask("lending", "total", 1)[11] == 0, "nobody is left to look at"  # type: ignore[index]
+    assert bank.ask("lending", "total", 1).job == 0, "nobody is left to look at"
     bank.borrow(ALICE)
     check_lending(bank)
 

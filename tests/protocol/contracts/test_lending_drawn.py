@@ -242,7 +242,7 @@ def reverse_one(random: Random) -> bool:
             for world in (bank, other):
                 world.pay(ALICE, 1, paid)
     before = bank.free(BOB)
-    events = [row[0] for row in bank.ask("lending", "events", 1, 0) if row[4] == BOB.address]  # type: ignore[union-attr, index]
+    events = [row.event for row in bank.ask("lending", "events", 1, 0) if row.payer == BOB.address]  # type: ignore[union-attr, index]
     bank.do(OFFICER, lending.reverse(loan=1, event=events[0]))
     other.run()
     assert bank.free(BOB) == before + amount
@@ -267,7 +267,7 @@ def pay_earlier(random: Random) -> tuple[int, int]:
     paid = []
     for row in late.rows_of(1)[:3]:
         days = random.randint(0, 70)
-        paid.append((row[0] + random.randint(0, days), row[0] + days, row[1] + row[2]))
+        paid.append((row.due_day + random.randint(0, days), row.due_day + days, row.principal + row.interest))
     for day in range(late.day, paid[-1][1] + 5):
         for place, world in enumerate((early, late)):
             world.run(seconds=(day - world.day) * DAY + 1)

@@ -17,6 +17,7 @@ from protocol.finance.schedule import ROWS_MAX
 from protocol.types import Height
 from protocol.vm.context import Context, Environment
 from protocol.vm.view import View
+from tests.protocol.answers import pick
 from tests.protocol.calls import lending, members, savings, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH, check_books
 from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
@@ -62,14 +63,14 @@ class Strict(Lender):
         return loan
 
     def wait_late(self, loan: int, days: int) -> None:
-        first = self.rows_of(loan)[0][0]
+        first = self.rows_of(loan)[0].due_day
         self.days(first + days - self.day)
         self.run(seconds=DAY // 2)
 
     def lost(self, loan: int) -> int:
         claim = self.ask("lending", "claim", loan)
-        assert type(claim) is tuple and type(claim[0]) is int
-        return claim[0]
+        assert type(claim.owed) is int
+        return claim.owed
 
     def score(self, who: Person) -> int:
         return credit.compute_for(View(self.state), self.numbers[who], self.day).score
@@ -78,13 +79,13 @@ class Strict(Lender):
 def test_notices_and_classes_are_told_on_their_days() -> None:
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with()
-    first = bank.rows_of(loan)[0][0]
+    first = bank.rows_of(loan)[0].due_day
     told: list[tuple[int, int, int]] = []
     while bank.day <= first + 95:
         for run in bank.run(seconds=DAY).job_receipts:
             for event in run.events:
                 if event.contract == l.ID and event.event in (10, 11):
-                    told.append((event.event, int(str(event.fields[2])), bank.now(loan)[0]))
+                    told.append((event.event, int(str(event.fields[2])), bank.now(loan).days_late))
     assert told == [
         (10, 1, 1), (10, 2, 15), (10, 3, 30), (11, 1, 31), (11, 2, 61), (10, 4, 90), (11, 3, 91),
     ]  # fmt: skip
@@ -101,8 +102,8 @@ def test_cover_is_asked_for_and_guarantors_are_freed_as_principal_is_paid() -> N
     bank.accept(ALICE, loan)
     locked = s.get_savings(View(bank.state), bank.savings[BOB]).locked
     for row in bank.rows_of(loan)[:6]:
-        bank.days(row[0] - bank.day, 5)
-        bank.pay(ALICE, loan, row[1] + row[2])
+        bank.days(row.due_day - bank.day, 5)
+        bank.pay(ALICE, loan, row.principal + row.interest)
     half = s.get_savings(View(bank.state), bank.savings[BOB]).locked
     assert locked // 3 < half < locked * 2 // 3
     bank.pay(ALICE, loan, 100_000)
@@ -125,10 +126,10 @@ def test_a_score_decides_and_grows_with_what_is_paid() -> None:
     loan = bank.borrow_with()
     late = Strict()
     assert late.borrow_with() == loan
-    bank.days(bank.rows_of(loan)[0][0] - bank.day)
-    bank.pay(ALICE, loan, bank.now(loan)[1])
-    late.days(late.rows_of(loan)[0][0] - late.day + 25)
-    late.pay(ALICE, loan, late.now(loan)[1])
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day)
+    bank.pay(ALICE, loan, bank.now(loan).due)
+    late.days(late.rows_of(loan)[0].due_day - late.day + 25)
+    late.pay(ALICE, loan, late.now(loan).due)
     assert bank.score(ALICE) > late.score(ALICE)
 
 
@@ -142,8 +143,8 @@ def test_own_savings_then_guarantors_pay_what_is_due() -> None:
     taken = 400_000 - bank.saved(BOB) - bank.saved(CAROL)
     # What savings have paid of the principal has freed its part of the guarantees before they are called.
     assert 8_500 < taken <= 9_000
-    paid = sum(row[7] + row[8] for row in bank.rows_of(loan))
-    assert paid == 5_000 + taken and bank.now(loan)[1] == 2 * 10_662 - paid
+    paid = sum(row.principal_paid + row.interest_paid for row in bank.rows_of(loan))
+    assert paid == 5_000 + taken and bank.now(loan).due == 2 * 10_662 - paid
     assert (200_000 - bank.saved(BOB)) // 2 == 200_000 - bank.saved(CAROL)
     check_lending(bank)
 
@@ -159,11 +160,11 @@ def test_collateral_is_sold_before_guarantors_are_asked() -> None:
     bank.wait_late(loan, 31)
     assert bank.saved(BOB) == 200_000
     assert bank.code(BOB, lending.collect(loan)) == LendingError.NOTHING
-    owed = bank.now(loan)[1]
+    owed = bank.now(loan).due
     (price,) = bank.do(CAROL, security.bid(CAROL, loan, piece=1, price_most=100_000))
     assert type(price) is int and price > owed
     assert bank.do(BOB, lending.collect(loan)) == (owed,)
-    assert bank.now(loan)[1] == 0 and bank.saved(BOB) == 200_000
+    assert bank.now(loan).due == 0 and bank.saved(BOB) == 200_000
     check_lending(bank)
 
 
@@ -172,11 +173,11 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     loan = bank.borrow_with()
     bank.wait_late(loan, 119)
     assert bank.loan(loan).status == l.ACTIVE
-    owed = bank.now(loan)[2]
+    owed = bank.now(loan).payoff
     bank.wait_late(loan, 120)
     assert bank.loan(loan).status == l.CHARGED_OFF
     claim = bank.ask("lending", "claim", loan)
-    assert type(claim) is tuple and type(claim[0]) is int and claim[0] >= owed and claim[1] == 0
+    assert type(claim.owed) is int and claim.owed >= owed and claim.recovered == 0
     for account_class in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.PENALTY_RECEIVABLE, l.ALLOWANCE):
         assert bank.balance(account_class) == 0
     assert bank.balance(l.PROVISIONS) == 120_000
@@ -188,7 +189,7 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     bank.do(ALICE, members.exit(ALICE))
     bank.do(ALICE, savings.close(ALICE, bank.savings[ALICE]))
     assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
-    assert bank.do(BOB, lending.recover(BOB, loan, amount=500_000)) == (claim[0] - 50_000,)
+    assert bank.do(BOB, lending.recover(BOB, loan, amount=500_000)) == (claim.owed - 50_000,)
     assert bank.loan(loan).status == l.RECOVERED
     bank.do(BOB, members.leave(bank.numbers[ALICE]))
     check_books(bank)
@@ -263,7 +264,7 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
     bank.accept(ALICE, loan)
     bank.wait_late(loan, 119)
     assert (bank.saved(BOB), bank.saved(CAROL)) == (200_000, 200_000)
-    due, payoff = bank.now(loan)[1:3]
+    due, payoff = pick(bank.now(loan), "due", "payoff")
     bank.wait_late(loan, 120)
     paid = {who: 200_000 - bank.saved(who) for who in (BOB, CAROL)}
     # What Alice's savings have paid of the principal has freed its part of what they promised.
@@ -309,13 +310,13 @@ def test_a_loan_whose_margin_call_is_not_met_is_called_in_and_its_collateral_sol
     bank.days(r.MARGIN_DAYS)
     assert bank.code(OFFICER, lending.call_in(loan)) == LendingError.NOTHING
     bank.days(1)
-    owed = bank.now(loan)[2]
+    owed = bank.now(loan).payoff
     assert bank.do(OFFICER, lending.call_in(loan)) == (owed,)
-    assert bank.now(loan)[1:3] == (owed, owed) and bank.rows_of(loan)[0][0] == bank.day
+    assert pick(bank.now(loan), "due", "payoff") == (owed, owed) and bank.rows_of(loan)[0].due_day == bank.day
     assert r.get_collateral(View(bank.state), loan, 1).state == r.FOR_SALE
     check_lending(bank)
     assert bank.code(OFFICER, lending.call_in(loan)) == 0, "nothing more becomes due by it"
-    assert bank.now(loan)[1] == owed
+    assert bank.now(loan).due == owed
     bank.pay(BOB, loan, owed)
     assert bank.loan(loan).status == l.CLOSED
     check_lending(bank)
@@ -338,7 +339,7 @@ def test_the_largest_loan_is_charged_off_within_its_gas() -> None:
         bank.do(who, offer(who, account, 50_000, loan))
     bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
-    bank.days(bank.rows_of(loan)[0][0] + 119 - bank.day, 10)
+    bank.days(bank.rows_of(loan)[0].due_day + 119 - bank.day, 10)
     most = 0
     while bank.loan(loan).status == l.ACTIVE:
         for run in bank.run(seconds=DAY).job_receipts:

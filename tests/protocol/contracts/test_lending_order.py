@@ -25,8 +25,8 @@ def order(bank: Lender, loan: int, at_most: int = ONE_RUN) -> int:
     )
     rows = bank.rows_of(loan)
     pay = lending.pay_due(ALICE, loan, at_most=1 << 40, actor=(0, 1))
-    morning = rows[0][0] * DAY + 600
-    ends = (rows[-1][0] + 30) * DAY
+    morning = rows[0].due_day * DAY + 600
+    ends = (rows[-1].due_day + 30) * DAY
     pins: Value = ((lending.id, 1),)
     (job,) = bank.do(ALICE, create(ALICE, pay, due=morning, unit=DAYS, ends=ends, gas=GAS, pins=pins))
     bank.run(seconds=1_000)
@@ -38,10 +38,10 @@ def test_a_standing_order_pays_every_row_on_its_day_and_ends_with_the_loan() -> 
     bank = Lender()
     loan = bank.borrow(ALICE)
     job = order(bank, loan)
-    due = [row[0] for row in bank.rows_of(loan)]
+    due = [row.due_day for row in bank.rows_of(loan)]
     bank.days(due[-1] - bank.day + 1)
     assert bank.loan(loan).status == l.CLOSED
-    assert [row[9] for row in bank.rows_of(loan)] == due
+    assert [row.paid_day for row in bank.rows_of(loan)] == due
     check_lending(bank)
     bank.days(31)
     assert bank.ask("sched", "job", job) is None
@@ -53,17 +53,17 @@ def test_a_standing_order_without_money_fails_not_and_pays_as_money_comes() -> N
     job = order(bank, loan)
     free = bank.free(ALICE)
     bank.ok(World.pay(bank, ALICE, BOB, free))
-    due = bank.rows_of(loan)[0][0]
+    due = bank.rows_of(loan)[0].due_day
     bank.days(due - bank.day + 1)
     row = bank.ask("sched", "job", job)
-    assert type(row) is tuple and row[-2] == 0, "a run with nothing to pay is no failure"
-    assert bank.now(loan)[1] == 10_662
+    assert row.tries == 0, "a run with nothing to pay is no failure"
+    assert bank.now(loan).due == 10_662
     bank.ok(World.pay(bank, BOB, ALICE, 4_000))
     bank.days(1)
-    assert bank.now(loan)[1] == 6_662 and bank.free(ALICE) == 0
+    assert bank.now(loan).due == 6_662 and bank.free(ALICE) == 0
     bank.ok(World.pay(bank, BOB, ALICE, 50_000))
     bank.days(1)
-    assert bank.now(loan)[1] == 0 and bank.free(ALICE) == 50_000 - 6_662
+    assert bank.now(loan).due == 0 and bank.free(ALICE) == 50_000 - 6_662
     check_lending(bank)
 
 
@@ -72,6 +72,6 @@ def test_a_standing_order_takes_no_more_than_its_grant() -> None:
     loan = bank.borrow(ALICE)
     order(bank, loan, 10_661)
     before = bank.free(ALICE)
-    bank.days(bank.rows_of(loan)[0][0] - bank.day - 1)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
     (run,) = [r for r in bank.run(seconds=DAY).job_receipts if r.code]
     assert run.code == Code.GRANT_EXCEEDED and bank.free(ALICE) == before

@@ -20,6 +20,7 @@ from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
 from protocol.vm.program import literal
 from protocol.vm.view import View
+from tests.protocol.answers import pick
 from tests.protocol.calls import assets, credit, lending, treasury
 from tests.protocol.contracts.coop_world import BOARD1, DAY
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending, product
@@ -69,8 +70,26 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     assert bank.loan(loan).rate_ppm == 150_000
     assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
     record = bank.ask("lending", "decision", loan)
-    assert type(record) is tuple
-    found = Findings(*record[:-1])  # type: ignore[arg-type]
+    found = Findings(
+        *pick(
+            record,
+            "day",
+            "months",
+            "shares",
+            "loans",
+            "debt",
+            "savings",
+            "service",
+            "income",
+            "equity",
+            "cover",
+            "guarantors",
+            "score",
+            "carried",
+            "rate_ppm",
+            "is_insider",
+        )
+    )  # type: ignore[arg-type]
     assert (found.carried, found.rate_ppm) == (15_000, 150_000), "nothing but the beginner's amount"
     kept = get_product(View(bank.state), 1)
     assert find_referral(kept, 15_000, found) is None
@@ -91,13 +110,13 @@ def test_the_rate_of_a_decision_stays_whatever_the_table_says_later() -> None:
     bank.gov(set_table((0, 100_000, 90_000)))
     bank.accept(ALICE, loan)
     assert bank.loan(loan).rate_ppm == 140_000
-    assert bank.rows_of(loan)[0][2] == 140, "a month of it"
+    assert bank.rows_of(loan)[0].interest == 140, "a month of it"
     # What is made anew after an early payment has it, too.
     early = Strict(by_score=True, early_rule=1)
     early.gov(set_table((0, 100_000, 30_000)))
     loan = early.borrow(ALICE, 12_000)
     early.pay(ALICE, loan, 6_000)
-    assert [row[2] for row in early.rows_of(loan)][:2] == [75, 69]
+    assert [row.interest for row in early.rows_of(loan)][:2] == [75, 69]
     check_lending(early)
 
 
@@ -111,18 +130,18 @@ def test_daily_interest_follows_what_is_out() -> None:
     assert banks[True].rows_of(1) == banks[False].rows_of(1)
     first = banks[True].rows_of(1)[0]
     for daily, bank in banks.items():
-        bank.days(first[0] - bank.day)
-        assert bank.now(1)[1] == first[1] + first[2], "until the first row is due both are one"
+        bank.days(first.due_day - bank.day)
+        assert bank.now(1).due == first.principal + first.interest, "until the first row is due both are one"
         bank.days(10)
-        bank.pay(ALICE, loans[daily], first[1] + first[2])
-        bank.days(bank.rows_of(1)[1][0] - bank.day)
+        bank.pay(ALICE, loans[daily], first.principal + first.interest)
+        bank.days(bank.rows_of(1)[1].due_day - bank.day)
         check_lending(bank)
     scheduled, by_day = banks[False].rows_of(1)[1], banks[True].rows_of(1)[1]
-    days = scheduled[0] - first[0]
-    assert scheduled[2] == 110 * days
-    assert by_day[2] == 120 * 10 + 110 * (days - 10), "ten days longer on what was not paid"
+    days = scheduled.due_day - first.due_day
+    assert scheduled.interest == 110 * days
+    assert by_day.interest == 120 * 10 + 110 * (days - 10), "ten days longer on what was not paid"
     for bank in banks.values():
-        bank.do(ALICE, lending.repay(ALICE, loan=1, amount=bank.now(1)[2]))
+        bank.do(ALICE, lending.repay(ALICE, loan=1, amount=bank.now(1).payoff))
         assert bank.loan(1).status == l.CLOSED
         check_lending(bank)
 
@@ -152,7 +171,18 @@ def test_a_daily_loan_is_the_same_whoever_looks_and_after_a_reversal() -> None:
         if reverses:
             bank.do(OFFICER, lending.reverse(loan, event=1))
         check_lending(bank)
-        return bank.rows_of(loan), bank.now(loan)[:9]
+        return bank.rows_of(loan), pick(
+            bank.now(loan),
+            "days_late",
+            "due",
+            "payoff",
+            "principal_out",
+            "accrued",
+            "undue",
+            "slope",
+            "as_of",
+            "due_n",
+        )
 
     assert live(reverses=True) == live(reverses=False)
 
@@ -178,7 +208,7 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
     bank = Strict(fee_flat=1_000, spreads_fee=True, enforce_days=0)
     loan = bank.borrow(ALICE)
     if ends == "paid off":
-        bank.pay(ALICE, loan, bank.now(loan)[2])
+        bank.pay(ALICE, loan, bank.now(loan).payoff)
         assert bank.balance(l.FEE_INCOME) == -1_000
         bank.do(OFFICER, lending.reverse(loan, event=1))
         assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (0, -1_000), "as if not paid"
@@ -191,7 +221,7 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
         bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=4))
         bank.do(COMMITTEE1, lending.reschedule(loan))
         assert bank.balance(l.UNEARNED) == -917 == -bank.stored(loan).fee_left
-        bank.days(bank.rows_of(loan)[0][0] + 1 - bank.day)
+        bank.days(bank.rows_of(loan)[0].due_day + 1 - bank.day)
         assert bank.balance(l.UNEARNED) == -(917 - 917 // 4)
     check_lending(bank)
 
@@ -239,8 +269,8 @@ def test_custom_rows_are_parts_of_the_principal() -> None:
     parts = (0, 0, 3_333, 0, 6_667)
     bank = Lender(method=int(Method.CUSTOM), custom_bp=parts, rows_min=5, rows_max=5)
     loan = bank.borrow(ALICE, 100_001, 5)
-    assert [row[1] for row in bank.rows_of(loan)] == [0, 0, 33_330, 0, 66_671]
-    assert [row[2] for row in bank.rows_of(loan)] == [1_000, 1_000, 1_000, 667, 667]
+    assert [row.principal for row in bank.rows_of(loan)] == [0, 0, 33_330, 0, 66_671]
+    assert [row.interest for row in bank.rows_of(loan)] == [1_000, 1_000, 1_000, 667, 667]
     bank.pay(ALICE, loan, 50_000)
     check_lending(bank)
 
@@ -250,7 +280,7 @@ def test_level_instalments_can_be_smooth() -> None:
     for is_smooth in (False, True):
         bank = Lender(is_smooth=is_smooth, instalment_unit=100)
         rows = bank.rows_of(bank.borrow(ALICE, 120_000, 60))
-        last.append(abs(rows[-1][1] + rows[-1][2] - rows[0][1] - rows[0][2]))
+        last.append(abs(rows[-1].principal + rows[-1].interest - rows[0].principal - rows[0].interest))
     assert last[1] <= last[0]
 
 

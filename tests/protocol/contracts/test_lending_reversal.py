@@ -112,7 +112,7 @@ def test_a_row_that_is_paid_later_after_a_reversal_counts_as_later() -> None:
     bank, other = Lender(), Lender()
     for world in (bank, other):
         loan = world.borrow(ALICE)
-        due = world.rows_of(loan)[0][0]
+        due = world.rows_of(loan)[0].due_day
         world.days(due - world.day)
     bank.pay(BOB, loan, 10_662)
     other.run()
@@ -121,7 +121,7 @@ def test_a_row_that_is_paid_later_after_a_reversal_counts_as_later() -> None:
         world.pay(BOB, loan, 10_662)
     bank.do(OFFICER, lending.reverse(loan, event=1))
     other.run()
-    assert bank.rows_of(loan)[0][9] == due + 20
+    assert bank.rows_of(loan)[0].paid_day == due + 20
     facts = [collect_facts(View(world.state), bank.numbers[ALICE], world.day) for world in (bank, other)]
     assert facts[0] == facts[1] and facts[0].marks
     check_lending(bank)

@@ -21,30 +21,30 @@ def test_interest_that_is_due_is_forgiven_within_a_limit_and_is_income_no_more()
     bank = Lender(forgive_max=2_000)
     loan = bank.borrow(ALICE)
     assert bank.code(OFFICER, forgive(loan, 1)) == LendingError.TOO_MUCH, "nothing is due"
-    bank.days(bank.rows_of(loan)[1][0] - bank.day)
-    interest = sum(row[2] for row in bank.rows_of(loan)[:2])
-    income, due = bank.balance(l.INTEREST_INCOME), bank.now(loan)[1]
+    bank.days(bank.rows_of(loan)[1].due_day - bank.day)
+    interest = sum(row.interest for row in bank.rows_of(loan)[:2])
+    income, due = bank.balance(l.INTEREST_INCOME), bank.now(loan).due
     assert bank.code(ALICE, forgive(loan, 1)) == Code.ROLE
     assert bank.code(OFFICER, forgive(loan, 2_001)) == LendingError.TOO_MUCH
     assert bank.do(OFFICER, forgive(loan, 1_500)) == (interest - 1_500,)
     assert bank.balance(l.INTEREST_INCOME) == income + 1_500
-    assert bank.now(loan)[1] == due - 1_500 and bank.balance(l.PRINCIPAL) == 120_000
-    assert [row[8] for row in bank.rows_of(loan)[:2]] == [1_200, 300], "of the oldest row first"
+    assert bank.now(loan).due == due - 1_500 and bank.balance(l.PRINCIPAL) == 120_000
+    assert [row.interest_paid for row in bank.rows_of(loan)[:2]] == [1_200, 300], "of the oldest row first"
     assert bank.code(OFFICER, forgive(loan, interest - 1_499)) == LendingError.TOO_MUCH
     check_lending(bank)
     assert bank.gov((*forgive(loan, interest - 1_500)[:2], NONE, (loan, True, interest - 1_500))) == (0,)
     row = bank.rows_of(loan)[0]
-    bank.pay(ALICE, loan, row[1])
-    assert bank.rows_of(loan)[0][9] == bank.day, "what is left of the row pays it"
+    bank.pay(ALICE, loan, row.principal)
+    assert bank.rows_of(loan)[0].paid_day == bank.day, "what is left of the row pays it"
     check_lending(bank)
 
 
 def test_interest_that_was_no_income_yet_is_forgiven_without_a_loss() -> None:
     bank = Lender(forgive_max=10_000)
     loan = bank.borrow(ALICE)
-    bank.days(bank.rows_of(loan)[0][0] + 100 - bank.day, 5)
+    bank.days(bank.rows_of(loan)[0].due_day + 100 - bank.day, 5)
     assert bank.stored(loan).is_suspended
-    books, due = bank.books(), sum(row[2] for row in bank.rows_of(loan)[: bank.stored(loan).due_n])
+    books, due = bank.books(), sum(row.interest for row in bank.rows_of(loan)[: bank.stored(loan).due_n])
     receivable = books[l.INTEREST_RECEIVABLE]
     assert 0 < receivable < due
     bank.do(OFFICER, forgive(loan, due))
@@ -56,10 +56,10 @@ def test_interest_that_was_no_income_yet_is_forgiven_without_a_loss() -> None:
 def test_a_loan_of_which_only_interest_is_left_is_closed_as_that_is_forgiven() -> None:
     bank = Lender(forgive_max=5_000, order=(0, 1, 3, 2, 4, 5, 7, 6, 8, 9, 10, 11))
     loan = bank.borrow(ALICE, rows=1)
-    bank.days(bank.rows_of(loan)[0][0] - bank.day + 1)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day + 1)
     bank.pay(ALICE, loan, 120_000)
     assert bank.loan(loan).status == l.ACTIVE and bank.stored(loan).principal_out == 0
-    assert bank.do(OFFICER, forgive(loan, bank.now(loan)[1])) == (0,)
+    assert bank.do(OFFICER, forgive(loan, bank.now(loan).due)) == (0,)
     assert bank.loan(loan).status == l.CLOSED
     check_lending(bank)
 
@@ -68,7 +68,7 @@ def test_what_was_forgiven_is_forgiven_once_more_after_a_reversal() -> None:
     bank, other = Lender(forgive_max=5_000), Lender(forgive_max=5_000)
     for world in (bank, other):
         assert world.borrow(ALICE) == 1
-        world.days(world.rows_of(1)[0][0] - world.day + 3)
+        world.days(world.rows_of(1)[0].due_day - world.day + 3)
     bank.pay(BOB, 1, 50)
     other.run()
     for world in (bank, other):

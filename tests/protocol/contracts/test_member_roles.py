@@ -172,7 +172,7 @@ def test_offices_are_listed_within_bounds(coop: Coop) -> None:
     for n in range(QUERY_ITEMS_MAX + 1):
         coop.gov(define(f"r{n}"), members.grant_role(ALICE, f"r{n}", term_seconds=0))
     offices = coop.ask("members", "offices", ALICE.address)
-    assert type(offices) is tuple and len(offices) == QUERY_ITEMS_MAX
+    assert isinstance(offices, tuple) and len(offices) == QUERY_ITEMS_MAX
 
 
 # --- offices that act with a delay

@@ -412,9 +412,9 @@ def test_lists_and_absences(coop: Coop) -> None:
     for number in range(QUERY_ITEMS_MAX + 2):
         coop.gov(members.apply(kind=1, account=person(f"m{number}").address, kyc_commit=HASH, referrer=None))
     first = coop.ask("members", "members", 0)
-    assert type(first) is tuple and len(first) == QUERY_ITEMS_MAX
+    assert isinstance(first, tuple) and len(first) == QUERY_ITEMS_MAX
     last = coop.ask("members", "members", QUERY_ITEMS_MAX)
-    assert type(last) is tuple and len(last) == 2
+    assert isinstance(last, tuple) and len(last) == 2
     assert coop.ask("members", "members", (1 << 32) - 1) == ()
     found = coop.ask("members", "by_account", person("m0").address)
     assert found == coop.ask("members", "member", 1)

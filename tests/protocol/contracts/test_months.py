@@ -4,6 +4,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol.contracts.ledger.months import month_before
+from tests.protocol.answers import pick
 from tests.protocol.contracts.coop_world import DAY, Coop, check_books
 from tests.protocol.ledger_world import ALICE, BOB, COOP
 
@@ -12,7 +13,7 @@ CUSTOMERS, FLOAT, FEES = 2010, 1020, 4020
 
 def moved(coop: Coop, account_class: int, month: int) -> tuple[int, int, int]:
     row = coop.ask("ledger", "period", COOP, account_class, month)
-    assert type(row) is tuple
+    assert isinstance(row, tuple)
     debits, credits, balance = row
     assert type(debits) is int and type(credits) is int and type(balance) is int
     return debits, credits, balance
@@ -62,6 +63,9 @@ def test_months_sum_to_the_totals(steps: list[tuple[int, int]]) -> None:
     opening = 0
     for month in months:
         row = coop.ask("treasury", "cash_flow", COOP, month, month)
-        assert type(row) is tuple
-        assert row[0] == opening and row[6] == sum(row[:6]) and row[5] == 0  # type: ignore[arg-type]
-        opening = row[6]
+        assert (
+            row.opening == opening
+            and row.closing == sum(pick(row, "opening", "results", "members", "assets", "capital", "rest"))
+            and row.rest == 0
+        )  # type: ignore[arg-type]
+        opening = row.closing

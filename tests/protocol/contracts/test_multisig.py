@@ -104,14 +104,13 @@ def result(receipts: tuple[Receipt, ...]) -> Value:
 
 def balance(world: World, address: Address) -> int:
     answer = world.ask("assets", "balance", address, COOP)
-    assert type(answer) is tuple and type(answer[0]) is int
-    return answer[0]
+    assert type(answer.posted) is int
+    return answer.posted
 
 
 def state_of(world: World, number: int = 1) -> Value:
     answer = world.ask("multisig", "pending", number)
-    assert type(answer) is tuple
-    return answer[-1]
+    return answer.state
 
 
 # --- the usual way
@@ -365,7 +364,7 @@ def test_only_the_policy_of_the_address_is_revealed() -> None:
     assert world.failed(world.tx(calls.multisig.reveal(nobody, tagged(other)))).code == Code.NO_ACCOUNT
     world.ok(world.tx(calls.multisig.reveal(CLUB, tagged(TWO_OF_THREE))))
     answer = world.ask("auth", "account", CLUB.address)
-    assert type(answer) is tuple and answer[3] == TWO_OF_THREE
+    assert answer.policy == TWO_OF_THREE
 
 
 # --- runs that fail, runs inside runs
@@ -393,7 +392,7 @@ def test_a_run_without_gas_takes_the_approval_back_too() -> None:
     receipt = world.failed(world.tx(call, actors=(BOB,), gas=used - 200))
     assert receipt.code == Code.GAS
     pending = world.ask("multisig", "pending", 1)
-    assert type(pending) is tuple and pending[5] == (ALICE.address,)
+    assert pending.approvals == (ALICE.address,)
     world.ok(world.tx(call, actors=(BOB,), gas=used))
 
 

@@ -41,7 +41,7 @@ def _set(
 def _value(world: World, name: str) -> int:
     rows = world.ask("registry", "parameters")
     assert isinstance(rows, tuple)
-    return next(row[2] for row in rows if row[0] == name)  # type: ignore[index,return-value]
+    return next(row.value for row in rows if row.name == name)  # type: ignore[index,return-value]
 
 
 @pytest.mark.parametrize("parameter", PARAMETERS, ids=lambda p: str(p.name))
@@ -81,7 +81,7 @@ def test_a_value_counts_from_its_height_on() -> None:
     world.run()
     assert _value(world, "ready_blocks") == 500
     rows = world.ask("registry", "parameters")
-    assert [row[7] for row in rows] == [None] * len(PARAMETERS)  # type: ignore[index,union-attr]
+    assert [row.next for row in rows] == [None] * len(PARAMETERS)  # type: ignore[index,union-attr]
 
 
 def test_a_later_decision_takes_the_place_of_one_that_does_not_count_yet() -> None:
@@ -122,8 +122,8 @@ def test_the_free_quota_follows_its_parameter() -> None:
 
     def free() -> int:
         account = world.ask("auth", "account", BOB.address)
-        assert isinstance(account, tuple) and type(account[2]) is int
-        return account[2]
+        assert type(account.free_gas) is int
+        return account.free_gas
 
     assert free() == 20_000 * QUOTA_DAYS
     _set(world, "quota_gas_per_day", 40_000, gas=50_000)

@@ -28,7 +28,7 @@ def key_leaf(n: int, weight: int = 1) -> Value:
 def nested(depth: int) -> Value:
     policy: Value = (1, (key_leaf(0),))
     for _ in range(depth - 1):
-        assert type(policy) is tuple
+        assert isinstance(policy, tuple)
         policy = (1, ((3, policy[0], policy[1], 1),))
     return policy
 

@@ -18,7 +18,7 @@ FRIENDS = Person(PublicKey(b""), compute_address(FRIENDS_POLICY))
 
 
 def tagged(policy: Value) -> Value:
-    return (0, *[tagged(item) for item in policy]) if type(policy) is tuple else policy
+    return (0, *[tagged(item) for item in policy]) if isinstance(policy, tuple) else policy
 
 
 def start(guardian: Person, key: Person = NEW) -> Value:
@@ -61,7 +61,7 @@ def test_two_of_three_friends_give_the_account_a_new_key_after_seven_days(coop: 
     coop.run(seconds=1)
     assert waiting(coop) is None
     account = coop.ask("auth", "account", ALICE.address)
-    assert type(account) is tuple and account[3] == single_key_policy(NEW.key)
+    assert account.policy == single_key_policy(NEW.key)
     coop.do(NEW_ALICE, recovery.set_guardian(ALICE, guardian=None, board=True))
 
 

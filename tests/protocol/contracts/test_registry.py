@@ -264,7 +264,7 @@ def test_back_to_raft_takes_seven_days() -> None:
     assert _propose(world, EngineKind.BFT, (0, 1, 2, 3)).is_ok and _cancel(world).is_ok
     decided = _one(world, go_back(), ALICE)
     until = world.time_ms // 1_000 + RAFT_RETURN_SECONDS
-    assert decided.is_ok and world.ask("registry", "pending")[2] == until  # type: ignore[index]
+    assert decided.is_ok and world.ask("registry", "pending").not_before == until
     for _ in range(EPOCH_DELAY_BLOCKS):
         assert _idle(world) is None
     assert world.run(seconds=RAFT_RETURN_SECONDS - EPOCH_DELAY_BLOCKS - 1).next_record is None
@@ -360,6 +360,6 @@ def test_queries_show_what_comes() -> None:
     _ready(world, 0)
     decided = _propose(world, EngineKind.RAFT, (0,))
     pending = world.ask("registry", "pending")
-    assert isinstance(pending, tuple) and pending[1:3] == (decided.height + EPOCH_DELAY_BLOCKS, 0)
+    assert (pending.seal_height, pending.not_before) == (decided.height + EPOCH_DELAY_BLOCKS, 0)
     [ready] = world.ask("registry", "ready")  # type: ignore[misc,str-unpack]
-    assert ready[:2] == (VALIDATORS[0].key, "op0")  # type: ignore[index]
+    assert (ready.consensus_key, ready.operator) == (VALIDATORS[0].key, "op0")

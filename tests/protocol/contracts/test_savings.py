@@ -371,7 +371,7 @@ def test_interest_is_asked_for_by_the_calendar_of_the_co_op() -> None:
 
     def ask(time: int, offset: int) -> Value:
         answer = answer_query(bank.state, Seconds(time), "savings", "account", (account,), None, offset)
-        assert type(answer) is tuple
+        assert isinstance(answer, tuple)
         return answer[-1]
 
     midnight = (opened + 1) * DAY

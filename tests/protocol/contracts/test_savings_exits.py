@@ -28,11 +28,11 @@ def short_bank() -> tuple[Bank, dict[Person, int]]:
     out: Value = ((0, TILL.address, 5020, COOP, 0), None)
     bank.gov(ledger.open(*out))
     held = bank.ask("assets", "cashier", TILL.address, COOP)
-    assert type(held) is tuple and type(held[-1]) is int
+    assert type(held.float) is int
     spend: Value = (
         (0, TILL.address, 5020, COOP, 0),
         (0, TILL.address, 1020, COOP, 0),
-        held[-1] - 700,
+        held.float - 700,
         0,
         1,
         b"",
@@ -79,7 +79,7 @@ def test_who_waits_is_paid_whole_when_enough_is_liquid_again() -> None:
     bank.run(seconds=DAY)
     assert bank.balance(accounts[ALICE]) == 400 + (bank.balance(accounts[ALICE]) - 400)
     assert bank.free(ALICE) == 600
-    assert bank.ask("savings", "liquidity", 1)[1] == 0  # type: ignore[index]
+    assert bank.ask("savings", "liquidity", 1).waiting == 0
 
 
 def test_what_waits_is_not_locked_and_what_is_free_in_a_day_is_of_the_member() -> None:
@@ -112,7 +112,7 @@ def test_who_cannot_be_paid_holds_up_nobody() -> None:
     runs = [*bank.run(seconds=DAY).job_receipts, *bank.run(seconds=DAY).job_receipts]
     assert runs and all(run.is_ok for run in runs)
     assert bank.free(BOB) > before and bank.balance(accounts[ALICE]) >= 1_000
-    assert bank.ask("savings", "account", accounts[ALICE])[-2] == 300  # type: ignore[index]
+    assert bank.ask("savings", "account", accounts[ALICE]).waiting == 300
 
 
 def test_who_needs_more_gas_than_one_payment_may_use_waits_on(monkeypatch: pytest.MonkeyPatch) -> None:

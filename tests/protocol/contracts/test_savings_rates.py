@@ -94,7 +94,7 @@ def test_accounts_and_books_agree_with_a_plain_model(seed: int) -> None:
                     weight = min(balance, floor) * low + max(balance - floor, 0) * high
                     earned[number] += Fraction(weight, YEAR * 1_000_000)
                 shown = bank.ask("savings", "account", number)
-                assert isinstance(shown, tuple) and shown[-1] == round(earned[number])
+                assert shown.interest == round(earned[number])
             today += days
             assert bank.exact_total() == sum(earned.values())
     bank.days(term, term)

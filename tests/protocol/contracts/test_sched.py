@@ -114,8 +114,8 @@ def told(receipt: Receipt) -> tuple[int, tuple[Value, ...]]:
 
 def balance(world: World, person: Person) -> int:
     answer = world.ask("assets", "balance", person.address, COOP)
-    assert type(answer) is tuple and type(answer[0]) is int
-    return answer[0]
+    assert type(answer.posted) is int
+    return answer.posted
 
 
 # --- running
@@ -149,7 +149,7 @@ def test_statement_rows_of_jobs_have_places_of_their_own() -> None:
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 100)))
     at(world, START + 100)
     rows = world.ask("assets", "statement", CAROL.address, COOP, None, 1)
-    assert type(rows) is tuple and type(rows[0]) is tuple and rows[0][3] == JOB_INDEX_FIRST
+    assert isinstance(rows, tuple) and isinstance(rows[0], tuple) and rows[0].index == JOB_INDEX_FIRST
 
 
 def test_order_is_due_time_then_number() -> None:
@@ -311,7 +311,7 @@ def test_a_success_ends_the_count_of_failures() -> None:
     run = only(at(world, START + 103))
     assert told(run) == (sched.RAN.id, (1, ALICE.address, START + 100 + DAY))
     job = world.ask("sched", "job", 1)
-    assert type(job) is tuple and job[-2:] == (0, 3)
+    assert (job.tries, job.runs) == (0, 3)
 
 
 def test_grants_bind_jobs() -> None:
@@ -329,7 +329,7 @@ def test_a_member_pays_with_free_gas_at_the_limit_and_one_beyond() -> None:
         run = only(at(world, START + 50))
         assert run.code == (Code.NO_QUOTA if short else Code.OK)
         answer = world.ask("auth", "account", ALICE.address)
-        assert type(answer) is tuple and answer[2] == GAS - short - run.gas
+        assert answer.free_gas == GAS - short - run.gas
 
 
 def test_gas_of_a_run_is_bounded_by_its_own_limit() -> None:
@@ -424,7 +424,7 @@ def test_ill_formed_programs_and_parameters() -> None:
         Code.VERSION_PIN
     )
     call = create(ALICE, transfer(ALICE), due=START + 90)
-    assert type(call) is tuple and type(call[3]) is tuple
+    assert isinstance(call, tuple) and isinstance(call[3], tuple)
     for parameters in (b"\xc1", encode(7)):
         wrong = (*call[:3], (*call[3][:2], parameters, *call[3][3:]))
         assert world.failed(world.tx(wrong)).code == Code.MALFORMED
@@ -633,7 +633,7 @@ def test_history_proves_every_receipt() -> None:
     before = world.height
     world.run()
     history = world.ask("sched", "history")
-    assert type(history) is tuple and history[2] == before
+    assert history.height == before
 
 
 def test_owner_that_does_not_exist() -> None:

@@ -299,7 +299,7 @@ def test_guarantors_pay_in_parts_by_largest_remainder() -> None:
         assert api.call(ctx, LOAN, 200, PAID_TO) == 200
     assert [vault.locked(who) for who in (BOB, CAROL, DAN, EVE)] == [33, 34, 34, 500]
     balances = [vault.ask("savings", "account", vault.savings[who]) for who in (BOB, CAROL, DAN)]
-    assert [row[10] for row in balances if type(row) is tuple] == [933, 934, 933]
+    assert [row.base for row in balances if isinstance(row, tuple)] == [933, 934, 933]
     assert (vault.paid(), vault.memorandum()) == (200, 101)
     with vault.door() as ctx:
         assert api.call(ctx, LOAN, 500, PAID_TO) == 101
@@ -377,7 +377,7 @@ def test_paper_counts_for_the_least_that_was_said_within_a_year() -> None:
     vault.run(seconds=DAY)
     assert vault.cover() == 400
     rows = vault.ask("security", "collateral", LOAN)
-    assert type(rows) is tuple and type(rows[0]) is tuple and rows[0][-1] is None
+    assert isinstance(rows, tuple) and isinstance(rows[0], tuple) and rows[0].price is None
     assert vault.do(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=1)) == (0,)
 
 
@@ -513,7 +513,7 @@ def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
     assert sell(vault, 2_000) == 1  # nobody has valued the papers
     begins = r.get_collateral(View(vault.state), LOAN, 1).begins
     vault.run(seconds=begins + 5 * 3_600 - 1 - int(vault.time))
-    assert vault.ask("security", "collateral", LOAN)[0][-1] == 600  # type: ignore[index]
+    assert vault.ask("security", "collateral", LOAN)[0].price == 600
     vault.run(seconds=2)
     assert vault.code(BOB, security.bid(BOB, LOAN, piece=1, price_most=5_000)) == SecurityError.STATE
     assert sell(vault, 2_000) == 1

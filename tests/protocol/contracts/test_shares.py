@@ -84,7 +84,7 @@ def coop() -> Coop:
 
 def holding(coop: Coop, member: int) -> Value:
     held = coop.ask("shares", "holdings", member)
-    assert type(held) is tuple
+    assert isinstance(held, tuple)
     return held[0] if held else None
 
 

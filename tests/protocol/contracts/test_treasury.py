@@ -12,6 +12,7 @@ from protocol.contracts.treasury.records import PaymentState
 from protocol.errors import Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.view import View
+from tests.protocol.answers import pick
 from tests.protocol.calls import auth, ledger, treasury
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, STRANGER, Person, person
@@ -53,15 +54,13 @@ def found() -> Coop:
 def line(coop: Coop, number: int = 1) -> tuple[Value, ...]:
     """Return amount, spent, committed."""
     row = coop.ask("treasury", "line", number)
-    assert type(row) is tuple
-    return row[3:6]
+    return (row.amount, row.spent, row.committed)
 
 
 def fund(coop: Coop, number: int = 1) -> tuple[Value, ...]:
     """Return allotted and balance."""
     row = coop.ask("treasury", "fund", number)
-    assert type(row) is tuple
-    return row[5:]
+    return (row.allotted, row.balance)
 
 
 def total(coop: Coop, account_class: int) -> int:
@@ -357,7 +356,7 @@ def test_a_stopped_stream_pays_up_to_now(coop: Coop) -> None:
     assert coop.do(BOARD1, treasury.stop_stream(number)) == (99,)
     assert line(coop) == (600, 99, 0)
     shown = coop.ask("treasury", "stream", number)
-    assert type(shown) is tuple and shown[7:] == (99, False, 0)
+    assert (shown.paid, shown.is_open, shown.due) == (99, False, 0)
     assert coop.ask("treasury", "streams", BOB.address) == (shown,)
 
 
@@ -408,11 +407,15 @@ def test_a_year_is_closed_once_and_when_it_is_over(coop: Coop) -> None:
     assert coop.code(BOARD1, treasury.close_year(COOP, YEAR)) == TreasuryError.TOO_EARLY
     coop.run(seconds=366 * DAY)
     before = coop.ask("treasury", "report", COOP)
-    assert type(before) is tuple and before[3:7] == (20, 100, -80, True)
+    assert pick(before, "income", "cost", "result", "is_balanced") == (20, 100, -80, True)
     assert coop.do(BOARD1, treasury.close_year(COOP, YEAR)) == (-80,)
     assert coop.code(BOARD1, treasury.close_year(COOP, YEAR)) == TreasuryError.YEAR_CLOSED
     after = coop.ask("treasury", "report", COOP)
-    assert type(after) is tuple and after[:3] == before[:3] and after[3:7] == (0, 0, 0, True)
+    assert (after.assets, after.liabilities, after.equity) == (
+        before.assets,
+        before.liabilities,
+        before.equity,
+    ) and pick(after, "income", "cost", "result", "is_balanced") == (0, 0, 0, True)
     assert total(coop, t.SURPLUS) == 100 - 80
     assert coop.ask("treasury", "closed_year", COOP, YEAR) == -80
     assert coop.ask("treasury", "closed_year", COOP, YEAR - 1) is None
@@ -440,9 +443,9 @@ def test_lists_and_absences(coop: Coop) -> None:
     for _ in range(QUERY_ITEMS_MAX):
         coop.gov(treasury.create_fund("F", purpose="", asset=COOP, restricted=False))
     first = coop.ask("treasury", "funds", 0)
-    assert type(first) is tuple and len(first) == QUERY_ITEMS_MAX
+    assert isinstance(first, tuple) and len(first) == QUERY_ITEMS_MAX
     rest = coop.ask("treasury", "funds", QUERY_ITEMS_MAX)
-    assert type(rest) is tuple and len(rest) == 2
+    assert isinstance(rest, tuple) and len(rest) == 2
     assert coop.ask("treasury", "funds", (1 << 32) - 1) == ()
 
 
@@ -504,14 +507,14 @@ def check_treasury(coop: Coop) -> None:
         assert row[5] == sum(line[3] - line[4] for line in lines.values() if line[1] == number)
         assert type(number) is int
         shown = coop.ask("treasury", "fund", number)
-        assert type(shown) is tuple and type(shown[-1]) is int
-        assert row[5] <= shown[-1]
+        assert type(shown.balance) is int
+        assert row[5] <= shown.balance
     for payment in payments:
         assert payment[5] not in payment[7] and payment[2] not in payment[7]
         assert len(payment[7]) == len(set(payment[7]))
     assert sum(row[4] for row in lines.values()) == total(coop, t.COST)
     report = coop.ask("treasury", "report", COOP)
-    assert type(report) is tuple and report[6] is True
+    assert report.is_balanced is True
 
 
 # --- reports of a period
@@ -542,7 +545,7 @@ def test_lines_stand_against_what_the_books_say(coop: Coop) -> None:
     coop.run(seconds=366 * DAY)
     coop.do(BOARD1, treasury.close_year(COOP, YEAR))
     actuals = coop.ask("treasury", "actuals", 1, 0)
-    assert type(actuals) is tuple and actuals[0] == (1, "Roof", YEAR, 600, 0, 450, 150)
+    assert isinstance(actuals, tuple) and actuals[0] == (1, "Roof", YEAR, 600, 0, 450, 150)
 
 
 def test_what_a_line_leaves_goes_back_unless_it_carries_over(coop: Coop) -> None:

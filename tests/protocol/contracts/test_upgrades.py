@@ -148,7 +148,7 @@ def test_too_few_validators_put_it_off_five_days_and_then_it_lapses(world: World
         world.run()
     for tries in range(1, UPGRADE_RETRIES_MAX + 1):
         [row] = world.ask("registry", "upgrades")  # type: ignore[misc,str-unpack]
-        assert row[5] == tries  # type: ignore[index]
+        assert row.tries == tries
         world.run(seconds=UPGRADE_RETRY_SECONDS - 1)
         assert world.ask("registry", "upgrades") == (row,)
         world.run(seconds=1)

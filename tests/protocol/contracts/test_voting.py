@@ -243,7 +243,7 @@ def test_how_many_yes_are_missing() -> None:
     number = hall.propose()
     hall.vote(number, (ALICE, NO))
     row = hall.ask("voting", "tally", number)
-    assert type(row) is tuple and row[6:] == (5, 2)
+    assert (row.electorate, row.missing_yes) == (5, 2)
 
 
 # --- delegation
@@ -365,7 +365,7 @@ def test_a_copied_commitment_opens_for_nobody_else() -> None:
     number = hall.propose()
     stolen = sealed(hall, ALICE, number, YES)
     hall.do(ALICE, stolen)
-    assert type(stolen) is tuple and type(stolen[3]) is tuple
+    assert isinstance(stolen, tuple) and isinstance(stolen[3], tuple)
     hall.do(BOB, voting.commit(BOB, number, stolen[3][2]))
     hall.run(seconds=1_000)
     hall.do(ALICE, opened(ALICE, number, YES))

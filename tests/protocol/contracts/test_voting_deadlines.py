@@ -77,4 +77,4 @@ def test_a_proposal_runs_once_and_its_rules_and_program_never_change(steps: list
         if not is_done and hall.state_of(number) in (v.OPEN, v.PASSED):
             assert hall.ask("voting", "program", number) == make_auditor()
         row = hall.ask("voting", "tally", number)
-        assert type(row) is tuple and sum(row[:3]) <= row[6] == len(PEOPLE)
+        assert sum((row.yes, row.no, row.abstain)) <= row.electorate == len(PEOPLE)

@@ -106,7 +106,7 @@ def test_what_passed_runs_once_at_most_whoever_calls_and_however_often(taken: li
 
 def version_of(hall: Hall, proposal_type: int) -> Value:
     row = hall.ask("voting", "policy", proposal_type)
-    return row[-1] if type(row) is tuple else 0
+    return row.version if isinstance(row, tuple) else 0
 
 
 CROWD = (*PEOPLE, person("frank"), person("gina"))

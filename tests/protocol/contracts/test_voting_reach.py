@@ -78,7 +78,7 @@ def test_members_cancel_a_move_before_its_seal() -> None:
     hall = make_hall(registry.propose.key, registry.cancel.key)
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)  # type: ignore[index]
+    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)
     decide(hall, far)
     number = hall.propose(BOB, stored(registry.cancel(actor=NONE)))
     hall.vote(number, (ALICE, 1), (BOB, 1))
@@ -94,7 +94,7 @@ def test_no_council_cancels_what_members_decided() -> None:
     )
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)  # type: ignore[index]
+    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)
     decide(
         hall,
         far,
@@ -111,7 +111,7 @@ def test_members_cancel_what_the_council_decided_and_so_does_the_council() -> No
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
     for by_members in (True, False):
-        hall.do(BOB, registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0))  # type: ignore[index]
+        hall.do(BOB, registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0))
         if by_members:
             decide(hall, registry.cancel(actor=NONE))
         else:
@@ -123,7 +123,7 @@ def test_members_close_a_door_of_the_council_for_good() -> None:
     hall = make_hall(registry.take_over.key, registry.propose.key)
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    move = registry.propose(*MOVE[3])  # type: ignore[index]
+    move = registry.propose(*MOVE[3])
     assert hall.code(BOB, registry.take_over(method=registry.propose.id, actor=0)) == Code.ROLE
     assert hall.state_of(decide(hall, registry.take_over(method=registry.propose.id))) == v.EXECUTED
     assert hall.code(BOB, move) == RegistryError.FOR_MEMBERS
@@ -198,8 +198,8 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
     hall.run(seconds=5_000)
     assert hall.state_of(decide(hall, go_back(actor=NONE))) == v.EXECUTED
     pending = hall.ask("registry", "pending")
-    assert type(pending) is tuple and type(pending[2]) is int
-    assert 0 <= int(hall.time) + RAFT_RETURN_SECONDS - pending[2] < 10
+    assert type(pending.not_before) is int
+    assert 0 <= int(hall.time) + RAFT_RETURN_SECONDS - pending.not_before < 10
     for method in (registry.cancel, registry.cancel_return):
         assert hall.code(BOB, method()) in (
             RegistryError.WAY_BACK,
@@ -232,7 +232,7 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
     ids=["a pause", "an office", "a fund"],
 )
 def test_a_vote_reaches_what_a_board_key_reaches(call: Value) -> None:
-    assert type(call) is tuple and type(call[0]) is int and type(call[1]) is int
+    assert isinstance(call, tuple) and type(call[0]) is int and type(call[1]) is int
     hall = make_hall((call[0], call[1]))
     assert hall.state_of(decide(hall, call)) == v.EXECUTED
     other = make_hall(auth.grant_role.key)

@@ -82,7 +82,7 @@ def test_holders_of_a_class_decide_on_that_class_and_on_no_other() -> None:
     number = hall.pass_matter()
     hall.run(seconds=101)
     assert hall.state_of(number) == v.EXECUTED
-    most = {row[0]: row[6] for row in hall.ask("shares", "classes")}  # type: ignore
+    most = {row.class_: row.maximum for row in hall.ask("shares", "classes")}  # type: ignore
     assert most == {1: 500, 2: 1_000}
 
 

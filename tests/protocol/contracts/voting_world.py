@@ -54,7 +54,7 @@ def set_policy(proposal_type: int = TYPE, **changes: Any) -> Value:
 
 def stored(*calls: Value) -> bytes:
     """Return a program with its pins, as a proposal takes it."""
-    contracts = sorted({call[0] for call in calls if type(call) is tuple and type(call[0]) is int})
+    contracts = sorted({call[0] for call in calls if isinstance(call, tuple) and type(call[0]) is int})
     return encode((tuple((contract, 1) for contract in contracts), calls))
 
 
@@ -86,13 +86,12 @@ class Hall(Coop):
 
     def field(self, number: int, place: int) -> Value:
         row = self.ask("voting", "proposal", number)
-        assert type(row) is tuple
+        assert isinstance(row, tuple)
         return row[place]
 
     def tally(self, number: int) -> Value:
         row = self.ask("voting", "tally", number)
-        assert type(row) is tuple
-        return row[:3]
+        return (row.yes, row.no, row.abstain)
 
     def has_role(self, who: Person = BOB, role: str = "auditor") -> bool:
         return auth.has_role(View(self.state), who.address, role)

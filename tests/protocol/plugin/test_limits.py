@@ -135,15 +135,15 @@ def test_a_hold_is_captured_in_part_or_released_once(world: World) -> None:
     assert code(world, 3, first, 1_001) == Code.EXCEEDS_HOLD
     (receipt,) = world.ok(world.tx((2_000, 3, 0, (first, 400))))
     assert receipt.results == (400,) and code(world, 4, first) == Code.HOLD_STATE
-    assert free(world) != before and free(world)[0] == 600  # type: ignore[index]
+    assert free(world) != before and free(world).posted == 600
     (receipt,) = world.ok(world.tx((2_000, 2, 0, (ALICE.address, 600))))
     second = receipt.results[0]
     assert code(world, 4, second) == Code.OK and code(world, 3, second, 1) == Code.HOLD_STATE
-    assert free(world)[0] == 600  # type: ignore[index]
+    assert free(world).posted == 600
 
 
 def test_a_token_gives_so_much_and_no_more(world: World) -> None:
     assert code(world, 5, ALICE.address, 300, 301) == Code.GRANT_EXCEEDED
     assert code(world, 5, BOB.address, 300, 300) == Code.POLICY_UNMET
     assert code(world, 5, ALICE.address, 300, 300) == Code.OK
-    assert (free(world)[0], free(world, BOB)[0]) == (700, 1_000)  # type: ignore[index]
+    assert (free(world).posted, free(world, BOB).posted) == (700, 1_000)

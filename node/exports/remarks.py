@@ -13,8 +13,8 @@ from node.exports.postings import Posting, asset_of, owner_of
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
 from protocol.contracts.assets.payments import CODE_TRANSFER, TRANSFERRED
+from protocol.contracts.lending.events import Reversed
 from protocol.contracts.lending.posting import CODE_MOVED
-from protocol.contracts.lending.repayments import REVERSED
 
 
 def add_remarks(
@@ -35,13 +35,11 @@ def add_remarks(
 
 def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting]:
     memos: dict[tuple[Value, ...], deque[bytes]] = defaultdict(deque)
-    reversed_loans = []
+    reversed_loans = [found.loan for found in Reversed.find_all(receipt.events)]
     for event in receipt.events:
         if (event.contract, event.event) == (TRANSFERRED.contract, TRANSFERRED.id):
             *payment, memo = event.fields
             memos[tuple(payment)].append(memo if isinstance(memo, bytes) else b"")
-        elif (event.contract, event.event) == (REVERSED.contract, REVERSED.id):
-            reversed_loans.append(event.fields[0])
     for posting in postings:
         waiting = memos[
             owner_of(posting.debit), owner_of(posting.credit), asset_of(posting.account), posting.amount

@@ -19,6 +19,7 @@ from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day
 from protocol.types import Seconds
+from protocol.vm.records import from_value
 
 EXAMPLE_SHARES = 20
 """The example of a loan is so many shares, in so many instalments, as far as the product allows it."""
@@ -101,7 +102,7 @@ def _describe_board(plan: Plan, language: str) -> str:
 
 def _describe_loan(plan: Plan, terms: Terms, language: str) -> str:
     """Say what a borrower pays, by the schedule that the contract itself will make."""
-    product = Product(*terms.arguments)  # type: ignore[arg-type]
+    product = from_value(Product, terms.arguments)
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)

@@ -22,7 +22,7 @@ from node.terms.notation import (
     Words,
     YesNo,
 )
-from protocol.contracts.lending.product_records import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE
+from protocol.contracts.lending.product_records import DecidedBy
 from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.finance.allocation import Bucket, FutureRule
 from protocol.finance.day_count import DayCount
@@ -397,9 +397,9 @@ LOAN: Final = Form(
             ("decided_by",),
             Choice(
                 {
-                    "committee": BY_COMMITTEE,
-                    "committee, insiders by vote": INSIDERS_BY_VOTE,
-                    "vote": BY_VOTE,
+                    "committee": DecidedBy.COMMITTEE,
+                    "committee, insiders by vote": DecidedBy.INSIDERS_BY_VOTE,
+                    "vote": DecidedBy.VOTE,
                 }
             ),
             Bilingual("what is not automatic", "不能自动批准的由谁决定"),

@@ -33,7 +33,8 @@ from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
 from node.typed_input import read_amount, read_date, read_number
 from protocol.codec import Value
-from protocol.contracts.lending.records import ACTIVE, BACKDATE_METHOD, CHARGED_OFF, ID, LOAN, PRODUCT
+from protocol.contracts.lending import repayments
+from protocol.contracts.lending.records import ID, LOAN, PRODUCT, LoanStatus
 from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
 from protocol.vm.kinds import U32
@@ -263,7 +264,7 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
     asset = words.asset()
     rows = parse_rows(client.call("lending_rows", loan=loan)["value"])
     waiting = [row.due_day for row in rows if row.paid < row.principal + row.interest]
-    if not waiting or kept["status"] != ACTIVE:
+    if not waiting or kept["status"] != LoanStatus.ACTIVE:
         raise _not_running(loan, kept)
     offset, first_day = actor.genesis.utc_offset_seconds, max(waiting[0], _today(words) + 1)
     at_most = read_amount(most, asset.decimals, asset.symbol) if most else AMOUNT_MAX
@@ -289,7 +290,7 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     """Pay a loan off today, with all that it owes."""
     actor = open_actor()
     kept, _ = _ask_loan(actor.words, loan)
-    if kept["status"] != ACTIVE:
+    if kept["status"] != LoanStatus.ACTIVE:
         raise _not_running(loan, kept)
     payoff = int(ask(actor.client, "lending_state", loan=loan)["payoff"])
     contract, method = find_method("lending.repay")
@@ -374,7 +375,7 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
         day=show_day(day),
     )
     numbers = read_number(loan, LOAN.low, LOAN.high, "LOAN"), read_number(payment, 1, U32.high, "PAYMENT")
-    call: Value = (ID, BACKDATE_METHOD, 0, (*numbers, day))
+    call = repayments.backdate.instruction(*numbers, day)
     show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
 
 
@@ -456,7 +457,7 @@ def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
     )
     if not kept["start"]:
         why = Bilingual("loan {loan} was not paid out.", "{loan} 号贷款没有放款。", loan=loan)
-    elif kept["status"] == CHARGED_OFF:
+    elif kept["status"] == LoanStatus.CHARGED_OFF:
         what, why, do = (
             NOTHING_SIGNED,
             Bilingual("loan {loan} was charged off.", "{loan} 号贷款已核销，仍须归还。", loan=loan),

@@ -12,7 +12,7 @@ from node.cli.member.value_words import name_of, show_percent
 from node.exports.memo_text import show_line
 from node.exports.schedule_form import ScheduleRow, show_date
 from protocol.addresses import parse_address
-from protocol.contracts.lending.records import FORGIVEN, PAID, REFUNDED, TAKEN, WAIVED
+from protocol.contracts.lending.records import EntryKind
 
 Money: TypeAlias = Callable[[int | str], str]
 """Writes minor units in the currency of a loan."""
@@ -46,11 +46,11 @@ _NOTICES: Final = (
     ("last reminder sent", "已最后一次提醒"),
 )
 _PAYMENTS: Final = {
-    PAID: ("paid, {who}", "{who} 归还"),
-    REFUNDED: ("refunded, {who}", "退还给 {who}"),
-    WAIVED: ("penalties waived", "减免罚息"),
-    TAKEN: ("taken from security", "从存款或担保中扣还"),
-    FORGIVEN: ("interest forgiven", "减免利息"),
+    EntryKind.PAID: ("paid, {who}", "{who} 归还"),
+    EntryKind.REFUNDED: ("refunded, {who}", "退还给 {who}"),
+    EntryKind.PENALTIES_WAIVED: ("penalties waived", "减免罚息"),
+    EntryKind.TAKEN_FROM_SECURITY: ("taken from security", "从存款或担保中扣还"),
+    EntryKind.INTEREST_FORGIVEN: ("interest forgiven", "减免利息"),
 }
 OUTCOMES: Final = {
     "approved": ("you would be approved at once", "申请后将立即批准"),

@@ -8,7 +8,6 @@ How late a loan is, is lending's (`contracts/lending/book.py`).
 from bisect import bisect_right
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from itertools import islice
 from typing import Annotated, Any, Final
 
@@ -30,17 +29,15 @@ from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import Product, get_product
 from protocol.contracts.lending.records import (
-    APPLIED,
-    APPROVED,
     BY_MEMBER,
     CLAIMS,
     INSTALMENTS,
-    LAPSED,
     LOANS,
     RATE_MAX_PPM,
     STATES,
     Instalment,
     Loan,
+    LoanStatus,
     get_loan,
     get_next_version,
     get_state,
@@ -57,7 +54,7 @@ from protocol.money import compute_day
 from protocol.params import AMOUNT_MAX
 from protocol.types import Height, Seconds
 from protocol.vm.context import Context, Environment
-from protocol.vm.tables import read_record
+from protocol.vm.records import replace
 from protocol.vm.view import View
 
 LATE_DAYS: Final = (1, 30, 60, 90)
@@ -67,11 +64,6 @@ LOANS_A_TURN: Final = 20
 PAGE_MAX: Final = 100
 SECURED: Final = "secured"
 """An application for which all stands that its product asks for: derived, since it can change any day."""
-STATUSES: Final = (
-    *("applied", "approved", "active", "closed", "charged_off", "rejected", "withdrawn", "recovered"),
-    "lapsed",
-)
-"""Names of the statuses, in the order of their numbers, from 1 on."""
 
 _Number = Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)]
 _Amount = Annotated[str, msgspec.Meta(pattern="^[0-9]{1,19}$")]
@@ -227,7 +219,7 @@ async def get_schedule(call: Call, params: LoanParams) -> ScheduleForm:
     """Show the rows of a loan."""
     with _open(call, params.at) as (view, height, today):
         get_loan(view, params.loan)
-        rows = [read_record(Instalment, row) for _, row in INSTALMENTS.scan(view, params.loan)]
+        rows = [row for _, row in INSTALMENTS.scan(view, params.loan)]
     return ScheduleForm(height, today, params.loan, _show_rows(rows, today))
 
 
@@ -271,7 +263,6 @@ def _try(call: Call, view: View, height: Height, params: QuoteParams, product: P
     outcome, reason = "approved", None
     try:
         asked = apply_for(ctx, address, params.product, amount, params.rows, income, "")
-        assert type(asked) is int, "it is the number of the loan"
         decide(ctx, asked)
     except CallFailed as failed:
         if failed.code not in (LendingError.NOT_ELIGIBLE, LendingError.COMMITTEE):
@@ -342,7 +333,7 @@ def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
         book.state.loan_class if book else 0,
         book.state.notices if book else 0,
         str(book.state.allowance if book else 0),
-        None if claim is None else str(claim[1] - claim[2]),
+        None if claim is None else str(claim.left),
         str(cover),
         guarantors,
     )
@@ -356,10 +347,10 @@ def find_security(view: View, number: int, today: int) -> tuple[int, int]:
 
 
 def _name_status(loan: Loan, product: Product, cover: int, guarantors: int, today: int) -> str:
-    if loan.status == APPLIED and is_secured(product, loan.principal, cover, guarantors):
+    if loan.status == LoanStatus.APPLIED and is_secured(product, loan.principal, cover, guarantors):
         return SECURED
-    has_lapsed = loan.status == APPROVED and is_lapsed(loan, today)
-    return STATUSES[(LAPSED if has_lapsed else loan.status) - 1]
+    has_lapsed = loan.status == LoanStatus.APPROVED and is_lapsed(loan, today)
+    return LoanStatus.words()[LoanStatus.LAPSED if has_lapsed else loan.status].replace(" ", "_")
 
 
 def _show_rows(rows: list[Instalment], today: int) -> list[RowForm]:
@@ -371,7 +362,7 @@ def _show_rows(rows: list[Instalment], today: int) -> list[RowForm]:
             str(row.interest),
             str(row.principal_paid),
             str(row.interest_paid),
-            (row.principal_paid, row.interest_paid) == (row.principal, row.interest),
+            row.is_paid,
             row.due_day <= today,
         )
         for number, row in enumerate(rows, 1)

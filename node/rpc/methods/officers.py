@@ -26,7 +26,7 @@ from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, read_account_key
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import APPLIED, APPROVALS, LOANS, get_loan
+from protocol.contracts.lending.records import APPROVALS, LOANS, LoanStatus, get_loan
 from protocol.contracts.members.records import (
     BOARD,
     MEMBERS,
@@ -299,7 +299,7 @@ def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
 def _list_applications(call: Call, view: View, officer: Address, asset: int) -> Iterator[Application]:
     today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
     for number in call.service.waiting.loans.renew(
-        view, LOANS, lambda one: get_loan(view, one).status == APPLIED
+        view, LOANS, lambda one: get_loan(view, one).status == LoanStatus.APPLIED
     ):
         loan = get_loan(view, number)
         product, borrower = get_product(view, loan.product), get_member(view, loan.member)

@@ -1,7 +1,7 @@
-"""lending: what members borrow, how they pay it back, and what the books foresee when they do not.
+"""lending: loan products, applications, repayments, arrears, provisions and collection.
 
 A loan keeps the product it was made under, rows that are stored, and a state that moves. `book.py` is the
-loan over time, told of days and payments only; `posting.py` brings the difference of two states to the
+state machine, driven by days and payments; `posting.py` brings the difference of two states to the
 ledger, so a payment, a row that falls due and a reversal are posted by one rule. What the loans of a
 product earn is one entry a day from the sum of their slopes, and agrees with every loan to the last part.
 
@@ -10,13 +10,13 @@ it. A payment beyond what is due follows the early rule at once.
 
 *Source*: docs/internals/ledger.md#rounding, #lending, #d3, #d4, #d5, #d11, #d19, #d20.
 
-What was free once stays free: a reversal binds no guarantor and no collateral again, so a loan that was
+A reversal binds no guarantor and no collateral again, so a loan that was
 closed with any of them is not opened again. What comes in on a loss is the co-op's first, then the
-guarantors' who were called, each his part; whoever pays for another stands behind the lender until the lender
-has all. A row that may have been paid with another loan, as much lent within 30 days, counts nothing for the
-score. A loan that fails in the daily job is put off to the next day, and holds up no other.
+guarantors' who were called, each his part. A row that may have been paid with another loan, as much lent
+within 30 days, counts nothing for the score. A loan that fails in the daily job is put off to the next day,
+and holds up no other.
 
 Read `records.py`, `product_records.py`, `terms.py`, `book.py`, `book_2.py`, `posting.py`, `products.py`,
 `applications.py`, `decisions.py`, `expired_offers.py`, `repayments.py`, `daily_job.py`, `collection.py`,
-`rescheduling.py`, `notify.py`, `contract.py`.
+`rescheduling.py`, `notify.py`, `events.py`, `queries.py`, `contract.py`.
 """

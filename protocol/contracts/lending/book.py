@@ -1,6 +1,6 @@
-"""One loan over time: what falls due, what is late, what a payment pays. A machine that knows no ledger.
+"""The state machine of one loan: accrual, due rows, arrears and the allocation of payments.
 
-It is told days and payments in order and nothing else; what happens between two days (a row falls due, a row
+Its only inputs are days and payments, in order; what happens between two days (a row falls due, a row
 is late, interest is no income any more) it finds itself, in the order of the days. So the state on a day
 depends on what was paid when, never on when somebody looked, and doing it over without one payment gives the
 history in which that payment never was. `posting.py` brings the difference of two states to the ledger.
@@ -13,26 +13,22 @@ These are the rules of version 1; `book_2.py` has what version 2 does otherwise.
 """
 
 from collections.abc import Callable
-from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.lending.product_records import Product, list_bands
-from protocol.contracts.lending.records import (
-    DAY_NEVER,
-    Instalment,
-    Loan,
-    State,
-)
+from protocol.contracts.lending.records import DAY_NEVER, Instalment, Loan, State
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.allocation import Bucket, FutureRule, Kind, Owed, allocate
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, count_parts, position
 from protocol.finance.provisioning import classify, compute_allowance, count_days_past_due
 from protocol.finance.schedule import Method, compute_interest, round_interest
 from protocol.money import Rounding, mul_div
+from protocol.vm.records import replace
 
 PENALTY_UNIT: Final = 1_000_000
 """Sum of principal * days * ppm that makes one minor unit of penalty."""
-NOTICE_DAYS: Final = (1, 15, 30, 90)
+ENFORCE_DAYS_MIN: Final = 30
+NOTICE_DAYS: Final = (1, 15, ENFORCE_DAYS_MIN, 90)
 """Days past due on which borrower and guarantors are told; nothing is taken before the third."""
 
 
@@ -106,7 +102,7 @@ class Book:
         if not state.is_suspended:
             state.accrued += grown
         if self.product.penalty_ppm:
-            late = sum([self._open_principal(n) for n in range(state.unpaid_n, state.late_n)])
+            late = sum([self.row(n).principal_owed for n in range(state.unpaid_n, state.late_n)])
             state.penalty_exact += late * self.product.penalty_ppm * (day - state.as_of)
         state.as_of = day
         self._charge()
@@ -124,7 +120,7 @@ class Book:
 
     def _judge_late(self, n: int) -> bool:
         """Decide whether a row whose days of grace are over costs the flat penalty."""
-        return not _is_paid(self.row(n))
+        return not self.row(n).is_paid
 
     def _fall_due(self) -> None:
         state, row = self.state, self.row(self.state.due_n)
@@ -179,7 +175,7 @@ class Book:
 
     def _refresh(self) -> None:
         state = self.state
-        while state.unpaid_n < state.due_n and _is_paid(self.row(state.unpaid_n)):
+        while state.unpaid_n < state.due_n and self.row(state.unpaid_n).is_paid:
             state.unpaid_n += 1
         held = state.as_of < self.loan.restructured
         limit = classify(self.product.suspend_days, self._bands)
@@ -197,7 +193,7 @@ class Book:
         state.next_day = self._find_touch()
 
     def _find_touch(self) -> int:
-        """Return the next day on which somebody has to look, for the books or for a notice."""
+        """Return the next day on which the daily job must look, for the books or for a notice."""
         state, product = self.state, self.product
         days = [self._find_next()]
         if state.unpaid_n < state.due_n:
@@ -217,11 +213,7 @@ class Book:
 
     def count_overdue(self) -> int:
         """Return the principal that is due and not paid."""
-        return sum([self._open_principal(n) for n in range(self.state.unpaid_n, self.state.due_n)])
-
-    def _open_principal(self, n: int) -> int:
-        row = self.row(n)
-        return row.principal - row.principal_paid
+        return sum([self.row(n).principal_owed for n in self.state.unpaid_rows])
 
     def count_penalty(self) -> int:
         """Return the penalties that are owed."""
@@ -229,14 +221,11 @@ class Book:
 
     def count_interest(self) -> int:
         """Return the interest that is due and not paid."""
-        rows = [self.row(n) for n in range(self.state.unpaid_n, self.state.due_n)]
-        return sum([row.interest - row.interest_paid for row in rows])
+        return sum([self.row(n).interest_owed for n in self.state.unpaid_rows])
 
     def count_due(self) -> int:
         """Return what is due and not paid, penalties included."""
-        rows = [self.row(n) for n in range(self.state.unpaid_n, self.state.due_n)]
-        open_rows = [r.principal + r.interest - r.principal_paid - r.interest_paid for r in rows]
-        return self.count_penalty() + sum(open_rows)
+        return self.count_penalty() + sum([self.row(n).owed for n in self.state.unpaid_rows])
 
     def count_payoff(self) -> int:
         """Return what pays the loan off today, beside what is there in advance."""
@@ -280,9 +269,9 @@ class Book:
 
     def forgive(self, amount: int) -> None:
         """Forgive interest that is due, of the oldest row first; at most what is owed of it."""
-        for n in range(self.state.unpaid_n, self.state.due_n):
+        for n in self.state.unpaid_rows:
             row = self.row(n)
-            part = min(amount, row.interest - row.interest_paid)
+            part = min(amount, row.interest_owed)
             if part:
                 self._pay_interest(part)
                 self._pay_row(n, part, 0)
@@ -297,13 +286,14 @@ class Book:
         state = self.state
         penalty = (self.count_penalty(), 0, 0, 0)
         # Penalties are of the loan; they stand with the oldest row that is due.
-        numbers = range(state.unpaid_n, state.due_n)
+        numbers = state.unpaid_rows
         first = self.row(numbers[0]).due_day if numbers else state.as_of
-        owed = [Owed(first, penalty, 0), *[self._show_owed(n) for n in numbers]]
+        owed = [Owed(first, penalty, scheduled=0), *[self._show_owed(n) for n in numbers]]
         order = [Bucket(bucket) for bucket in self.product.order]
         done = allocate(owed, amount, state.as_of, order, FutureRule.NEXT)
         self._pay_penalty(done.total(Kind.PENALTY))
-        for n, (_, _, interest, principal) in zip(numbers, done.paid[1:], strict=True):
+        for n, paid in zip(numbers, done.paid[1:], strict=True):
+            interest, principal = paid[Kind.INTEREST], paid[Kind.PRINCIPAL]
             if interest or principal:
                 self._pay_interest(interest)
                 state.principal_out -= principal
@@ -315,11 +305,11 @@ class Book:
         row = self.row(n)
         paid = row.principal_paid + principal
         row = replace(row, principal_paid=paid, interest_paid=row.interest_paid + interest)
-        self._set(n, replace(row, paid_day=self.state.as_of if _is_paid(row) else 0))
+        self._set(n, replace(row, paid_day=self.state.as_of if row.is_paid else 0))
 
     def _show_owed(self, n: int) -> Owed:
         row = self.row(n)
-        amounts = (0, 0, row.interest - row.interest_paid, row.principal - row.principal_paid)
+        amounts = (0, 0, row.interest_owed, row.principal_owed)
         return Owed(row.due_day, amounts, row.principal)
 
     def _pay_penalty(self, amount: int) -> None:
@@ -407,52 +397,6 @@ class Book:
         return 0 if n < self.product.interest_free else self.product.rate_ppm
 
 
-def _is_paid(row: Instalment) -> bool:
-    return row.principal_paid == row.principal and row.interest_paid == row.interest
-
-
 def is_held_back(product: Product, n: int, rows: int) -> bool:
     """Return whether the interest of a row falls due with a later one."""
     return n < (rows - 1 if product.method == Method.BULLET else min(product.grace_interest, rows - 1))
-
-
-def reset(row: Instalment) -> Instalment:
-    """Return a row as it was agreed, with nothing paid."""
-    return Instalment(
-        row.due_day,
-        *(row.base_principal, row.base_interest, row.base_deferred),
-        *(row.base_principal, row.base_interest, row.base_deferred),
-        0,
-        0,
-        0,
-    )
-
-
-def empty_state(principal: int, day: int) -> State:
-    """Return how a loan stands on the day of its disbursement."""
-    return State(
-        principal_out=principal,
-        accrued=0,
-        undue=0,
-        slope=0,
-        as_of=day,
-        due_n=0,
-        unpaid_n=0,
-        late_n=0,
-        penalty_exact=0,
-        penalty_charged=0,
-        penalty_booked=0,
-        penalty_paid=0,
-        interest_paid=0,
-        interest_charged=0,
-        advance=0,
-        is_suspended=False,
-        loan_class=0,
-        held_class=0,
-        allowance=0,
-        next_day=DAY_NEVER,
-        events=0,
-        sealed=0,
-        notices=0,
-        fee_left=0,
-    )

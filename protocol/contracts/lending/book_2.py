@@ -1,4 +1,4 @@
-"""One loan over time in version 2: what it does otherwise than `book.py`, whose promises it keeps.
+"""The state machine of one loan in version 2: where it differs from `book.py`.
 
 Rules: 1. money in advance that all but pays the loan off repays principal at once, whatever the early rule.
 2. daily interest follows the principal, also when money in advance repays it. 3. interest, due or not, and
@@ -10,7 +10,6 @@ It takes up a state that version 1 has left, from the day of that state; what wa
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.lending.book import PENALTY_UNIT, Book, is_held_back
@@ -22,6 +21,7 @@ from protocol.finance.day_count import ACCRUAL_UNIT, YEAR_PARTS, count_parts
 from protocol.finance.schedule import LEVEL_METHODS, Method, round_interest
 from protocol.money import Rounding, mul_div
 from protocol.params import AMOUNT_MAX
+from protocol.vm.records import replace
 
 NEAR_PART: Final = 4
 """What is paid in the last quarter of a period is meant for the row that ends it."""
@@ -155,17 +155,14 @@ class Book2(Book):
         due_day = self.row(n).due_day
         return due_day - (due_day - self.row(n - 1).due_day) // NEAR_PART
 
-    def _count_open(self, n: int) -> int:
-        return self._open_principal(n) + self.row(n).interest - self.row(n).interest_paid
-
     def _count_arrears(self) -> int:
         late = range(self.state.unpaid_n, self.state.late_n)
-        return self.count_penalty() + sum([self._count_open(n) for n in late])
+        return self.count_penalty() + sum([self.row(n).owed for n in late])
 
     def _judge_late(self, n: int) -> bool:
         row = self.row(n)
         on_arrears = max(row.interest - row.base_interest, 0)
-        spare = self.diverted - max(self._count_open(n) - on_arrears, 0)
+        spare = self.diverted - max(row.owed - on_arrears, 0)
         self.diverted = spare if spare > 0 and self._find_near(n + 1) < self.state.as_of else 0
         return spare < 0
 

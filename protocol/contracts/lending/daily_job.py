@@ -1,7 +1,7 @@
-"""What the chain does with loans by itself, every day: rows fall due, loans become late, losses are foreseen.
+"""The daily job of a loan product: due rows, arrears, notices, provisions and collection.
 
-A loan says on which day somebody has to look at it next, so a day on which nothing falls due costs as much as
-there are products, however many loans there are.
+Loans are indexed by the next day on which they need work, so a day on which nothing falls due costs as much
+as there are products, however many loans there are.
 
 *Source*: docs/internals/ledger.md#lending, #d11.
 """
@@ -14,29 +14,29 @@ from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
 from protocol.contracts.lending.collection import charge_off, enforce, enforce_all
+from protocol.contracts.lending.events import Classed, FellDue, Noticed, PutOff
 from protocol.contracts.lending.expired_offers import has_offers, lapse, list_lapsed
 from protocol.contracts.lending.posting import load_book, read_total, save_book, settle_floor, settle_total
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import (
-    ACTIVE,
     BY_DAY,
     ID,
-    LOAN,
     STATES,
     TOTALS,
+    LoanStatus,
+    ProductId,
     State,
     get_loan,
     get_state,
     put_state,
 )
-from protocol.contracts.members.records import MEMBER
 from protocol.contracts.periods import DAYS
 from protocol.money import compute_midnight
 from protocol.vm.context import Context
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, U8, U16, U32, Field
+from protocol.vm.contract import System
+from protocol.vm.declare import method
+from protocol.vm.records import replace
 
-DAILY_METHOD: Final = 30
 RUN_LOANS_MAX: Final = 200
 RUN_GAS: Final = 500_000
 """A run looks at no more loans once it has looked at so many, or used so much; the rest waits a second."""
@@ -44,42 +44,16 @@ LOAN_GAS_MAX: Final = 480_000
 """Most that one loan may use in a run, so that a run that has begun with it ends within its gas: a quarter to
 look at it, the rest to use all that stands for it, with as many rows and guarantors as a loan can have."""
 
-_OF_LOAN: Final = (Field("loan", LOAN), Field("member", MEMBER))
-FELL_DUE: Final = EventType(
-    ID, 9, "fell_due", (*_OF_LOAN, Field("amount", AMOUNT, "due and not paid")), "A row of a loan is due."
-)
-NOTICED: Final = EventType(
-    ID,
-    10,
-    "noticed",
-    (
-        *_OF_LOAN,
-        Field("notice", U8, "1 first, 2 second, 3 the last"),
-        Field("days_late", U32),
-    ),
-    "Borrower and guarantors are told that a loan is late.",
-)
-CLASSED: Final = EventType(
-    ID, 11, "classed", (*_OF_LOAN, Field("loan_class", U8)), "A loan has another class."
-)
-PUT_OFF: Final = EventType(
-    ID,
-    16,
-    "put_off",
-    (*_OF_LOAN, Field("code", U16, "why it failed")),
-    "A loan could not be looked at, and will be tomorrow; the others were.",
-)
 
-
-def run_day(ctx: Context, number: int) -> Value:
-    """Look at the loans and the approvals of a product for which it is time; bring its sums up to today."""
+@method(ID, 30, System("sched:lending"), gas=200)
+def run_day(ctx: Context, product: ProductId) -> bool:
+    """Look at the loans and approvals of a product for which it is time, by the chain itself."""
     view, today = ctx.view, ctx.environment.day
-    product = get_product(view, number)
-    settle_total(ctx, number, product)
+    terms = get_product(view, product)
+    settle_total(ctx, product, terms)
     found: list[tuple[Callable[[Context, int], None], int]] = []
-    found += [(lapse, loan) for loan in list_lapsed(view, number, today, RUN_LOANS_MAX + 1)]
-    for _, day, loan in STATES.scan_index(view, BY_DAY, number):
-        assert type(day) is int and type(loan) is int
+    found += [(lapse, loan) for loan in list_lapsed(view, product, today, RUN_LOANS_MAX + 1)]
+    for _, day, loan in STATES.scan_index(view, BY_DAY, product):
         if day > today or len(found) > RUN_LOANS_MAX:
             break
         found.append((_look_at, loan))
@@ -88,34 +62,34 @@ def run_day(ctx: Context, number: int) -> Value:
         step, loan = found[done]
         step(ctx, loan)
         done += 1
-    settle_floor(ctx, number, product)
+    settle_floor(ctx, product, terms)
     if done < len(found):
-        sched.schedule(ctx, _make_daily(number), (), int(ctx.environment.time) + 1)
+        sched.schedule(ctx, _make_daily(product), (), int(ctx.environment.time) + 1)
     else:
-        _sleep(ctx, number)
+        _stop_if_idle(ctx, product)
     return True
 
 
 def _make_daily(number: int) -> Value:
-    return ((), ((ID, DAILY_METHOD, 0, (number,)),))
+    return ((), (run_day.instruction(number),))
 
 
-def wake(ctx: Context, number: int) -> None:
-    """Let the loans of a product be looked at every day from now on, as long as there are any."""
-    row = read_total(ctx, number)
-    if row[12]:
+def start_daily_job(ctx: Context, number: int) -> None:
+    """Schedule the daily job of a product, unless it is running."""
+    total = read_total(ctx, number)
+    if total.job:
         return
     midnight = compute_midnight(ctx.environment.day + 1, ctx.environment.utc_offset_seconds)
     job = sched.schedule(ctx, _make_daily(number), (), midnight + 120, (DAYS, 1), catches_up=False)
-    TOTALS.put(ctx.view, TOTALS.key(number), (*row[:12], job, row[13]))
+    TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=job))
 
 
-def _sleep(ctx: Context, number: int) -> None:
-    """Look no more when no loan is left, nothing is set aside, and no approval waits."""
-    row = read_total(ctx, number)
-    if row[12] and not (row[8] or row[11] or has_offers(ctx.view, number)):
-        sched.cancel(ctx, row[12])
-        TOTALS.put(ctx.view, TOTALS.key(number), (*row[:12], 0, row[13]))
+def _stop_if_idle(ctx: Context, number: int) -> None:
+    """Cancel the daily job when no loan is left, nothing is set aside, and no approval waits."""
+    total = read_total(ctx, number)
+    if total.job and not (total.loans or total.floor_allowance or has_offers(ctx.view, number)):
+        sched.cancel(ctx, total.job)
+        TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=0))
 
 
 def _look_at(ctx: Context, number: int) -> None:
@@ -129,40 +103,40 @@ def _look_at(ctx: Context, number: int) -> None:
             loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
             state.next_day = ctx.environment.day + 1
             put_state(ctx.view, number, loan.product, state)
-            ctx.emit(PUT_OFF, number, loan.member, int(failed.code))
+            ctx.emit(PutOff(number, loan.member, int(failed.code)))
             return
 
 
 def touch(ctx: Context, number: int) -> None:
-    """Bring a loan up to today, and tell whom it concerns."""
+    """Bring a loan up to today, and emit what has changed."""
     book, before = load_book(ctx, number, get_loan(ctx.view, number))
-    _tell(ctx, number, book, before)
-    save_book(ctx, number, book, before, b"", 0)
+    _emit_changes(ctx, number, book, before)
+    save_book(ctx, number, book, before)
 
 
 def _follow(ctx: Context, number: int) -> None:
     """Use what stands for a loan that is late, or take it out of the books."""
     loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
-    if loan.status != ACTIVE or state.unpaid_n == state.due_n:
+    if loan.status != LoanStatus.ACTIVE or state.unpaid_n == state.due_n:
         return
     book, _ = load_book(ctx, number, loan)
     late, product = book.days_late(), book.product
     if late >= product.charge_off_days:
         if product.enforce_days:
             enforce_all(ctx, number)
-        if get_loan(ctx.view, number).status == ACTIVE:
+        if get_loan(ctx.view, number).status == LoanStatus.ACTIVE:
             charge_off(ctx, number)
     elif product.enforce_days and late >= product.enforce_days:
         enforce(ctx, number)
 
 
-def _tell(ctx: Context, number: int, book: Book, before: State) -> None:
+def _emit_changes(ctx: Context, number: int, book: Book, before: State) -> None:
     state, member, late = book.state, book.loan.member, book.days_late()
     if state.due_n > before.due_n:
-        ctx.emit(FELL_DUE, number, member, book.count_due())
+        ctx.emit(FellDue(number, member, amount=book.count_due()))
     notice = len([day for day in NOTICE_DAYS if day <= late])
     if notice > state.notices:
-        ctx.emit(NOTICED, number, member, notice, late)
+        ctx.emit(Noticed(number, member, notice, days_late=late))
     state.notices = notice
     if state.loan_class != before.loan_class:
-        ctx.emit(CLASSED, number, member, state.loan_class)
+        ctx.emit(Classed(number, member, state.loan_class))

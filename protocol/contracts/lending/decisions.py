@@ -1,4 +1,4 @@
-"""Decisions: what refuses an application, what the policy decides by itself, and who decides the rest.
+"""Loan decisions: eligibility, automatic approval, and approval by a committee or a vote.
 
 A decision is made from a few numbers that are kept with it (`Findings`), by two pure functions: what refuses
 an application (`find_refusal`), and what needs people (`find_referral`). Anybody can do them again. People
@@ -7,31 +7,33 @@ are a committee, or the members by a vote, as the product says; a vote reaches e
 *Source*: docs/internals/ledger.md#lending.
 """
 
-from dataclasses import dataclass, replace
-
-from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.books import compute_equity, list_balances
-from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.expired_offers import DECIDED, end_application
-from protocol.contracts.lending.product_records import BY_VOTE, INSIDERS_BY_VOTE, Product, get_product
+from protocol.contracts.lending.events import Decided
+from protocol.contracts.lending.expired_offers import end_application
+from protocol.contracts.lending.product_records import DecidedBy, Product, get_product
 from protocol.contracts.lending.records import (
-    APPLIED,
     APPROVALS,
-    APPROVED,
     BY_MEMBER,
     DECISIONS,
+    ID,
     LOANS,
     RATE_MAX_PPM,
-    REJECTED,
+    Approval,
+    Decision,
+    Findings,
     Loan,
+    LoanId,
+    LoanStatus,
+    Status,
     get_loan,
     get_state,
     put_loan,
 )
-from protocol.contracts.lending.terms import compute_service, pay_rows
+from protocol.contracts.lending.terms import compute_service, make_rows_for_gas
 from protocol.contracts.members.records import BOARD, Member, MemberStatus, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security import api as security
@@ -41,30 +43,10 @@ from protocol.money import Rounding, check_amount, date_from_days, is_within_rat
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV
-from protocol.vm.tables import SCHEMA, pack_record
+from protocol.vm.contract import GOV, Signed
+from protocol.vm.declare import method
+from protocol.vm.records import replace
 from protocol.vm.view import View
-
-
-@dataclass(frozen=True, slots=True)
-class Findings:
-    """What a decision is made from, in the order of its record."""
-
-    day: int
-    months: int
-    shares: int
-    loans: int
-    debt: int
-    savings: int
-    service: int
-    income: int
-    equity: int
-    cover: int
-    guarantors: int
-    score: int
-    carried: int
-    rate_ppm: int
-    is_insider: bool
 
 
 def price(ctx: Context, product: Product, loan: Loan) -> Loan:
@@ -74,7 +56,7 @@ def price(ctx: Context, product: Product, loan: Loan) -> Loan:
         addition = _ask_credit(ctx, product, loan.member).addon_ppm
     rate = min(product.rate_ppm + addition, RATE_MAX_PPM)
     rated = replace(product, rate_ppm=rate)
-    made = pay_rows(ctx, rated, loan.principal, loan.rows, today)
+    made = make_rows_for_gas(ctx, rated, loan.principal, loan.rows, today)
     interest = check_amount(sum([row.interest for row in made]))
     return replace(loan, rate_ppm=rate, interest=interest, service=check_amount(compute_service(made, today)))
 
@@ -84,29 +66,28 @@ def _ask_credit(ctx: Context, product: Product, member: int) -> credit.Offer:
     return credit.limit(ctx, member, product.asset, AMOUNT_MAX, AMOUNT_MAX, AMOUNT_MAX)
 
 
-def check_eligible(ctx: Context, number: int, product: Product, loan: Loan, record: Member) -> Findings:
+def check_eligible(ctx: Context, number: int, product: Product, loan: Loan, borrower: Member) -> Findings:
     """Check what refuses an application, and return what was found out.
 
     Raises:
         CallFailed: NOT_ELIGIBLE.
     """
-    if record.status != MemberStatus.ACTIVE:
-        fail(LendingError.NOT_ELIGIBLE, "lending.standing", MemberStatus.ACTIVE, record.status)
-    findings = find_facts(ctx, number, product, loan, record)
+    if borrower.status != MemberStatus.ACTIVE:
+        fail(LendingError.NOT_ELIGIBLE, "lending.standing", MemberStatus.ACTIVE, borrower.status)
+    findings = find_facts(ctx, number, product, loan, borrower)
     refusal = find_refusal(product, findings)
     if refusal is not None:
         fail(LendingError.NOT_ELIGIBLE, refusal.rule, refusal.limit, refusal.actual)
     return findings
 
 
-def find_facts(ctx: Context, number: int, product: Product, loan: Loan, record: Member) -> Findings:
+def find_facts(ctx: Context, number: int, product: Product, loan: Loan, borrower: Member) -> Findings:
     """Look up what a decision is made from."""
     view, today = ctx.view, ctx.environment.day
     count, debt, service = 0, loan.principal, loan.service
     for _, other in LOANS.scan_index(view, BY_MEMBER, loan.member):
-        assert type(other) is int
         known = get_loan(view, other)
-        if known.status in (APPLIED, APPROVED):
+        if known.status in (LoanStatus.APPLIED, LoanStatus.APPROVED):
             continue
         count += 1
         if get_product(view, known.product).asset == product.asset:
@@ -119,28 +100,28 @@ def find_facts(ctx: Context, number: int, product: Product, loan: Loan, record: 
     else:
         score = credit.score(ctx, loan.member).score
     return Findings(
-        today,
-        _count_months(record.joined_day, today),
-        record.shares_paid,
-        count,
-        check_amount(debt),
-        _sum_savings(view, loan.member, product.asset),
-        check_amount(service),
-        loan.income,
-        check_amount(max(compute_equity(list_balances(view, product.asset)), 0)),
-        security.cover(ctx, number) if number else 0,
-        len(security.guarantors(ctx, number)),
-        score,
-        carried,
-        loan.rate_ppm,
-        is_insider(view, product, record),
+        day=today,
+        months=_count_months(borrower.joined_day, today),
+        shares=borrower.shares_paid,
+        loans=count,
+        debt=check_amount(debt),
+        savings=_sum_savings(view, loan.member, product.asset),
+        service=check_amount(service),
+        income=loan.income,
+        equity=check_amount(max(compute_equity(list_balances(view, product.asset)), 0)),
+        cover=security.cover(ctx, number) if number else 0,
+        guarantors=len(security.guarantors(ctx, number)),
+        score=score,
+        carried=carried,
+        rate_ppm=loan.rate_ppm,
+        is_insider=is_insider(view, product, borrower),
     )
 
 
-def is_insider(view: View, product: Product, record: Member) -> bool:
+def is_insider(view: View, product: Product, borrower: Member) -> bool:
     """Return whether a member is on the board or of the committee of a product."""
     roles = [role for role in (BOARD, product.committee) if role]
-    return any(auth.holds_role(view, record.account, role) for role in roles)
+    return any(auth.holds_role(view, borrower.account, role) for role in roles)
 
 
 def _count_months(first_day: int, day: int) -> int:
@@ -151,7 +132,6 @@ def _count_months(first_day: int, day: int) -> int:
 def _sum_savings(view: View, member: int, asset: int) -> int:
     found = 0
     for _, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, member):
-        assert type(number) is int
         product = savings.get_product(view, savings.get_savings(view, number).product)
         if product.asset == asset:
             found += savings.find_balance(view, number, product)
@@ -217,26 +197,28 @@ def _show_ratio(part: int, whole: int) -> int | None:
 # --- decisions
 
 
-def decide(ctx: Context, number: int) -> Value:
+@method(ID, 4, Signed(), gas=100)
+def decide(ctx: Context, loan: LoanId) -> Status:
     """Let the policy decide on an application; returns its status.
 
     Raises:
         CallFailed: NOT_ELIGIBLE, or COMMITTEE with the reason why the policy does not decide.
     """
-    loan = get_loan(ctx.view, number, APPLIED)
-    product = get_product(ctx.view, loan.product)
-    loan = price(ctx, product, loan)
-    found = check_eligible(ctx, number, product, loan, get_member(ctx.view, loan.member))
-    referral = find_referral(product, loan.principal, found)
+    record = get_loan(ctx.view, loan, LoanStatus.APPLIED)
+    product = get_product(ctx.view, record.product)
+    record = price(ctx, product, record)
+    found = check_eligible(ctx, loan, product, record, get_member(ctx.view, record.member))
+    referral = find_referral(product, record.principal, found)
     if referral is not None:
         fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
-    return _approve(ctx, number, loan, found, True)
+    return _approve(ctx, loan, record, found, is_automatic=True)
 
 
-def approve(ctx: Context, number: int) -> Value:
+@method(ID, 5, Signed(), GOV, gas=100)
+def approve(ctx: Context, loan: LoanId) -> Status:
     """Approve an application as one of the committee, or by a vote; returns its status.
 
-    It changes with the last one who is needed.
+    The status changes with the last approval that is needed.
 
     Rules: 1. a vote of the members needs nobody else. 2. what the policy has approved and would not any more,
         people can approve.
@@ -244,51 +226,52 @@ def approve(ctx: Context, number: int) -> Value:
     Raises:
         CallFailed: COMMITTEE when the actor does not belong to it, it is his own loan, or members vote on it.
     """
-    loan = get_loan(ctx.view, number, APPLIED, APPROVED)
-    product, record = get_product(ctx.view, loan.product), get_member(ctx.view, loan.member)
-    actor = _get_decider(ctx, product, record)
-    loan = price(ctx, product, loan)
-    found = check_eligible(ctx, number, product, loan, record)
+    record = get_loan(ctx.view, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
+    product, borrower = get_product(ctx.view, record.product), get_member(ctx.view, record.member)
+    actor = _get_decider(ctx, product, borrower)
+    record = price(ctx, product, record)
+    found = check_eligible(ctx, loan, product, record, borrower)
     if actor is None:
-        return _approve(ctx, number, loan, found, False)
-    key = APPROVALS.key(number, actor)
+        return _approve(ctx, loan, record, found, is_automatic=False)
+    key = APPROVALS.key(loan, actor)
     if APPROVALS.get(ctx.view, key) is not None:
         fail(LendingError.COMMITTEE, "lending.approved_already", 1, 2)
-    APPROVALS.put(ctx.view, key, (SCHEMA, ctx.environment.day))
-    loan = replace(loan, approvals=loan.approvals + 1)
-    if loan.approvals >= product.approvals:
-        return _approve(ctx, number, loan, found, False)
-    put_loan(ctx.view, number, loan)
-    return loan.status
+    APPROVALS.put(ctx.view, key, Approval(ctx.environment.day))
+    record = replace(record, approvals=record.approvals + 1)
+    if record.approvals >= product.approvals:
+        return _approve(ctx, loan, record, found, is_automatic=False)
+    put_loan(ctx.view, loan, record)
+    return record.status
 
 
-def reject(ctx: Context, number: int) -> Value:
+@method(ID, 6, Signed(), GOV, gas=60)
+def reject(ctx: Context, loan: LoanId) -> Status:
     """Reject an application as one of the committee, or by a vote; returns its status."""
-    loan = get_loan(ctx.view, number, APPLIED)
-    _get_decider(ctx, get_product(ctx.view, loan.product), get_member(ctx.view, loan.member))
-    return end_application(ctx, number, loan, REJECTED)
+    record = get_loan(ctx.view, loan, LoanStatus.APPLIED)
+    _get_decider(ctx, get_product(ctx.view, record.product), get_member(ctx.view, record.member))
+    return end_application(ctx, loan, record, LoanStatus.REJECTED)
 
 
-def _get_decider(ctx: Context, product: Product, record: Member) -> Address | None:
+def _get_decider(ctx: Context, product: Product, borrower: Member) -> Address | None:
     """Return who of the committee decides; None: the members do, by a vote.
 
     Raises:
         CallFailed: COMMITTEE.
     """
-    actor = get_committee_actor(ctx, product, record)
-    if is_for_members(ctx.view, product, record) and actor is not None:
+    actor = get_committee_actor(ctx, product, borrower)
+    if is_for_members(ctx.view, product, borrower) and actor is not None:
         fail(LendingError.COMMITTEE, "lending.decided_by", product.decided_by, actor)
     return actor
 
 
-def is_for_members(view: View, product: Product, record: Member) -> bool:
+def is_for_members(view: View, product: Product, borrower: Member) -> bool:
     """Return whether members decide on a loan by a vote, and no committee."""
-    return product.decided_by == BY_VOTE or (
-        product.decided_by == INSIDERS_BY_VOTE and is_insider(view, product, record)
+    return product.decided_by == DecidedBy.VOTE or (
+        product.decided_by == DecidedBy.INSIDERS_BY_VOTE and is_insider(view, product, borrower)
     )
 
 
-def get_committee_actor(ctx: Context, product: Product, record: Member) -> Address | None:
+def get_committee_actor(ctx: Context, product: Product, borrower: Member) -> Address | None:
     """Return the actor, who is of the committee, and the loan is not his own; None: the members by a vote.
 
     Raises:
@@ -299,24 +282,17 @@ def get_committee_actor(ctx: Context, product: Product, record: Member) -> Addre
         assert ctx.environment.system == GOV.name, "who approves has signed"
         return None
     is_of_it = auth.has_role(ctx.view, actor, product.committee, ctx.environment.waited)
-    if not is_of_it or actor == record.account:
+    if not is_of_it or actor == borrower.account:
         fail(LendingError.COMMITTEE, "lending.committee", product.committee, actor)
     return actor
 
 
 def _approve(ctx: Context, number: int, loan: Loan, found: Findings, is_automatic: bool) -> int:
-    put_loan(ctx.view, number, replace(loan, status=APPROVED, decided=ctx.environment.day))
-    DECISIONS.put(ctx.view, DECISIONS.key(number), (*pack_record(found), is_automatic))
-    wake(ctx, loan.product)
-    ctx.emit(DECIDED, number, loan.member, APPROVED)
-    return APPROVED
-
-
-def _get_decision(view: View, number: int) -> tuple[Findings, bool]:
-    """Return what an approval was made from, and whether the policy made it."""
-    row = DECISIONS.get(view, DECISIONS.key(number))
-    assert row is not None, "what is approved has its decision"
-    return Findings(*row[1:-1]), row[-1] is True  # type: ignore[arg-type]
+    put_loan(ctx.view, number, replace(loan, status=LoanStatus.APPROVED, decided=ctx.environment.day))
+    DECISIONS.put(ctx.view, DECISIONS.key(number), Decision(found, is_automatic))
+    start_daily_job(ctx, loan.product)
+    ctx.emit(Decided(number, loan.member, LoanStatus.APPROVED))
+    return LoanStatus.APPROVED
 
 
 def check_decision(ctx: Context, number: int, product: Product, loan: Loan, found: Findings) -> None:
@@ -328,15 +304,16 @@ def check_decision(ctx: Context, number: int, product: Product, loan: Loan, foun
     Raises:
         CallFailed: COMMITTEE with the reason why the policy would not; NOT_ELIGIBLE.
     """
-    seen, is_automatic = _get_decision(ctx.view, number)
-    if is_automatic:
+    decision = DECISIONS.get(ctx.view, DECISIONS.key(number))
+    assert decision is not None, "what is approved has its decision"
+    if decision.is_automatic:
         referral = find_referral(product, loan.principal, found)
         if referral is not None:
             fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
         return
     for rule, least, actual in (
-        ("lending.cover_seen", seen.cover, found.cover),
-        ("lending.guarantors_seen", seen.guarantors, found.guarantors),
+        ("lending.cover_seen", decision.findings.cover, found.cover),
+        ("lending.guarantors_seen", decision.findings.guarantors, found.guarantors),
     ):
         if actual < least:
             fail(LendingError.NOT_ELIGIBLE, rule, least, actual)

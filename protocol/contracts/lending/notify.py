@@ -1,32 +1,32 @@
-"""What others are told of a loan: security frees what is paid, credit keeps what it says of the borrower.
+"""Reports each change of a loan to `security` and `credit`.
 
 *Source*: docs/internals/ledger.md#lending, #credit, #security.
 """
 
 from protocol.contracts.credit import api as credit
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
-from protocol.contracts.lending.records import ACTIVE, CLOSED, State
+from protocol.contracts.lending.records import LoanStatus, State
 from protocol.contracts.security import api as security
 from protocol.vm.context import Context
 
 LATE_DAYS = 30
-"""Days past due beyond which a borrower stands for nobody."""
+"""Days past due beyond which a borrower may give no guarantee."""
 
 
-def tell(ctx: Context, number: int, book: Book, before: State, has_ended: bool = False) -> None:
-    """Tell what has changed of a loan that was written."""
+def report_change(ctx: Context, number: int, book: Book, before: State, has_ended: bool = False) -> None:
+    """Release security for what is repaid, and update the credit record, of a loan that was written."""
     loan, state = book.loan, book.state
-    if loan.status not in (ACTIVE, CLOSED):
+    if loan.status not in (LoanStatus.ACTIVE, LoanStatus.CLOSED):
         return
-    if loan.status == ACTIVE:
+    if loan.status == LoanStatus.ACTIVE:
         if state.principal_out < before.principal_out:
             security.shrink(ctx, number, state.principal_out, loan.principal)
         late = book.days_late()
         security.mark_late(ctx, number, late > LATE_DAYS)
         if state.notices == len(NOTICE_DAYS) > before.notices:
-            _judge_guarantors(ctx, number, False)
+            _judge_guarantors(ctx, number, is_good=False)
     elif has_ended or before.principal_out:
-        _judge_guarantors(ctx, number, True)
+        _judge_guarantors(ctx, number, is_good=True)
         security.release(ctx, number)
     overdue = book.count_overdue()
     oldest = book.row(state.unpaid_n).due_day if overdue else 0

@@ -1,4 +1,4 @@
-"""From a loan's book to the ledger: the difference of two states becomes legs and sums, whatever made it.
+"""Ledger postings of loans: the difference of two states becomes legs and changes the product's totals.
 
 A payment, a row that falls due, a reversal with all that followed from it: each is a state before and a state
 after. What changed between them is posted in the accounts of the product, and the sums of the product follow.
@@ -17,7 +17,6 @@ meanwhile.
 """
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -26,13 +25,11 @@ from protocol.contracts.ledger.accounts import get_account, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
-from protocol.contracts.lending.notify import count_term, tell
+from protocol.contracts.lending.notify import count_term, report_change
 from protocol.contracts.lending.product_records import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
-    ACTIVE,
     ADVANCES,
     ALLOWANCE,
-    CLOSED,
     EVENTS,
     FEE_INCOME,
     FRESH_DAYS,
@@ -47,21 +44,21 @@ from protocol.contracts.lending.records import (
     SEQUELS,
     TOTALS,
     UNEARNED,
-    EventRow,
+    Entry,
     Instalment,
     Loan,
+    LoanStatus,
+    Sequel,
     State,
-    TotalRow,
+    Total,
     get_instalment,
     get_sequel,
     get_state,
     get_version,
-    pack_exact,
     put_diverted,
     put_instalment,
     put_loan,
     put_state,
-    read_exact,
 )
 from protocol.contracts.members.status import unbind
 from protocol.contracts.security import api as security
@@ -71,7 +68,7 @@ from protocol.finance.provisioning import compute_top_up
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.tables import SCHEMA
+from protocol.vm.records import replace
 from protocol.vm.view import View
 
 CODE_EARNED: Final = 3102
@@ -100,7 +97,7 @@ OWN_CLASSES: Final = (
 )
 
 
-def read_total(ctx: Context, number: int) -> TotalRow:
+def read_total(ctx: Context, number: int) -> Total:
     """Return the sums of a product."""
     row = TOTALS.get(ctx.view, TOTALS.key(number))
     assert row is not None, "a product has its sums"
@@ -112,9 +109,8 @@ def open_books(ctx: Context, number: int, product: Product) -> None:
     for account_class in OWN_CLASSES:
         open_account(ctx.view, ledger_key(account_class, product, number))
     nothing = (0,) * len(product.class_days)
-    zero = pack_exact(0)
-    row: TotalRow = (SCHEMA, 0, zero, zero, ctx.environment.day, 0, 0, 0, 0, nothing, nothing, 0, 0, 0)
-    TOTALS.put(ctx.view, TOTALS.key(number), row)
+    total = Total(as_of=ctx.environment.day, class_principal=nothing, class_allowance=nothing)
+    TOTALS.put(ctx.view, TOTALS.key(number), total)
 
 
 def load_book(ctx: Context, number: int, loan: Loan) -> tuple[Book, State]:
@@ -135,8 +131,8 @@ def open_book(
     if version == 1:
         book = Book(product, loan, state, load)
     else:
-        old_until, _, diverted = get_sequel(view, number, state)
-        book = Book2(product, loan, state, load, old_until > 0, diverted)
+        sequel = get_sequel(view, number, state)
+        book = Book2(product, loan, state, load, sequel.has_old_rows, sequel.diverted)
     book.settle(day)
     return book
 
@@ -149,12 +145,14 @@ def begin_book(
         book = Book(product, loan, state, rows.__getitem__)
     else:
         book = Book2(product, loan, state, rows.__getitem__)
-        SEQUELS.put(ctx.view, SEQUELS.key(number), (SCHEMA, 0, 0, 0))
+        SEQUELS.put(ctx.view, SEQUELS.key(number), Sequel())
     book.begin()
     return book
 
 
-def save_book(ctx: Context, number: int, book: Book, before: State, outside: bytes, amount: int) -> None:
+def save_book(
+    ctx: Context, number: int, book: Book, before: State, outside: bytes = b"", amount: int = 0
+) -> None:
     """Write a loan that has changed, and post what that means.
 
     Args:
@@ -164,21 +162,23 @@ def save_book(ctx: Context, number: int, book: Book, before: State, outside: byt
     save_state(ctx, number, book, before, outside, amount)
 
 
-def save_state(ctx: Context, number: int, book: Book, before: State, outside: bytes, amount: int) -> None:
+def save_state(
+    ctx: Context, number: int, book: Book, before: State, outside: bytes = b"", amount: int = 0
+) -> None:
     """Do all that `save_book` does after the rows are written."""
     put_state(ctx.view, number, book.loan.product, book.state)
     post_change(ctx, book.loan.product, book.product, before, book.state, outside, amount, number)
-    has_ended = book.is_settled() and book.loan.status == ACTIVE
+    has_ended = book.is_settled() and book.loan.status == LoanStatus.ACTIVE
     if has_ended:
         close_loan(ctx, number, book)
     if isinstance(book, Book2):
         put_diverted(ctx.view, number, before, book.diverted)
     # Version 1 frees no security when the last thing paid was interest or a penalty.
-    tell(ctx, number, book, before, has_ended and isinstance(book, Book2))
+    report_change(ctx, number, book, before, has_ended and isinstance(book, Book2))
 
 
 def write_rows(ctx: Context, number: int, book: Book, numbers: Iterable[int]) -> None:
-    """Write rows that are others than they were; credit hears of each that is paid now, or no more."""
+    """Write the rows that have changed, and report to `credit` each that became paid or unpaid."""
     member, term = book.loan.member, count_term(book)
     for n in numbers:
         old, new = get_instalment(ctx.view, number, n), book.row(n)
@@ -197,20 +197,18 @@ def write_rows(ctx: Context, number: int, book: Book, numbers: Iterable[int]) ->
 def _is_fresh(ctx: Context, number: int, member: int, row: Instalment) -> bool:
     """Return whether a row may have been paid with another loan: as much was lent just before."""
     lent, first = 0, LENT.key(member, max(row.paid_day - FRESH_DAYS, 0))
-    for key, (_, principal) in LENT.scan(ctx.view, member, start=first):
+    for key, payout in LENT.scan(ctx.view, member, start=first):
         _, day, loan = LENT.parts(key)
-        assert type(day) is int
         if day > row.paid_day:
             break
-        lent += principal if loan != number else 0
+        lent += payout.principal if loan != number else 0
     return lent >= row.principal > 0
 
 
 def add_event(ctx: Context, number: int, state: State, kind: int, amount: int, payer: Address) -> int:
     """Note what was paid on a loan, so that it can be done over; returns its number."""
     state.events += 1
-    row: EventRow = (SCHEMA, kind, ctx.environment.day, amount, payer, False)
-    EVENTS.put(ctx.view, EVENTS.key(number, state.events), row)
+    EVENTS.put(ctx.view, EVENTS.key(number, state.events), Entry(kind, ctx.environment.day, amount, payer))
     return state.events
 
 
@@ -222,7 +220,7 @@ def close_loan(ctx: Context, number: int, book: Book) -> None:
     if security.guarantors(ctx, number) or security.cover(ctx, number):
         book.state.sealed = book.state.events
         put_state(ctx.view, number, book.loan.product, book.state)
-    book.loan = replace(book.loan, status=CLOSED)
+    book.loan = replace(book.loan, status=LoanStatus.CLOSED)
     put_loan(ctx.view, number, book.loan)
     unbind(ctx.view, book.loan.member, ID)
     count_loan(ctx, book.loan.product, -1)
@@ -230,8 +228,8 @@ def close_loan(ctx: Context, number: int, book: Book) -> None:
 
 def count_loan(ctx: Context, number: int, more: int) -> None:
     """Note that a product has one loan more, or one less."""
-    row = read_total(ctx, number)
-    TOTALS.put(ctx.view, TOTALS.key(number), (*row[:8], row[8] + more, *row[9:]))
+    total = read_total(ctx, number)
+    TOTALS.put(ctx.view, TOTALS.key(number), replace(total, loans=total.loans + more))
 
 
 def post_change(
@@ -253,10 +251,12 @@ def post_change(
     ref = loan.to_bytes(5, "big")
     charged = after.penalty_booked - before.penalty_booked + paid_penalty
     earned = _change_total(ctx, number, product, before, after, paid_interest)
-    income = ledger_key(INTEREST_INCOME, product, number), ledger_key(PENALTY_INCOME, product, number)
     receivable = ledger_key(INTEREST_RECEIVABLE, product, number)
     penalties = ledger_key(PENALTY_RECEIVABLE, product, number)
-    arises = ((receivable, income[0], earned, CODE_EARNED), (penalties, income[1], charged, CODE_PENALTY))
+    arises = (
+        (receivable, ledger_key(INTEREST_INCOME, product, number), earned, CODE_EARNED),
+        (penalties, ledger_key(PENALTY_INCOME, product, number), charged, CODE_PENALTY),
+    )
     for debit, credit, more, code in arises:
         if more > 0:
             leg(ctx, debit, credit, more, code, ref)
@@ -298,12 +298,12 @@ def check_books(ctx: Context, number: int, product: Product) -> None:
     """
     total = read_total(ctx, number)
     sums = (
-        (PRINCIPAL, total[1]),
-        (INTEREST_RECEIVABLE, total[5]),
-        (PENALTY_RECEIVABLE, total[6]),
-        (ADVANCES, -total[7]),
-        (ALLOWANCE, -sum(total[10]) - total[11]),
-        (UNEARNED, -total[13]),
+        (PRINCIPAL, total.principal),
+        (INTEREST_RECEIVABLE, total.booked),
+        (PENALTY_RECEIVABLE, total.penalties),
+        (ADVANCES, -total.advances),
+        (ALLOWANCE, -sum(total.class_allowance) - total.floor_allowance),
+        (UNEARNED, -total.fees),
     )
     for account_class, expected in sums:
         row = get_account(ctx.view, ledger_key(account_class, product, number))
@@ -328,60 +328,62 @@ def _change_total(ctx: Context, number: int, product: Product, before: State, af
     """Bring the sums of a product up to today and to another state of a loan; returns the interest that has
     become income, below 0 when some of it is none any more."""
     total = settle_total(ctx, number, product)
-    _, principal, exact_bytes, slope_bytes, today, booked, penalties, advances, loans, *_ = total
-    parts = position(today, DayCount(product.day_count)) - position(before.as_of, DayCount(product.day_count))
-    slope_before = 0 if before.is_suspended else before.slope
-    slope_after = 0 if after.is_suspended else after.slope
-    exact = read_exact(exact_bytes) + after.accrued - before.accrued - slope_before * parts
-    slope = read_exact(slope_bytes) + slope_after - slope_before
-    target = check_amount(max(exact // ACCRUAL_UNIT, 0))
-    earned = target - booked + paid
-    classes, aside = list(total[9]), list(total[10])
+    parts = _count_parts(product, before.as_of, total.as_of)
+    exact = total.exact + after.accrued - before.accrued - before.earning_slope * parts
+    booked = _floor_interest(exact)
+    classes, aside = list(total.class_principal), list(total.class_allowance)
     for state, sign in ((before, -1), (after, 1)):
         classes[state.loan_class] += sign * state.principal_out
         aside[state.loan_class] += sign * state.allowance
-    row: TotalRow = (
-        SCHEMA,
-        principal + after.principal_out - before.principal_out,
-        pack_exact(exact),
-        pack_exact(slope),
-        today,
-        target,
-        penalties + after.penalty_booked - before.penalty_booked,
-        advances + after.advance - before.advance,
-        loans,
-        tuple(classes),
-        tuple(aside),
-        *total[11:13],
-        total[13] + after.fee_left - before.fee_left,
+    changed = replace(
+        total,
+        principal=total.principal + after.principal_out - before.principal_out,
+        exact=exact,
+        slope=total.slope + after.earning_slope - before.earning_slope,
+        booked=booked,
+        penalties=total.penalties + after.penalty_booked - before.penalty_booked,
+        advances=total.advances + after.advance - before.advance,
+        class_principal=tuple(classes),
+        class_allowance=tuple(aside),
+        fees=total.fees + after.fee_left - before.fee_left,
     )
-    TOTALS.put(ctx.view, TOTALS.key(number), row)
-    return earned
+    TOTALS.put(ctx.view, TOTALS.key(number), changed)
+    return booked - total.booked + paid
 
 
-def settle_total(ctx: Context, number: int, product: Product) -> TotalRow:
+def settle_total(ctx: Context, number: int, product: Product) -> Total:
     """Bring what the loans of a product earn up to today, and into the books."""
-    row, today = read_total(ctx, number), ctx.environment.day
-    if row[4] == today:
-        return row
-    parts = position(today, DayCount(product.day_count)) - position(row[4], DayCount(product.day_count))
-    exact = read_exact(row[2]) + read_exact(row[3]) * parts
-    target = check_amount(max(exact // ACCRUAL_UNIT, 0))
-    if target > row[5]:
+    total, today = read_total(ctx, number), ctx.environment.day
+    if total.as_of == today:
+        return total
+    exact = total.exact + total.slope * _count_parts(product, total.as_of, today)
+    earned = max(_floor_interest(exact) - total.booked, 0)
+    if earned:
         receivable = ledger_key(INTEREST_RECEIVABLE, product, number)
-        leg(ctx, receivable, ledger_key(INTEREST_INCOME, product, number), target - row[5], CODE_EARNED)
-    row = (SCHEMA, row[1], pack_exact(exact), row[3], today, max(target, row[5]), *row[6:])
-    TOTALS.put(ctx.view, TOTALS.key(number), row)
-    return row
+        leg(ctx, receivable, ledger_key(INTEREST_INCOME, product, number), earned, CODE_EARNED)
+    total = replace(total, exact=exact, as_of=today, booked=total.booked + earned)
+    TOTALS.put(ctx.view, TOTALS.key(number), total)
+    return total
+
+
+def _count_parts(product: Product, first_day: int, end_day: int) -> int:
+    convention = DayCount(product.day_count)
+    return position(end_day, convention) - position(first_day, convention)
+
+
+def _floor_interest(exact: int) -> int:
+    return check_amount(max(exact // ACCRUAL_UNIT, 0))
 
 
 def settle_floor(ctx: Context, number: int, product: Product) -> None:
     """Set aside what the floor asks above what the classes do."""
-    row = read_total(ctx, number)
-    target = compute_top_up(row[9], sum(row[10]), list_bands(product), product.floor_bp)
-    if target != row[11]:
-        TOTALS.put(ctx.view, TOTALS.key(number), (*row[:11], target, *row[12:]))
-        _set_aside(ctx, product, number, target - row[11], CODE_FLOOR, b"")
+    total = read_total(ctx, number)
+    target = compute_top_up(
+        total.class_principal, sum(total.class_allowance), list_bands(product), product.floor_bp
+    )
+    if target != total.floor_allowance:
+        TOTALS.put(ctx.view, TOTALS.key(number), replace(total, floor_allowance=target))
+        _set_aside(ctx, product, number, target - total.floor_allowance, CODE_FLOOR, b"")
 
 
 def _set_aside(ctx: Context, product: Product, number: int, more: int, code: int, ref: bytes) -> None:

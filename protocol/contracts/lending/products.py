@@ -1,44 +1,43 @@
-"""What the co-op offers: products are made once, never changed, and closed.
+"""Creating and closing loan products.
 
 *Source*: docs/internals/ledger.md#lending.
 """
 
-from typing import Final
-
-from protocol.codec import Value
-from protocol.contracts.lending.book import NOTICE_DAYS
+from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.events import ProductMade
 from protocol.contracts.lending.posting import open_books
-from protocol.contracts.lending.product_records import BY_VOTE, Product, get_product, list_bands, put_product
-from protocol.contracts.lending.records import COUNTER, ID, PRODUCT
+from protocol.contracts.lending.product_records import (
+    PRODUCTS,
+    DecidedBy,
+    Product,
+    StoredProduct,
+    get_product,
+    list_bands,
+)
+from protocol.contracts.lending.records import COUNTER, ID, ProductId
 from protocol.contracts.lending.terms import compute_fee
+from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.treasury.records import get_fund
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.allocation import FutureRule, check_order
 from protocol.finance.provisioning import check_table
 from protocol.finance.schedule import Method
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.declare import method
+from protocol.vm.records import Inline
 from protocol.vm.view import View
 
-PRODUCT_MADE: Final = EventType(
-    ID, 1, "product_made", (Field("product", PRODUCT),), "Members can borrow in a new way."
-)
 
-
-def create_product(ctx: Context, *values: Value) -> Value:
+@method(ID, 1, *DECIDERS, gas=300)
+def create_product(ctx: Context, product: Inline[Product]) -> ProductId:
     """Create a product; returns its number."""
     view = ctx.view
-    product = Product(*values)  # type: ignore[arg-type]
     _check_product(view, product)
-    _, products, loans = COUNTER.get(view, COUNTER.key()) or (SCHEMA, 0, 0)
-    number = products + 1
-    COUNTER.put(view, COUNTER.key(), (SCHEMA, number, loans))
-    put_product(view, number, product, True)
+    number = COUNTER.count_up(view, "products")
+    PRODUCTS.put(view, PRODUCTS.key(number), StoredProduct(product, is_open=True))
     open_books(ctx, number, product)
-    ctx.emit(PRODUCT_MADE, number)
+    ctx.emit(ProductMade(number))
     return number
 
 
@@ -51,7 +50,7 @@ def _check_product(view: View, product: Product) -> None:
         ("lending.reserve_bp", WHOLE_BP - 1, product.reserve_bp),
         ("lending.suspend_days", product.suspend_days, product.grace_days + 1),
         ("lending.charge_off_days", product.charge_off_days, product.suspend_days),
-        ("lending.enforce_days", product.enforce_days or NOTICE_DAYS[2], NOTICE_DAYS[2]),
+        ("lending.enforce_days", product.enforce_days or ENFORCE_DAYS_MIN, ENFORCE_DAYS_MIN),
         ("lending.fee", product.principal_min, compute_fee(product, product.principal_min)),
         ("lending.balloon_bp", WHOLE_BP if product.method == Method.BALLOON else 0, product.balloon_bp),
         ("lending.guarantors_max", product.guarantors_max, product.guarantors_min),
@@ -71,17 +70,19 @@ def _check_product(view: View, product: Product) -> None:
                 fail(LendingError.TERMS, "lending.custom_rows", limit, actual)
     if sum(product.custom_bp) != (WHOLE_BP if product.method == Method.CUSTOM else 0):
         fail(LendingError.TERMS, "lending.custom_bp", WHOLE_BP, sum(product.custom_bp))
-    if not product.committee and product.decided_by != BY_VOTE:
-        fail(LendingError.TERMS, "lending.decided_by", BY_VOTE, product.decided_by)
+    if not product.committee and product.decided_by != DecidedBy.VOTE:
+        fail(LendingError.TERMS, "lending.decided_by", DecidedBy.VOTE, product.decided_by)
     if product.fund:
         fund = get_fund(view, product.fund)
-        if fund[3] != product.asset:
-            fail(LendingError.TERMS, "lending.fund_asset", product.asset, fund[3])
+        if fund.asset != product.asset:
+            fail(LendingError.TERMS, "lending.fund_asset", product.asset, fund.asset)
     check_order(product.order)
     check_table(list_bands(product))
 
 
-def close_product(ctx: Context, number: int) -> Value:
+@method(ID, 2, *DECIDERS, gas=40)
+def close_product(ctx: Context, product: ProductId) -> bool:
     """Take no more applications for a product; its loans go on."""
-    put_product(ctx.view, number, get_product(ctx.view, number), False)
+    closed = StoredProduct(get_product(ctx.view, product), is_open=False)
+    PRODUCTS.put(ctx.view, PRODUCTS.key(product), closed)
     return True

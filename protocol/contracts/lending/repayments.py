@@ -1,20 +1,19 @@
-"""Repayments: taken from whoever pays, given back when too much, reversed, or counted from an earlier day.
+"""Repayments, refunds, waivers, reversals and backdating.
 
 *Source*: docs/internals/ledger.md#lending, #d10, #d20.
 """
 
 from collections.abc import Iterable
-from dataclasses import replace
-from typing import Final
+from typing import Annotated
 
-from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
 from protocol.contracts.lending.applications import get_own
-from protocol.contracts.lending.book import Book, reset
+from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
-from protocol.contracts.lending.daily_job import wake
+from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.notify import tell
+from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, Repaid, Reversed
+from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import (
     add_event,
     count_loan,
@@ -26,23 +25,19 @@ from protocol.contracts.lending.posting import (
 )
 from protocol.contracts.lending.product_records import Product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
-    ACTIVE,
     BACKDATE_DAYS_MAX,
-    CLOSED,
+    BY_OFFICER,
     EVENTS,
-    FORGIVEN,
     ID,
     INTEREST_INCOME,
-    LOAN,
-    PAID,
     PENALTY_INCOME,
-    REFUNDED,
     REPLAY_EVENTS_MAX,
-    TAKEN,
-    WAIVED,
-    EventRow,
+    Entry,
+    EntryKind,
     Instalment,
     Loan,
+    LoanId,
+    LoanStatus,
     State,
     get_instalment,
     get_loan,
@@ -54,185 +49,172 @@ from protocol.contracts.lending.records import (
     put_state,
 )
 from protocol.contracts.lending.terms import find_due_day
-from protocol.contracts.members.records import MEMBER, get_member
+from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.security import api as security
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, U32, Field
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, Positive, Uint32
 from protocol.vm.view import View
 
-_OF_LOAN: Final = (Field("loan", LOAN), Field("member", MEMBER))
-REPAID: Final = EventType(
-    ID,
-    5,
-    "repaid",
-    (*_OF_LOAN, Field("event", U32), Field("amount", AMOUNT), Field("left", AMOUNT, "that pays it off")),
-    "Somebody paid on a loan.",
-)
-GAVE_BACK: Final = EventType(
-    ID, 6, "gave_back", (*_OF_LOAN, Field("amount", AMOUNT)), "What was paid too much went back."
-)
-REVERSED: Final = EventType(
-    ID,
-    7,
-    "reversed",
-    (*_OF_LOAN, Field("event", U32), Field("amount", AMOUNT)),
-    "A payment was reversed, and what came after it was done over.",
-)
-FORGAVE: Final = EventType(
-    ID, 8, "forgave", (*_OF_LOAN, Field("amount", AMOUNT)), "Penalties or interest were forgiven."
-)
-BACKDATED: Final = EventType(
-    ID,
-    19,
-    "backdated",
-    (*_OF_LOAN, Field("event", U32), Field("days", U32, "by which it counts earlier than it did")),
-    "A payment counts from the day on which the money was taken, and what came after it was done over.",
-)
+
+@method(ID, 10, Owner("from"), gas=300, pause_seconds_max=0)
+def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
+    """Pay on a loan, anybody's; returns what still pays it off."""
+    record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
+    return _pay(ctx, from_, loan, record, amount)
 
 
-def repay(ctx: Context, payer: Address, number: int, amount: int) -> Value:
-    """Pay on a loan, from one's own free balance; returns what still pays it off."""
-    loan = get_loan(ctx.view, number, ACTIVE)
-    return _pay(ctx, payer, number, loan, amount)
-
-
-def pay_due(ctx: Context, payer: Address, number: int, at_most: int) -> Value:
-    """Pay what is due today, at most so much and at most what the payer has; returns what was paid.
+@method(ID, 11, Owner("from"), gas=300, pause_seconds_max=0)
+def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Amount:
+    """Pay what is due today, as far as there is free balance; returns it.
 
     *Rule*: made for standing orders, so that nothing due, or a loan that is paid off, is no failure.
     """
-    loan = get_loan(ctx.view, number)
-    if loan.status != ACTIVE:
+    record = get_loan(ctx.view, loan)
+    if record.status != LoanStatus.ACTIVE:
         return 0
-    book, _ = load_book(ctx, number, loan)
-    row = get_account(ctx.view, account_key(payer, MEMBER_FREE, book.product.asset))
+    book, _ = load_book(ctx, loan, record)
+    row = get_account(ctx.view, account_key(from_, MEMBER_FREE, book.product.asset))
     free = 0 if row is None else max(row[5] - row[3] - row[2], 0)
     amount = min(book.count_due(), at_most, free)
     if amount:
-        _pay(ctx, payer, number, loan, amount)
+        _pay(ctx, from_, loan, record, amount)
     return amount
 
 
 def _pay(ctx: Context, payer: Address, number: int, loan: Loan, amount: int) -> int:
     book, before = load_book(ctx, number, loan)
     book.pay(amount)
-    event = add_event(ctx, number, book.state, PAID, amount, payer)
+    event = add_event(ctx, number, book.state, EntryKind.PAID, amount, payer)
     source = account_key(payer, MEMBER_FREE, book.product.asset)
     save_book(ctx, number, book, before, source, amount)
     left = book.count_payoff()
-    ctx.emit(REPAID, number, loan.member, event, amount, left)
+    ctx.emit(Repaid(number, loan.member, event, amount, left))
     return left
 
 
-def refund(ctx: Context, owner: Address, number: int) -> Value:
-    """Give the borrower back what is kept in advance of his loan; returns it."""
-    loan = get_own(ctx, owner, number, ACTIVE, CLOSED)
-    book, before = load_book(ctx, number, loan)
+@method(ID, 12, Owner("from"), gas=200)
+def refund(ctx: Context, from_: Address, loan: LoanId) -> Amount:
+    """Get back what is kept in advance; returns it."""
+    record = get_own(ctx, from_, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
+    book, before = load_book(ctx, loan, record)
     amount = book.state.advance
     if not amount:
         fail(LendingError.NOTHING, "lending.advance", 1, 0)
     book.state.advance = 0
-    add_event(ctx, number, book.state, REFUNDED, amount, owner)
-    save_book(ctx, number, book, before, account_key(owner, MEMBER_FREE, book.product.asset), -amount)
-    ctx.emit(GAVE_BACK, number, loan.member, amount)
+    add_event(ctx, loan, book.state, EntryKind.REFUNDED, amount, from_)
+    save_book(ctx, loan, book, before, account_key(from_, MEMBER_FREE, book.product.asset), -amount)
+    ctx.emit(GaveBack(loan, record.member, amount))
     return amount
 
 
-def waive(ctx: Context, number: int, of_interest: bool, amount: int) -> Value:
+@method(ID, 13, *BY_OFFICER, gas=200)
+def waive(
+    ctx: Context, loan: LoanId, of_interest: Annotated[bool, "else of penalties"], amount: Positive
+) -> Amount:
     """Forgive penalties or interest that are due; returns what is owed of them still.
 
     *Rule*: what is forgiven is income no more; the product says how much of it one decision forgives.
     """
-    loan = get_loan(ctx.view, number, ACTIVE)
-    book, before = load_book(ctx, number, loan)
-    kind, rule, most = WAIVED, "lending.waive_max", book.product.waive_max
+    record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
+    book, before = load_book(ctx, loan, record)
+    kind, rule, most = EntryKind.PENALTIES_WAIVED, "lending.waive_max", book.product.waive_max
     owed, forgive, income = book.count_penalty, book.waive, PENALTY_INCOME
     if of_interest:
-        kind, rule, most = FORGIVEN, "lending.forgive_max", book.product.forgive_max
+        kind, rule, most = EntryKind.INTEREST_FORGIVEN, "lending.forgive_max", book.product.forgive_max
         owed, forgive, income = book.count_interest, book.forgive, INTEREST_INCOME
     limit = min(most, owed())
     if amount > limit:
         fail(LendingError.TOO_MUCH, rule, limit, amount)
     forgive(amount)
-    add_event(ctx, number, book.state, kind, amount, get_member(ctx.view, loan.member).account)
-    save_book(ctx, number, book, before, ledger_key(income, book.product, loan.product), amount)
-    ctx.emit(FORGAVE, number, loan.member, amount)
+    add_event(ctx, loan, book.state, kind, amount, get_member(ctx.view, record.member).account)
+    save_book(ctx, loan, book, before, ledger_key(income, book.product, record.product), amount)
+    ctx.emit(Forgave(loan, record.member, amount))
     return owed()
 
 
-# --- doing a history over
+# --- replaying the history of a loan
 
 
-def reverse(ctx: Context, number: int, event: int) -> Value:
-    """Reverse a payment: its money goes back to who paid, and all that came after it is done over in the
-    order of the days; returns what now pays the loan off.
+@method(ID, 14, *BY_OFFICER, gas=1_000)
+def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
+    """Reverse a payment and do over what came after it; returns what now pays the loan off.
 
-    *Rule*: who was released stays released. Guarantees and collateral that were freed as principal was paid
+    The money goes back to its payer.
+
+    *Rule*: guarantees and collateral that were freed as principal was paid
         are not bound again, and a loan that was closed with any of them is not opened again.
 
     Raises:
         CallFailed: NO_EVENT; NOT_REVERSIBLE when the loan was rescheduled since or closed with security, too
             much has happened, or a refund or a waiver after it would have had no ground.
     """
-    view, loan = ctx.view, get_loan(ctx.view, number, ACTIVE, CLOSED)
-    before = get_state(view, number)
-    row = _get_payment(view, number, event, before)
-    EVENTS.put(view, EVENTS.key(number, event), (*row[:5], True))
-    book = _do_over(ctx, number, loan, before)
-    target = account_key(Address(row[4]), MEMBER_FREE, book.product.asset)
+    view, record = ctx.view, get_loan(ctx.view, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
+    before = get_state(view, loan)
+    entry = _get_payment(view, loan, event, before)
+    EVENTS.put(view, EVENTS.key(loan, event), replace(entry, is_reversed=True))
+    book = _do_over(ctx, loan, record, before)
+    target = account_key(entry.payer, MEMBER_FREE, book.product.asset)
     open_account(view, target)
     if isinstance(book, Book2):
-        _check_paid(number, before, book.state, -row[3])
-        save_state(ctx, number, book, before, target, -row[3])
+        _check_paid(loan, before, book.state, -entry.amount)
+        save_state(ctx, loan, book, before, target, -entry.amount)
     else:
-        put_state(view, number, loan.product, book.state)
-        _check_paid(number, before, book.state, -row[3])  # after the gas that version 1 has always taken
-        post_change(ctx, loan.product, book.product, before, book.state, target, -row[3], number)
-        tell(ctx, number, book, before)
-    ctx.emit(REVERSED, number, loan.member, event, row[3])
+        put_state(view, loan, record.product, book.state)
+        _check_paid(loan, before, book.state, -entry.amount)  # after the gas that version 1 has always taken
+        post_change(ctx, record.product, book.product, before, book.state, target, -entry.amount, loan)
+        report_change(ctx, loan, book, before)
+    ctx.emit(Reversed(loan, record.member, event, entry.amount))
     return book.count_payoff()
 
 
-def backdate(ctx: Context, number: int, event: int, day: int) -> Value:
-    """Let a payment count from the earlier day on which its money was taken; returns what now pays off.
+@method(ID, 20, *BY_OFFICER, gas=1_000)
+def backdate(
+    ctx: Context,
+    loan: LoanId,
+    event: Annotated[Uint32, "0: the newest"],
+    day: Annotated[Uint32, "on which the money was taken"],
+) -> Amount:
+    """Let a payment count from an earlier day; returns what now pays the loan off.
 
-    Rules: 1. the difference is posted today: no day of the ledger changes. 2. nobody dates his own loan.
+    Rules: 1. the difference is posted today: no day of the ledger changes. 2. not on one's own loan.
 
     Raises:
         CallFailed: VALUE_DAY; COMMITTEE; what `reverse` raises.
     """
     view, today = ctx.view, ctx.environment.day
-    loan = get_loan(view, number, ACTIVE, CLOSED)
-    if ctx.actor == get_member(view, loan.member).account:
-        fail(LendingError.COMMITTEE, "lending.own_loan", None, number)
-    before = get_state(view, number)
+    record = get_loan(view, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
+    if ctx.actor == get_member(view, record.member).account:
+        fail(LendingError.COMMITTEE, "lending.own_loan", None, loan)
+    before = get_state(view, loan)
     event = event or before.events
-    row = _get_payment(view, number, event, before)
-    most = min(BACKDATE_DAYS_MAX, today - get_origin(view, number).as_of)
+    entry = _get_payment(view, loan, event, before)
+    most = min(BACKDATE_DAYS_MAX, today - get_origin(view, loan).as_of)
     if today - day > most:
         fail(LendingError.VALUE_DAY, "lending.days_back", most, today - day)
-    if day > row[2]:
-        fail(LendingError.VALUE_DAY, "lending.days_later", 0, day - row[2])
-    EVENTS.put(view, EVENTS.key(number, event), (*row[:2], day, *row[3:]))
-    book = _do_over(ctx, number, loan, before)
-    _check_paid(number, before, book.state, 0)
-    save_state(ctx, number, book, before, b"", 0)
-    ctx.emit(BACKDATED, number, loan.member, event, row[2] - day)
+    if day > entry.day:
+        fail(LendingError.VALUE_DAY, "lending.days_later", 0, day - entry.day)
+    EVENTS.put(view, EVENTS.key(loan, event), replace(entry, day=day))
+    book = _do_over(ctx, loan, record, before)
+    _check_paid(loan, before, book.state, 0)
+    save_state(ctx, loan, book, before)
+    ctx.emit(Backdated(loan, record.member, event, days=entry.day - day))
     return book.count_payoff()
 
 
-def _get_payment(view: View, number: int, event: int, state: State) -> EventRow:
+def _get_payment(view: View, number: int, event: int, state: State) -> Entry:
     """Return a payment after which all can be done over."""
-    row = EVENTS.get(view, EVENTS.key(number, event))
-    if row is None or row[1] != PAID or row[5]:
+    entry = EVENTS.get(view, EVENTS.key(number, event))
+    if entry is None or entry.kind != EntryKind.PAID or entry.is_reversed:
         fail(LendingError.NO_EVENT, "lending.event", None, event)
     count = state.events - state.sealed
     if event <= state.sealed or count > REPLAY_EVENTS_MAX:
         fail(LendingError.NOT_REVERSIBLE, "lending.replay", REPLAY_EVENTS_MAX, count)
-    return row
+    return entry
 
 
 def _do_over(ctx: Context, number: int, loan: Loan, before: State) -> Book:
@@ -241,11 +223,11 @@ def _do_over(ctx: Context, number: int, loan: Loan, before: State) -> Book:
     product = get_terms(view, loan)
     book = _replay(ctx, number, product, loan, before)
     write_rows(ctx, number, book, range(loan.rows))
-    if loan.status == CLOSED and not book.is_settled():
-        loan = book.loan = replace(loan, status=ACTIVE)
+    if loan.status == LoanStatus.CLOSED and not book.is_settled():
+        loan = book.loan = replace(loan, status=LoanStatus.ACTIVE)
         put_loan(view, number, loan)
         bind(view, loan.member, ID)
-        wake(ctx, loan.product)
+        start_daily_job(ctx, loan.product)
         count_loan(ctx, loan.product, 1)
         security.register(ctx, number, loan.member, product.asset, product.guarantors_max, product.collateral)
         security.bind(ctx, number)
@@ -267,7 +249,8 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
     view = ctx.view
 
     def load(n: int) -> Instalment:
-        return reset(get_instalment(view, number, n))
+        row = get_instalment(view, number, n)
+        return Instalment.agreed(row.due_day, row.base_principal, row.base_interest, row.base_deferred)
 
     state = get_origin(view, number)
     book, events = Book(product, loan, state, load), _read_events(view, number, stored)
@@ -275,44 +258,48 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         if any(book.row(n).due_day != find_due_day(product, state.as_of, n + 1) for n in range(loan.rows)):
             fail(LendingError.NOT_REVERSIBLE, "lending.called_in", None, number)
         # Each version does over the days that were its own.
-        old_until = get_sequel(view, number, stored)[:2]
-        events = sorted(events)
-        _replay_events(book, [one for one in events if one[:2] <= old_until], old_until[0])
-        events = [one for one in events if one[:2] > old_until]
-        book = Book2(product, loan, state, book.row, old_until[0] > 0)
+        sequel = get_sequel(view, number, stored)
+        by_day = sorted([(entry.day, event, entry) for event, entry in events])
+        old_until = (sequel.day, sequel.events)
+        _replay_events(book, [(n, entry) for day, n, entry in by_day if (day, n) <= old_until], sequel.day)
+        events = [(n, entry) for day, n, entry in by_day if (day, n) > old_until]
+        book = Book2(product, loan, state, book.row, sequel.has_old_rows)
     _replay_events(book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book
 
 
-def _read_events(view: View, number: int, stored: State) -> Iterable[tuple[int, int, int, int]]:
-    """Read (day, event, kind, amount) of what still counts, each as it is needed."""
+def _read_events(view: View, number: int, stored: State) -> Iterable[tuple[int, Entry]]:
+    """Read the numbered entries that still count, each as it is needed."""
     for event in range(stored.sealed + 1, stored.events + 1):
-        row = EVENTS.get(view, EVENTS.key(number, event))
-        assert row is not None, "events have no gaps"
-        _, kind, day, amount, _, is_reversed = row
-        if not is_reversed:
-            yield day, event, kind, amount
+        entry = EVENTS.get(view, EVENTS.key(number, event))
+        assert entry is not None, "events have no gaps"
+        if not entry.is_reversed:
+            yield event, entry
 
 
-def _replay_events(book: Book, events: Iterable[tuple[int, int, int, int]], last_day: int) -> None:
-    for day, event, kind, amount in events:
-        book.settle(day)
-        if kind in (PAID, TAKEN):
-            book.pay(amount)
+def _replay_events(book: Book, events: Iterable[tuple[int, Entry]], last_day: int) -> None:
+    for event, entry in events:
+        book.settle(entry.day)
+        if entry.kind in (EntryKind.PAID, EntryKind.TAKEN_FROM_SECURITY):
+            book.pay(entry.amount)
         else:
-            _replay_gift(book, event, kind, amount)
+            _replay_refund_or_waiver(book, event, entry.kind, entry.amount)
     book.settle(last_day)
 
 
-def _replay_gift(book: Book, event: int, kind: int, amount: int) -> None:
-    """Give back or forgive once more what was, when there still is as much."""
-    owed = {REFUNDED: book.state.advance, WAIVED: book.count_penalty(), FORGIVEN: book.count_interest()}[kind]
+def _replay_refund_or_waiver(book: Book, event: int, kind: int, amount: int) -> None:
+    """Repeat a refund or a waiver, if as much is still there."""
+    owed = {
+        EntryKind.REFUNDED: book.state.advance,
+        EntryKind.PENALTIES_WAIVED: book.count_penalty(),
+        EntryKind.INTEREST_FORGIVEN: book.count_interest(),
+    }[kind]
     if amount > owed:
         fail(LendingError.NOT_REVERSIBLE, "lending.replay_event", None, event)
-    if kind == REFUNDED:
+    if kind == EntryKind.REFUNDED:
         book.state.advance -= amount
-    elif kind == WAIVED:
+    elif kind == EntryKind.PENALTIES_WAIVED:
         book.waive(amount)
     else:
         book.forgive(amount)

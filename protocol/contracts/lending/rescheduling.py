@@ -1,4 +1,4 @@
-"""Another schedule for what is still owed, as the borrower asks and the committee grants.
+"""Rescheduling: a new schedule for what is still owed, asked by the borrower and granted by the committee.
 
 Interest that is not paid falls due with the first row of the new schedule; it is not made principal, so a
 reschedule makes no income. The class of the loan stays for a while what it was, and the old rows are kept.
@@ -6,107 +6,102 @@ reschedule makes no income. The class of the loan stays for a while what it was,
 *Source*: docs/internals/ledger.md#lending.
 """
 
-from dataclasses import replace
-from typing import Final
-
-from protocol.codec import Value
 from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, is_held_back
 from protocol.contracts.lending.book_2 import Book2, cut_interest
 from protocol.contracts.lending.decisions import get_committee_actor
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.notify import tell
+from protocol.contracts.lending.events import Rescheduled
+from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
 from protocol.contracts.lending.product_records import Product, get_product, get_terms
 from protocol.contracts.lending.records import (
-    ACTIVE,
     ARCHIVE,
     HELD_DAYS,
     ID,
     INSTALMENTS,
-    LOAN,
     PLANS,
     RESCHEDULES_MAX,
-    ROW_COUNT,
     Instalment,
+    LoanId,
+    LoanStatus,
+    Plan,
+    RowCount,
+    Rows,
     get_loan,
     put_instalment,
     put_loan,
     put_origin,
     put_state,
 )
-from protocol.contracts.lending.terms import find_due_day, pay_rows, shorten_grace
-from protocol.contracts.members.records import MEMBER, get_member
+from protocol.contracts.lending.terms import find_due_day, make_rows_for_gas, shorten_grace
+from protocol.contracts.members.records import get_member
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.finance.schedule import round_interest
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import Field
-from protocol.vm.tables import SCHEMA
-
-RESCHEDULED: Final = EventType(
-    ID,
-    15,
-    "rescheduled",
-    (Field("loan", LOAN), Field("member", MEMBER), Field("rows", ROW_COUNT)),
-    "What is still owed of a loan has another schedule.",
-)
+from protocol.vm.contract import GOV, Owner, Signed
+from protocol.vm.declare import method
+from protocol.vm.records import replace
 
 
-def ask_plan(ctx: Context, owner: Address, number: int, rows: int) -> Value:
-    """Ask to pay what is still owed in so many rows, in place of an older request; returns them."""
-    loan = get_own(ctx, owner, number, ACTIVE)
-    product = get_product(ctx.view, loan.product)
+@method(ID, 17, Owner("from"), gas=60)
+def ask_plan(ctx: Context, from_: Address, loan: LoanId, rows: Rows) -> RowCount:
+    """Ask to pay what is still owed in so many rows; returns them.
+
+    It replaces an older request.
+    """
+    record = get_own(ctx, from_, loan, LoanStatus.ACTIVE)
+    product = get_product(ctx.view, record.product)
     if not product.rows_min <= rows <= product.rows_max:
         fail(LendingError.TERMS, "lending.rows", product.rows_max, rows)
-    if loan.reschedules >= RESCHEDULES_MAX:
-        fail(LendingError.TOO_MUCH, "lending.reschedules", RESCHEDULES_MAX, loan.reschedules + 1)
-    PLANS.put(ctx.view, PLANS.key(number), (SCHEMA, rows))
+    if record.reschedules >= RESCHEDULES_MAX:
+        fail(LendingError.TOO_MUCH, "lending.reschedules", RESCHEDULES_MAX, record.reschedules + 1)
+    PLANS.put(ctx.view, PLANS.key(loan), Plan(rows))
     return rows
 
 
-def reschedule(ctx: Context, number: int) -> Value:
+@method(ID, 18, Signed(), GOV, gas=2_000)
+def reschedule(ctx: Context, loan: LoanId) -> RowCount:
     """Grant as one of the committee, or by a vote, what the borrower has asked for; returns the rows.
 
     Rules: 1. the class cannot improve for `HELD_DAYS`. 2. what was paid before can no longer be reversed.
     """
     view, today = ctx.view, ctx.environment.day
-    loan = get_loan(view, number, ACTIVE)
-    product = get_terms(view, loan)
-    get_committee_actor(ctx, product, get_member(view, loan.member))
-    plan = PLANS.get(view, PLANS.key(number))
+    record = get_loan(view, loan, LoanStatus.ACTIVE)
+    product = get_terms(view, record)
+    get_committee_actor(ctx, product, get_member(view, record.member))
+    plan = PLANS.get(view, PLANS.key(loan))
     if plan is None:
-        fail(LendingError.NOTHING, "lending.plan", None, number)
-    PLANS.delete(view, PLANS.key(number))
-    book, before = load_book(ctx, number, loan)
+        fail(LendingError.NOTHING, "lending.plan", None, loan)
+    PLANS.delete(view, PLANS.key(loan))
+    book, before = load_book(ctx, loan, record)
     state = book.state
-    numbers = range(state.unpaid_n, state.due_n)
-    unpaid = sum([book.row(n).interest - book.row(n).interest_paid for n in numbers])
+    unpaid = book.count_interest()
     state.undue += unpaid * ACCRUAL_UNIT
     state.interest_charged -= unpaid
-    rows = _make_rows(ctx, product, book, plan[1])
-    write_rows(ctx, number, book, sorted(book.changed))
-    _replace_rows(ctx, number, loan.rows, loan.reschedules, rows)
+    rows = _make_rows(ctx, product, book, plan.rows)
+    write_rows(ctx, loan, book, sorted(book.changed))
+    _replace_rows(ctx, loan, record.rows, record.reschedules, rows)
     interest = check_amount(state.interest_charged + sum([row.interest for row in rows]))
-    loan = replace(
-        loan,
-        rows=plan[1],
+    record = replace(
+        record,
+        rows=plan.rows,
         interest=interest,
-        reschedules=loan.reschedules + 1,
+        reschedules=record.reschedules + 1,
         restructured=today + HELD_DAYS,
     )
-    put_loan(view, number, loan)
+    put_loan(view, loan, record)
     state.due_n = state.unpaid_n = state.late_n = 0
     state.held_class, state.sealed = state.loan_class, state.events
-    new = begin_book(ctx, number, product, loan, state, rows)
-    put_state(view, number, loan.product, state)
-    put_origin(view, number, state)
-    post_change(ctx, loan.product, product, before, state, b"", 0, number)
-    tell(ctx, number, new, before)
-    ctx.emit(RESCHEDULED, number, loan.member, plan[1])
-    return plan[1]
+    new = begin_book(ctx, loan, product, record, state, rows)
+    put_state(view, loan, record.product, state)
+    put_origin(view, loan, state)
+    post_change(ctx, record.product, product, before, state, b"", 0, loan)
+    report_change(ctx, loan, new, before)
+    ctx.emit(Rescheduled(loan, record.member, plan.rows))
+    return plan.rows
 
 
 def _make_rows(ctx: Context, product: Product, book: Book, count: int) -> list[Instalment]:
@@ -118,7 +113,7 @@ def _make_rows(ctx: Context, product: Product, book: Book, count: int) -> list[I
     if isinstance(book, Book2):
         free_until = find_due_day(product, start, product.interest_free)
         product = replace(shorten_grace(product, start, today), cap_bp=0)
-    made = pay_rows(ctx, product, book.state.principal_out, count, today, free_until)
+    made = make_rows_for_gas(ctx, product, book.state.principal_out, count, today, free_until)
     first = len([n for n in range(count) if is_held_back(product, n, count)])
     carried = round_interest(book.state.undue)
     rows = [_carry(row, carried, n == first) if n <= first else row for n, row in enumerate(made)]

@@ -1,11 +1,8 @@
-"""From a product to the terms of a loan: its rows, its fee, what they cost a year, and the hash of it all.
-
-Pure: knows no member and no ledger.
+"""The terms of a loan: its schedule, fee, annual rate and their hash.
 
 *Source*: docs/internals/ledger.md#lending, #d19.
 """
 
-from dataclasses import astuple, replace
 from typing import Final
 
 from protocol import codec, crypto
@@ -18,6 +15,7 @@ from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method, PeriodUnit, Terms, add_periods, build_with_deferred
 from protocol.money import Rounding, mul_div, split_by_weight
 from protocol.vm.context import Context, fail
+from protocol.vm.records import replace, to_value
 from protocol.vm.view import View
 
 YEAR_DAYS: Final = 366
@@ -30,10 +28,10 @@ _UNROUNDED: Final = (Method.BULLET, Method.CUSTOM)
 _PERIODS_A_YEAR: Final = {PeriodUnit.DAYS: 365, PeriodUnit.WEEKS: 52, PeriodUnit.MONTHS: 12}
 
 
-def pay_rows(
+def make_rows_for_gas(
     ctx: Context, product: Product, principal: int, rows: int, start_day: int, free_until_day: int = 0
 ) -> tuple[Instalment, ...]:
-    """Pay for the rows of a loan and make them by the version that runs, as `make_rows` does."""
+    """Charge gas for the rows of a loan and make them by the version that runs, as `make_rows` does."""
     ctx.view.charge(ROW_GAS * rows)
     return make_rows(product, principal, rows, start_day, get_version(ctx), free_until_day)
 
@@ -73,10 +71,7 @@ def make_rows(
         if interest > cap:
             fail(LendingError.TERMS, "lending.cap", cap, interest)
     return tuple(
-        [
-            Instalment(r.due_day, r.principal, r.interest, d, r.principal, r.interest, d, 0, 0, 0)
-            for r, d in made
-        ]
+        [Instalment.agreed(row.due_day, row.principal, row.interest, deferred) for row, deferred in made]
     )
 
 
@@ -121,7 +116,7 @@ def compute_rate(product: Product, principal: int, rows: tuple[Instalment, ...])
 def check_rate(
     view: View, product: Product, principal: int, rows: tuple[Instalment, ...], annual_ppm: int
 ) -> None:
-    """Check what a loan is said to cost a year, without finding it; pays for the sums.
+    """Check what a loan is said to cost a year, without finding it; charges gas for the sums.
 
     Raises:
         CallFailed: TERMS when it is off by more than the tolerance.
@@ -148,5 +143,5 @@ def compute_terms_hash(
     """Compute the hash of exact terms: the loan, its product, the day, the fee and every row."""
     agreed = tuple([(row.due_day, row.principal, row.interest) for row in rows])
     fee = compute_fee(product, principal)
-    value = ("lending terms", loan, astuple(product), principal, start_day, fee, agreed)
+    value = ("lending terms", loan, to_value(product), principal, start_day, fee, agreed)
     return crypto.sha256(codec.encode(value))

@@ -16,8 +16,8 @@ from protocol import codec, crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts import multisig
-from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import Product
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import EXECUTED
@@ -98,7 +98,7 @@ class Founded(World):
             for officer in COMMITTEE[: product.approvals]:
                 self.do(officer, "lending.approve", loan)
         else:
-            assert self.do(who, "lending.decide", loan) == lending.APPROVED
+            assert self.do(who, "lending.decide", loan) == LoanStatus.APPROVED
         offer: Any = self.ask("lending", "offer", loan, self.day)
         self.do(who, "lending.accept", who.address, loan, offer.terms_hash, offer.annual_ppm)
 

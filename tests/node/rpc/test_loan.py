@@ -11,6 +11,7 @@ from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import Rejected
 from tests.node.rpc.test_credit import StateOnly
@@ -191,14 +192,14 @@ def test_an_application_is_shown_as_secured_and_an_approval_as_lapsed() -> None:
     assert get_one(bank, asked).status == "approved"
     bank.run(seconds=86_000)
     bank.time_ms += 400_000  # past midnight, before the daily job
-    assert (bank.loan(asked).status, get_one(bank, asked).status) == (l.APPROVED, "lapsed")
+    assert (bank.loan(asked).status, get_one(bank, asked).status) == (LoanStatus.APPROVED, "lapsed")
     bank.run(seconds=DAY)
     shown = get_one(bank, asked)
     assert (shown.status, shown.cover, shown.guarantors) == ("lapsed", "0", 0)
 
 
 def test_every_status_has_a_name() -> None:
-    assert len(loans.STATUSES) == l.LAPSED
+    assert len(loans.STATUSES) == LoanStatus.LAPSED
 
 
 def test_quotes_and_payoffs_follow_the_version_that_runs() -> None:

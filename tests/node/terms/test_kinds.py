@@ -9,8 +9,7 @@ from node.terms.governance import APPROPRIATION, FUND
 from node.terms.templates import list_templates, list_usual
 from protocol.builtins import REGISTRY
 from protocol.codec import Value, encode
-from protocol.contracts.lending.records import ACTIVE as LOAN_ACTIVE
-from protocol.contracts.lending.records import APPROVED
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting.records import EXECUTED, YES
 from protocol.money import SECONDS_PER_DAY
@@ -84,10 +83,10 @@ def test_members_of_each_kind_join_save_borrow_and_vote(kind: str) -> None:
     for who in others:
         coop.gov(call("members.grant_role", who.address, "credit", 0, actor=NO_ACTOR))
     loan = coop.ask_for(wema, PRICE, 1)
-    while coop.loan(loan).status != APPROVED:
+    while coop.loan(loan).status != LoanStatus.APPROVED:
         coop.do(others.pop(), call("lending.approve", loan))
     coop.accept(wema, loan)
-    assert coop.loan(loan).status == LOAN_ACTIVE
+    assert coop.loan(loan).status == LoanStatus.ACTIVE
 
     fund = Coop(kind, (Currency(COOP, "COOP", 2),), PRICE)
     stored = read_terms(FUND, {"like": "education", "name": "Roof"}, fund).make_call()

@@ -7,6 +7,7 @@ from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.posting import OWN_CLASSES
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import LoanStatus
 from protocol.finance.allocation import DEFAULT_ORDER, FutureRule
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
 from protocol.finance.provisioning import DEFAULT_TABLE
@@ -129,7 +130,7 @@ class Lender(Coop):
 
     def borrow(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
         loan = self.ask_for(who, principal, rows, number)
-        assert self.do(who, lending.decide(loan)) == (l.APPROVED,)
+        assert self.do(who, lending.decide(loan)) == (LoanStatus.APPROVED,)
         self.accept(who, loan)
         return loan
 
@@ -180,7 +181,11 @@ def check_sums(world: World, number: int = 1) -> None:
     exact = slope = principal = penalties = advances = fees = allowances = count = 0
     for key, _ in l.LOANS.scan(view):
         loan = l.get_loan(view, int(str(l.LOANS.parts(key)[0])))
-        if loan.product != number or loan.status not in (l.ACTIVE, l.CLOSED, l.CHARGED_OFF):
+        if loan.product != number or loan.status not in (
+            LoanStatus.ACTIVE,
+            LoanStatus.CLOSED,
+            LoanStatus.CHARGED_OFF,
+        ):
             continue
         state = l.get_state(view, int(str(l.LOANS.parts(key)[0])))
         earns = 0 if state.is_suspended else state.slope
@@ -192,16 +197,16 @@ def check_sums(world: World, number: int = 1) -> None:
         advances += state.advance
         fees += state.fee_left
         allowances += state.allowance
-        count += loan.status == l.ACTIVE
-        rows = [l.Instalment(*r[1:]) for _, r in l.INSTALMENTS.scan(view, int(str(l.LOANS.parts(key)[0])))]  # type: ignore[arg-type]
+        count += loan.status == LoanStatus.ACTIVE
+        rows = [r for _, r in l.INSTALMENTS.scan(view, int(str(l.LOANS.parts(key)[0])))]  # type: ignore[arg-type]
         if not loan.reschedules:
             assert sum(r.base_principal for r in rows) == loan.principal
         assert all(r.principal_paid <= r.principal and r.interest_paid <= r.interest for r in rows)
-        if loan.status == l.ACTIVE:
+        if loan.status == LoanStatus.ACTIVE:
             assert sum(r.principal - r.principal_paid for r in rows) == state.principal_out
         else:
             assert not (state.principal_out or state.accrued or state.allowance or state.fee_left)
-    assert (exact, slope) == (l.read_exact(total[2]), l.read_exact(total[3]))
+    assert (exact, slope) == (total.exact, total.slope)
     assert (principal, penalties, advances, count) == (total[1], total[6], total[7], total[8])
     assert find_balance(world, l.PRINCIPAL, number) == principal
     assert find_balance(world, l.INTEREST_RECEIVABLE, number) == total[5] == max(exact // ACCRUAL_UNIT, 0)

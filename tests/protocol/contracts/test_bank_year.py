@@ -15,6 +15,7 @@ from protocol.addresses import HRP_TEST
 from protocol.contracts.credit.records import SCORE_MAX
 from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, compute_balance
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.treasury.records import SURPLUS
 from protocol.money import date_from_days
 from tests.protocol.calls import lending, savings, treasury
@@ -62,7 +63,7 @@ class Year(Strict):
         loan = self.ask_for(who, principal)
         for guarantor, account in guarantors.items():
             self.do(guarantor, offer(guarantor, account, principal // 4, loan))
-        assert self.do(who, lending.decide(loan)) == (l.APPROVED,)
+        assert self.do(who, lending.decide(loan)) == (LoanStatus.APPROVED,)
         self.accept(who, loan)
         return loan
 
@@ -116,7 +117,7 @@ def run_year() -> Year:
         if month > 7:
             bank.pay_due(CAROL, late)
         check_lending(bank)
-    assert bank.loan(bad).status == l.CHARGED_OFF
+    assert bank.loan(bad).status == LoanStatus.CHARGED_OFF
     bank.do(DAN, lending.recover(DAN, bad, amount=5_000))
     bank.until(1, 5)
     bank.pay_due(ALICE, good)

@@ -1,6 +1,5 @@
 """lending: products, applications, decisions, disbursement, and repayments in every order."""
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -8,14 +7,16 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.decisions import Findings, find_referral, find_refusal
+from protocol.contracts.lending.decisions import find_referral, find_refusal
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import Findings, LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.answers import pick
 from tests.protocol.calls import auth, lending, members, savings
@@ -30,7 +31,7 @@ def test_a_loan_is_asked_for_decided_accepted_and_paid_out_in_one_block() -> Non
     bank = Lender(fee_flat=500, fee_bp=100)
     loan = bank.ask_for(ALICE)
     before = bank.free(ALICE)
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     assert bank.accept(ALICE, loan) == 120_000 - 500 - 1_200
     assert bank.free(ALICE) == before + 120_000 - 1_700
     assert bank.balance(l.PRINCIPAL) == 120_000 and bank.balance(l.FEE_INCOME) == -1_700
@@ -86,7 +87,7 @@ def test_debt_is_what_is_out_of_other_loans_and_the_new_one() -> None:
     bank.borrow(ALICE, 100_000)
     assert bank.code(ALICE, lending.decide(bank.ask_for(ALICE, 100_000))) == LendingError.COMMITTEE
     loan = bank.ask_for(ALICE, 99_999)
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     assert bank.ask("lending", "decision", loan).debt == 199_999
 
 
@@ -147,9 +148,9 @@ def test_beyond_the_policy_a_committee_decides_without_the_borrower() -> None:
     loan = bank.ask_for(ALICE)
     assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     assert bank.code(BOB, lending.approve(loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPLIED,)
+    assert bank.do(COMMITTEE1, lending.approve(loan)) == (LoanStatus.APPLIED,)
     assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE2, lending.approve(loan)) == (l.APPROVED,)
+    assert bank.do(COMMITTEE2, lending.approve(loan)) == (LoanStatus.APPROVED,)
     bank.accept(ALICE, loan)
     assert bank.ask("lending", "decision", loan).is_automatic is False
 
@@ -160,7 +161,7 @@ def test_an_insider_is_decided_on_by_others() -> None:
     loan = bank.ask_for(ALICE)
     assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     assert bank.code(ALICE, lending.approve(loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPROVED,)
+    assert bank.do(COMMITTEE1, lending.approve(loan)) == (LoanStatus.APPROVED,)
 
 
 def test_own_savings_carry_what_the_policy_decides() -> None:
@@ -173,18 +174,18 @@ def test_own_savings_carry_what_the_policy_decides() -> None:
     bank.do(ALICE, savings.open(ALICE, product=1, amount=999))
     assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     bank.do(ALICE, savings.deposit(ALICE, account=1, amount=1))
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
 
 
 def test_rejected_and_taken_back() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
     assert bank.code(BOB, lending.reject(loan)) == LendingError.COMMITTEE
-    assert bank.do(COMMITTEE1, lending.reject(loan)) == (l.REJECTED,)
+    assert bank.do(COMMITTEE1, lending.reject(loan)) == (LoanStatus.REJECTED,)
     assert bank.code(ALICE, lending.withdraw(ALICE, loan)) == LendingError.STATUS
     other = bank.ask_for(ALICE)
     assert bank.code(BOB, lending.withdraw(BOB, other)) == LendingError.NO_LOAN
-    assert bank.do(ALICE, lending.withdraw(ALICE, other)) == (l.WITHDRAWN,)
+    assert bank.do(ALICE, lending.withdraw(ALICE, other)) == (LoanStatus.WITHDRAWN,)
 
 
 def test_only_the_exact_terms_of_the_day_are_accepted() -> None:
@@ -237,7 +238,7 @@ def test_every_instalment_on_its_day_closes_the_loan() -> None:
         assert bank.now(loan).due == row.principal + row.interest
         bank.pay(ALICE, loan, row.principal + row.interest)
         check_lending(bank)
-    assert bank.loan(loan).status == l.CLOSED
+    assert bank.loan(loan).status == LoanStatus.CLOSED
     assert -bank.balance(l.INTEREST_INCOME) == bank.loan(loan).interest
     assert all(not bank.balance(c) for c in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.ALLOWANCE))
     assert bank.code(ALICE, lending.repay(ALICE, loan, amount=1)) == LendingError.STATUS
@@ -258,7 +259,7 @@ def test_too_much_pays_it_off_and_the_rest_goes_back(rule: FutureRule) -> None:
     bank.days(40)
     payoff = bank.now(loan).payoff
     assert bank.pay(BOB, loan, payoff + 77) == 0
-    assert bank.loan(loan).status == l.CLOSED and bank.balance(l.ADVANCES) == -77
+    assert bank.loan(loan).status == LoanStatus.CLOSED and bank.balance(l.ADVANCES) == -77
     check_lending(bank)
     before = bank.free(ALICE)
     assert bank.do(ALICE, lending.refund(ALICE, loan)) == (77,)
@@ -290,10 +291,10 @@ def test_early_money_makes_instalments_smaller_or_fewer() -> None:
         check_lending(bank)
         found[rule] = [row.principal + row.interest for row in bank.rows_of(loan)[1:]]
         for n, row in enumerate(bank.rows_of(loan)):
-            if n and bank.loan(loan).status == l.ACTIVE:
+            if n and bank.loan(loan).status == LoanStatus.ACTIVE:
                 bank.days(row.due_day - bank.day, 5)
                 bank.pay(ALICE, loan, max(bank.now(loan).due, 1))
-        assert bank.loan(loan).status == l.CLOSED
+        assert bank.loan(loan).status == LoanStatus.CLOSED
         check_lending(bank)
     smaller, fewer = found[FutureRule.REDUCE_INSTALMENT], found[FutureRule.REDUCE_TERM]
     assert max(smaller) < 6_000 and min(smaller) > 5_000
@@ -446,13 +447,13 @@ def test_the_payment_that_closed_a_loan_is_reversed() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     bank.pay(BOB, loan, 125_000)
-    assert bank.loan(loan).status == l.CLOSED
+    assert bank.loan(loan).status == LoanStatus.CLOSED
     bank.do(ALICE, lending.refund(ALICE, loan))
     assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NOT_REVERSIBLE
     other = bank.borrow(BOB)
     bank.pay(BOB, other, 125_000)
     bank.do(OFFICER, lending.reverse(other, event=1))
-    assert bank.loan(other).status == l.ACTIVE and bank.now(other).payoff == 120_000
+    assert bank.loan(other).status == LoanStatus.ACTIVE and bank.now(other).payoff == 120_000
     check_lending(bank)
 
 
@@ -481,12 +482,12 @@ def test_two_payments_on_a_day_are_one(
     for days, amount in steps:
         for world in (whole, split):
             world.days(days, 9)
-        if whole.loan(loan).status == l.CLOSED:
+        if whole.loan(loan).status == LoanStatus.CLOSED:
             break
         whole.pay(BOB, loan, amount)
         whole.run()
         split.pay(BOB, loan, amount - amount // 3)
-        if amount // 3 and split.loan(loan).status == l.ACTIVE:
+        if amount // 3 and split.loan(loan).status == LoanStatus.ACTIVE:
             split.pay(BOB, loan, amount // 3)
         else:
             split.run()

@@ -7,6 +7,7 @@ import pytest
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import CONTRACT, VERSION_2
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.security.records import MARGIN_DAYS, list_collateral
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
@@ -114,7 +115,7 @@ def test_collateral_is_free_when_interest_was_paid_last(version: int, expected: 
     bank.run(seconds=10 * DAY)
     bank.pay(ALICE, 1, 120_000)
     bank.pay(ALICE, 1, bank.now(1).payoff)
-    assert bank.loan(1).status == l.CLOSED and len(list_collateral(View(bank.state), 1)) == expected
+    assert bank.loan(1).status == LoanStatus.CLOSED and len(list_collateral(View(bank.state), 1)) == expected
 
 
 # --- the cap
@@ -164,7 +165,7 @@ def test_who_pays_those_instalments_has_paid_the_loan(is_daily: bool) -> None:
         bank.go(month)
         assert bank.now(1).due == amount
         bank.pay(ALICE, 1, amount)
-    assert bank.payoff == 0 and bank.loan(1).status == l.CLOSED
+    assert bank.payoff == 0 and bank.loan(1).status == LoanStatus.CLOSED
 
 
 def test_they_stay_level_after_an_early_payment() -> None:
@@ -275,7 +276,7 @@ def test_a_payoff_that_is_dated_back_closes_the_loan() -> None:
     bank = Borrowed(2)
     bank.pay_on(0, 14, 120_400)
     assert bank.do(OFFICER, lending.backdate(loan=1, event=1, day=START + 10)) == (0,)
-    assert bank.loan(1).status == l.CLOSED and bank.payoff == 0
+    assert bank.loan(1).status == LoanStatus.CLOSED and bank.payoff == 0
 
 
 def test_who_dates_back_and_how_far() -> None:

@@ -2,8 +2,8 @@
 
 from protocol.codec import encode
 from protocol.contracts import multisig
-from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code
 from protocol.vm.program import literal
@@ -43,7 +43,7 @@ def test_a_committee_with_a_delay_decides_by_what_has_waited() -> None:
     assert proposed == ((1, multisig.OPEN, LendingError.COMMITTEE),)
     bank.wait(DAY)
     assert bank.do(COMMITTEE1, calls.multisig.execute(who, pending=1)) == ((multisig.EXECUTED, Code.OK),)
-    assert bank.loan(loan).status == l.APPROVED
+    assert bank.loan(loan).status == LoanStatus.APPROVED
 
 
 def test_who_decides_with_a_delay_is_an_insider_all_the_same() -> None:
@@ -51,4 +51,4 @@ def test_who_decides_with_a_delay_is_an_insider_all_the_same() -> None:
     loan = bank.ask_for(ALICE, 2_000)
     assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     bank.gov(auth.revoke_role(ALICE, "credit"))
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)

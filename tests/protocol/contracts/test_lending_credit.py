@@ -7,6 +7,7 @@ from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.credit.parts import Facts
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LoanStatus
 from protocol.vm.view import View
 from tests.protocol.calls import lending, security
 from tests.protocol.contracts.coop_world import DAY, HASH
@@ -58,7 +59,7 @@ def test_a_loss_counts_until_it_is_paid_and_as_late_as_it_was() -> None:
     loan = bank.borrow_with()
     before = bank.score(ALICE)
     bank.wait_late(loan, 121)
-    assert bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     lost = facts(bank)
     assert lost.in_use == 1_000 and len(lost.marks) == 1
     low = bank.score(ALICE)
@@ -73,7 +74,7 @@ def test_a_loan_that_was_closed_with_security_is_not_opened_again() -> None:
     bank = Strict()
     loan = bank.borrow_with((BOB, 6_000))
     bank.pay(BOB, loan, 130_000)
-    assert bank.loan(loan).status == l.CLOSED
+    assert bank.loan(loan).status == LoanStatus.CLOSED
     assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NOT_REVERSIBLE
     other = bank.ask_for(ALICE)
     bank.do(ALICE, security.pledge_document(ALICE, other, HASH))
@@ -81,5 +82,5 @@ def test_a_loan_that_was_closed_with_security_is_not_opened_again() -> None:
     bank.accept(ALICE, other)
     bank.pay(BOB, other, 130_000)
     bank.do(OFFICER, lending.reverse(other, event=1))
-    assert bank.loan(other).status == l.ACTIVE
+    assert bank.loan(other).status == LoanStatus.ACTIVE
     check_lending(bank)

@@ -1,7 +1,6 @@
 """lending, what its daily job costs: 10,000 loans as they are and as they fall due, and one that fails."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 import pytest
 
@@ -12,7 +11,7 @@ from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
 from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.book import empty_state
+from protocol.contracts.lending.events import FellDue, PutOff
 from protocol.contracts.lending.posting import count_loan, post_change
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.security.records import Case, put_case
@@ -20,6 +19,7 @@ from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
 from protocol.types import Height
 from protocol.vm.context import Context, Environment
+from protocol.vm.records import replace
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import MemoryState, View
 from tests.protocol.contracts.coop_world import DAY
@@ -65,7 +65,16 @@ def multiply(bank: Lender, loan: int, count: int) -> None:
     all_of_them = replace(state, **{name: getattr(state, name) * count for name in names})
     free = account_key(ALICE.address, MEMBER_FREE, COOP)
     product, principal = get_product(view, made.product), made.principal * count
-    post_change(ctx, made.product, product, empty_state(0, bank.day), all_of_them, free, -principal, loan)
+    post_change(
+        ctx,
+        made.product,
+        product,
+        l.State(principal_out=0, as_of=bank.day),
+        all_of_them,
+        free,
+        -principal,
+        loan,
+    )
     count_loan(ctx, made.product, count)
     bank.write(view.collect_writes())
 
@@ -104,7 +113,7 @@ def test_10000_loans_that_are_due_in_one_day_are_spread_over_blocks() -> None:
     while sum(sizes) < MANY:
         (receipt,) = bank.run(seconds=2 if sizes else DAY).job_receipts
         assert receipt.code == 0 and receipt.gas <= JOB_GAS_MAX
-        sizes.append(sum(event.event == daily_job.FELL_DUE.id for event in receipt.events))
+        sizes.append(sum(event.event == FellDue.TYPE.id for event in receipt.events))
     assert sizes == [daily_job.RUN_LOANS_MAX] * (MANY // daily_job.RUN_LOANS_MAX)
     check_lending(bank)
     assert bank.stored(MANY).due_n == 1
@@ -125,7 +134,7 @@ def test_a_loan_that_fails_holds_up_no_other_and_is_looked_at_again(failing: int
     bank.write(view.collect_writes())
     bank.days(bank.rows_of(first)[0].due_day - bank.day - 1)
     told = [event for _ in range(3) for event in run_day(bank)]
-    put_off = [event.fields for event in told if event.event == daily_job.PUT_OFF.id]
+    put_off = [event.fields for event in told if event.event == PutOff.TYPE.id]
     assert put_off and set(put_off) == {(failing, member, CreditError.TOO_MANY)}
     assert [bank.stored(n).due_n for n in range(1, 6)] == [int(n != failing) for n in range(1, 6)]
     assert bank.stored(failing).next_day == bank.day + 1
@@ -144,17 +153,17 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
     multiply(bank, loan, 4)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
     monkeypatch.setattr(daily_job, "RUN_GAS", 5_600)
-    sizes = [sum(event.event == daily_job.FELL_DUE.id for event in run_day(bank))]
+    sizes = [sum(event.event == FellDue.TYPE.id for event in run_day(bank))]
     while sizes[-1]:
         (receipt,) = bank.run(seconds=2).job_receipts or (None,)
-        sizes.append((receipt and sum(event.event == daily_job.FELL_DUE.id for event in receipt.events)) or 0)
+        sizes.append((receipt and sum(event.event == FellDue.TYPE.id for event in receipt.events)) or 0)
     assert sizes == [3, 2, 0]
     monkeypatch.setattr(daily_job, "LOAN_GAS_MAX", 1_000)
     monkeypatch.setattr(daily_job, "RUN_GAS", 500_000)
     bank.days(bank.rows_of(loan)[1].due_day - bank.day - 1)
     told = run_day(bank)
-    assert [event.fields[0] for event in told if event.event == daily_job.PUT_OFF.id] == [1, 2, 3, 4, 5]
-    assert {event.fields[2] for event in told if event.event == daily_job.PUT_OFF.id} == {int(Code.GAS)}
+    assert [event.fields[0] for event in told if event.event == PutOff.TYPE.id] == [1, 2, 3, 4, 5]
+    assert {event.fields[2] for event in told if event.event == PutOff.TYPE.id} == {int(Code.GAS)}
     check_lending(bank)
 
 

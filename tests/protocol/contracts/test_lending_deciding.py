@@ -6,7 +6,9 @@ from protocol.contracts.lending import daily_job, expired_offers
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_missing, is_secured
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.product_records import BY_COMMITTEE, BY_VOTE, INSIDERS_BY_VOTE, get_product
+from protocol.contracts.lending.events import Decided
+from protocol.contracts.lending.product_records import DecidedBy, get_product
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.savings.records import get_savings
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX, KINDS_MAX, PAPER
@@ -47,7 +49,7 @@ def test_a_product_asks_for_so_many_guarantors() -> None:
     for who in (BOB, CAROL):
         assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
         bank.do(who, offer(who, bank.savings[who], 1, loan))
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     assert accept(bank, ALICE, loan) == (0, "")
     record = bank.ask("lending", "decision", loan)
     assert (record.cover, record.guarantors) == (2, 2), "cover, and who gives it"
@@ -102,7 +104,9 @@ def test_a_guarantor_who_leaves_before_the_loan_takes_the_approval_with_him() ->
     bank.do(ALICE, lending.decide(loan))
     bank.do(BOB, security.withdraw_guarantee(BOB, loan))
     assert accept(bank, ALICE, loan) == (LendingError.COMMITTEE, "lending.coverage_bp")
-    assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPROVED,), "people can want it all the same"
+    assert bank.do(COMMITTEE1, lending.approve(loan)) == (LoanStatus.APPROVED,), (
+        "people can want it all the same"
+    )
     assert accept(bank, ALICE, loan) == (0, "")
     assert bank.ask("lending", "decision", loan).is_automatic is False
     check_lending(bank)
@@ -112,7 +116,7 @@ def test_two_approvals_of_the_policy_are_not_twice_its_limit() -> None:
     bank = Lender(auto_max=150_000)
     loans = [bank.ask_for(ALICE, 100_000) for _ in range(2)]
     for loan in loans:
-        assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+        assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     assert accept(bank, ALICE, loans[0]) == (0, "")
     assert accept(bank, ALICE, loans[1]) == (LendingError.COMMITTEE, "lending.auto_max")
     bank.pay(ALICE, loans[0], 50_000 + 1_000)
@@ -144,10 +148,10 @@ def test_what_the_committee_has_seen_stands_there_as_the_loan_is_paid_out() -> N
 @pytest.mark.parametrize(
     ("decided_by", "is_insider", "code"),
     [
-        (BY_COMMITTEE, True, 0),
-        (INSIDERS_BY_VOTE, False, 0),
-        (INSIDERS_BY_VOTE, True, LendingError.COMMITTEE),
-        (BY_VOTE, False, LendingError.COMMITTEE),
+        (DecidedBy.COMMITTEE, True, 0),
+        (DecidedBy.INSIDERS_BY_VOTE, False, 0),
+        (DecidedBy.INSIDERS_BY_VOTE, True, LendingError.COMMITTEE),
+        (DecidedBy.VOTE, False, LendingError.COMMITTEE),
     ],
 )
 def test_members_vote_on_what_the_product_leaves_to_them(
@@ -161,8 +165,8 @@ def test_members_vote_on_what_the_product_leaves_to_them(
         if code:
             assert bank.code(COMMITTEE1, method(loan)) == code
     if not code:
-        assert bank.do(COMMITTEE1, lending.approve(loan)) == (l.APPLIED,)
-    assert bank.gov(lending.approve(loan)) == (l.APPROVED,), (
+        assert bank.do(COMMITTEE1, lending.approve(loan)) == (LoanStatus.APPLIED,)
+    assert bank.gov(lending.approve(loan)) == (LoanStatus.APPROVED,), (
         "one vote is enough, and reaches every application"
     )
     assert accept(bank, ALICE, loan) == (0, "")
@@ -170,15 +174,18 @@ def test_members_vote_on_what_the_product_leaves_to_them(
     bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=20))
     assert bank.gov(lending.reschedule(loan)) == (20,)
     other = bank.ask_for(BOB)
-    assert bank.gov(lending.reject(other)) == (l.REJECTED,)
+    assert bank.gov(lending.reject(other)) == (LoanStatus.REJECTED,)
     check_lending(bank)
 
 
 def test_a_product_without_a_committee_is_decided_by_a_vote() -> None:
     bank = Lender(auto_max=1)
     assert bank.gov_outcome(product(committee="")).code == LendingError.TERMS
-    assert bank.gov_outcome(product(committee="", decided_by=INSIDERS_BY_VOTE)).code == LendingError.TERMS
-    bank.gov(product(committee="", decided_by=BY_VOTE, auto_max=1))
+    assert (
+        bank.gov_outcome(product(committee="", decided_by=DecidedBy.INSIDERS_BY_VOTE)).code
+        == LendingError.TERMS
+    )
+    bank.gov(product(committee="", decided_by=DecidedBy.VOTE, auto_max=1))
     loan = bank.ask_for(ALICE, number=2)
     assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
     bank.gov(lending.approve(loan))
@@ -194,13 +201,13 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
     bank.do(BOB, offer(BOB, bank.savings[BOB], 500, loan))
     bank.do(ALICE, lending.decide(loan))
     bank.days(l.OFFER_DAYS, 10)
-    assert (bank.loan(loan).status, locked(bank, BOB)) == (l.APPROVED, 500)
+    assert (bank.loan(loan).status, locked(bank, BOB)) == (LoanStatus.APPROVED, 500)
     told = [event for run in bank.run(seconds=DAY).job_receipts for event in run.events]
     member = bank.numbers[ALICE]
-    assert [e.fields for e in told if e.contract == l.ID and e.event == expired_offers.DECIDED.id] == [
-        (loan, member, l.LAPSED)
+    assert [e.fields for e in told if e.contract == l.ID and e.event == Decided.TYPE.id] == [
+        (loan, member, LoanStatus.LAPSED)
     ]
-    assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 0)
+    assert (bank.loan(loan).status, locked(bank, BOB)) == (LoanStatus.LAPSED, 0)
     assert (
         accept(bank, ALICE, loan)[0] == LendingError.STATUS
         and bank.code(BOB, security.withdraw_guarantee(BOB, loan)) == SecurityError.NO_GUARANTEE
@@ -219,7 +226,7 @@ def test_an_approval_is_accepted_on_its_last_day_and_never_lapses_then() -> None
     bank.days(l.OFFER_DAYS, 10)
     bank.accept(ALICE, loan)
     bank.days(3)
-    assert bank.loan(loan).status == l.ACTIVE
+    assert bank.loan(loan).status == LoanStatus.ACTIVE
     check_lending(bank)
 
 
@@ -231,9 +238,13 @@ def test_approvals_lapse_a_few_in_a_run(monkeypatch: pytest.MonkeyPatch) -> None
     monkeypatch.setattr(daily_job, "RUN_LOANS_MAX", 2)
     bank.days(l.OFFER_DAYS, 10)
     bank.run(seconds=DAY)
-    assert [bank.loan(loan).status for loan in loans] == [l.LAPSED, l.LAPSED, l.APPROVED]
+    assert [bank.loan(loan).status for loan in loans] == [
+        LoanStatus.LAPSED,
+        LoanStatus.LAPSED,
+        LoanStatus.APPROVED,
+    ]
     bank.run(seconds=2)
-    assert bank.loan(loans[2]).status == l.LAPSED
+    assert bank.loan(loans[2]).status == LoanStatus.LAPSED
 
 
 def test_what_cannot_be_given_back_as_an_approval_lapses_is_taken_back(
@@ -245,7 +256,7 @@ def test_what_cannot_be_given_back_as_an_approval_lapses_is_taken_back(
     bank.do(ALICE, lending.decide(loan))
     monkeypatch.setattr(expired_offers, "OFFER_GAS_MAX", 100)
     bank.days(l.OFFER_DAYS + 1, 10)
-    assert (bank.loan(loan).status, locked(bank, BOB)) == (l.LAPSED, 500)
+    assert (bank.loan(loan).status, locked(bank, BOB)) == (LoanStatus.LAPSED, 500)
     bank.do(BOB, security.withdraw_guarantee(BOB, loan))
     assert locked(bank, BOB) == 0
 
@@ -280,5 +291,5 @@ def test_the_largest_approval_lapses_within_its_gas(monkeypatch: pytest.MonkeyPa
     free = bank.free(ALICE)
     monkeypatch.setattr(expired_offers, "OFFER_GAS_MAX", expired_offers.OFFER_GAS_MAX // 2)
     bank.days(l.OFFER_DAYS + 1, 10)
-    assert bank.loan(loan).status == l.LAPSED and bank.free(ALICE) == free + 500 * COLLATERAL_MAX
+    assert bank.loan(loan).status == LoanStatus.LAPSED and bank.free(ALICE) == free + 500 * COLLATERAL_MAX
     assert not any(locked(bank, who) for who in bank.savings if who is not ALICE)

@@ -11,6 +11,7 @@ from protocol.contracts.credit.api import collect_facts, compute_for
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import LoanStatus
 from protocol.finance.allocation import FutureRule
 from protocol.finance.schedule import PeriodUnit
 from protocol.vm.view import View
@@ -176,12 +177,12 @@ def draw_steps(random: Random) -> list[tuple[int, int]]:
 
 
 def is_open(*banks: Lender) -> bool:
-    return all(bank.loan(1).status == l.ACTIVE for bank in banks)
+    return all(bank.loan(1).status == LoanStatus.ACTIVE for bank in banks)
 
 
 def show_today(bank: Lender) -> dict[str, Any]:
     """Return how a loan stands today, but for how often it was paid and told of."""
-    names = ("days_late", "due", "payoff", *[field.name for field in l.STATE_FIELDS])
+    names = ("days_late", "due", "payoff", *[field.name for field in l.ORIGINS.fields])
     found = dict(zip(names, bank.now(1), strict=True))
     return {name: value for name, value in found.items() if name not in ("events", "notices", "next_day")}
 

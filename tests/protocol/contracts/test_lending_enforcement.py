@@ -4,10 +4,11 @@ from typing import Any
 
 from protocol.builtins import REGISTRY
 from protocol.contracts.credit import api as credit
-from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.daily_job import LOAN_GAS_MAX
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.events import PutOff
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings import records as s
 from protocol.contracts.security import api
@@ -58,7 +59,7 @@ class Strict(Lender):
         loan = self.ask_for(ALICE, principal)
         for who, amount in guarantors:
             self.do(who, offer(who, self.savings[who], amount, loan))
-        assert self.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+        assert self.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
         self.accept(ALICE, loan)
         return loan
 
@@ -98,7 +99,7 @@ def test_cover_is_asked_for_and_guarantors_are_freed_as_principal_is_paid() -> N
     bank.do(BOB, offer(BOB, bank.savings[BOB], 59_999, loan))
     assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
     bank.do(CAROL, offer(CAROL, bank.savings[CAROL], 1, loan))
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     bank.accept(ALICE, loan)
     locked = s.get_savings(View(bank.state), bank.savings[BOB]).locked
     for row in bank.rows_of(loan)[:6]:
@@ -172,10 +173,10 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     bank = Strict(enforce_days=0, penalty_flat=10)
     loan = bank.borrow_with()
     bank.wait_late(loan, 119)
-    assert bank.loan(loan).status == l.ACTIVE
+    assert bank.loan(loan).status == LoanStatus.ACTIVE
     owed = bank.now(loan).payoff
     bank.wait_late(loan, 120)
-    assert bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     claim = bank.ask("lending", "claim", loan)
     assert type(claim.owed) is int and claim.owed >= owed and claim.recovered == 0
     for account_class in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.PENALTY_RECEIVABLE, l.ALLOWANCE):
@@ -190,7 +191,7 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     bank.do(ALICE, savings.close(ALICE, bank.savings[ALICE]))
     assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
     assert bank.do(BOB, lending.recover(BOB, loan, amount=500_000)) == (claim.owed - 50_000,)
-    assert bank.loan(loan).status == l.RECOVERED
+    assert bank.loan(loan).status == LoanStatus.RECOVERED
     bank.do(BOB, members.leave(bank.numbers[ALICE]))
     check_books(bank)
 
@@ -211,22 +212,22 @@ def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_
     bank = Strict()
     loan = bank.borrow_with((BOB, 6_000), (CAROL, 3_001))
     bank.days(260, 5)
-    assert bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     paid = {who: 200_000 - bank.saved(who) for who in (BOB, CAROL)}
     assert all(paid.values())
     owed = bank.lost(loan)
     before = {who: bank.free(who) for who in (BOB, CAROL)}
     assert bank.do(ALICE, lending.recover(ALICE, loan, owed)) == (owed,)
-    assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert {who: bank.free(who) for who in (BOB, CAROL)} == before
     half = sum(paid.values()) // 2
     assert bank.do(ALICE, lending.recover(ALICE, loan, half)) == (half,)
     got = {who: bank.free(who) - before[who] for who in (BOB, CAROL)}
     assert sum(got.values()) == half and all(abs(got[who] * 2 - paid[who]) <= 2 for who in got)
-    assert bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert bank.do(ALICE, lending.recover(ALICE, loan, amount=500_000)) == (sum(paid.values()) - half,)
     assert {who: bank.free(who) - before[who] for who in (BOB, CAROL)} == paid
-    assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == l.RECOVERED
+    assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == LoanStatus.RECOVERED
     assert s.get_savings(View(bank.state), bank.savings[BOB]).locked == 0
     check_books(bank)
 
@@ -248,7 +249,7 @@ def test_what_a_sale_brings_beyond_a_loss_is_the_borrowers() -> None:
     bank.do(CAROL, security.bid(CAROL, loan, piece=1, price_most=700_000))
     before = bank.free(ALICE)
     assert bank.do(BOB, lending.collect(loan)) == (40,)
-    assert bank.free(ALICE) == before + 60 and bank.loan(loan).status == l.RECOVERED
+    assert bank.free(ALICE) == before + 60 and bank.loan(loan).status == LoanStatus.RECOVERED
     check_books(bank)
 
 
@@ -269,7 +270,7 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
     paid = {who: 200_000 - bank.saved(who) for who in (BOB, CAROL)}
     # What Alice's savings have paid of the principal has freed its part of what they promised.
     assert due < 60_000 and 86_000 < sum(paid.values()) <= 90_000 and abs(paid[BOB] - 2 * paid[CAROL]) <= 2
-    assert bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert 0 <= bank.lost(loan) - (payoff - sum(paid.values())) < 50, "a day of interest"
     assert bank.balance(l.PRINCIPAL) == bank.balance(l.ADVANCES) == 0
     rows = [l.Instalment(*row) for row in bank.rows_of(loan)]  # type: ignore[arg-type]
@@ -282,7 +283,7 @@ def test_who_promised_all_of_a_loan_closes_it_as_it_is_called_in() -> None:
     bank = Strict(enforce_days=120)
     loan = bank.borrow_with((BOB, 130_000), (CAROL, 30_000))
     bank.wait_late(loan, 120)
-    assert bank.loan(loan).status == l.CLOSED and bank.ask("lending", "claim", loan) is None
+    assert bank.loan(loan).status == LoanStatus.CLOSED and bank.ask("lending", "claim", loan) is None
     assert all(s.get_savings(View(bank.state), bank.savings[who]).locked == 0 for who in (BOB, CAROL))
     assert bank.code(ALICE, lending.reverse(loan, event=1)) != 0
     check_lending(bank)
@@ -292,7 +293,7 @@ def test_without_security_in_the_product_nothing_is_used_as_it_is_charged_off() 
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with((BOB, 60_000))
     bank.wait_late(loan, 120)
-    assert bank.loan(loan).status == l.CHARGED_OFF and bank.saved(BOB) == 200_000
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF and bank.saved(BOB) == 200_000
     check_lending(bank)
 
 
@@ -318,7 +319,7 @@ def test_a_loan_whose_margin_call_is_not_met_is_called_in_and_its_collateral_sol
     assert bank.code(OFFICER, lending.call_in(loan)) == 0, "nothing more becomes due by it"
     assert bank.now(loan).due == owed
     bank.pay(BOB, loan, owed)
-    assert bank.loan(loan).status == l.CLOSED
+    assert bank.loan(loan).status == LoanStatus.CLOSED
     check_lending(bank)
 
 
@@ -341,10 +342,10 @@ def test_the_largest_loan_is_charged_off_within_its_gas() -> None:
     bank.accept(ALICE, loan)
     bank.days(bank.rows_of(loan)[0].due_day + 119 - bank.day, 10)
     most = 0
-    while bank.loan(loan).status == l.ACTIVE:
+    while bank.loan(loan).status == LoanStatus.ACTIVE:
         for run in bank.run(seconds=DAY).job_receipts:
-            assert all(event.event != daily_job.PUT_OFF.id for event in run.events if event.contract == l.ID)
+            assert all(event.event != PutOff.TYPE.id for event in run.events if event.contract == l.ID)
             most = max(most, run.gas)
-    assert bank.loan(loan).status == l.CHARGED_OFF
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert 300_000 < most < LOAN_GAS_MAX * 3 // 4, "it is near, so a dearer loan would be put off for ever"
     check_lending(bank)

@@ -8,14 +8,16 @@ from typing import Any
 import pytest
 
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.book import Book, empty_state
+from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.product_records import Product
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.lending.terms import make_rows
 from protocol.errors import CallFailed
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
+from protocol.vm import records
 from tests.protocol.contracts.lending_world import PRODUCT
 from tests.protocol.drawn_products import draw_product, draw_start
 
@@ -109,9 +111,11 @@ def lend(random: Random, kind: type[Book], terms: dict[str, Any]) -> Book:
     principal, start = random.randint(50_000, 5_000_000), draw_start(random)
     rows = make_rows(product, principal, product.rows_max, start, 2)
     interest = sum(row.interest for row in rows)
-    product = replace(product, cap_bp=interest * 10_000 // principal + random.choice((1, 50, 10_000)))
-    loan = l.Loan(1, 1, l.ACTIVE, principal, len(rows), interest, 0, 0, "", 0, 0, start, b"", 0, 0, 0, 0, 0)
-    book = kind(product, loan, empty_state(principal, start), rows.__getitem__)
+    product = records.replace(product, cap_bp=interest * 10_000 // principal + random.choice((1, 50, 10_000)))
+    loan = l.Loan(
+        1, 1, LoanStatus.ACTIVE, principal, len(rows), interest, 0, 0, "", 0, 0, start, b"", 0, 0, 0, 0, 0
+    )
+    book = kind(product, loan, l.State(principal_out=principal, as_of=start), rows.__getitem__)
     book.begin()
     return book
 

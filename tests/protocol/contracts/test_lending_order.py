@@ -1,7 +1,7 @@
 """lending: a standing order pays what is due, as a job of the borrower under a grant, and no more than it."""
 
 from protocol.codec import Value
-from protocol.contracts.lending import records as l
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.periods import DAYS
 from protocol.errors import Code
 from protocol.vm.program import literal
@@ -40,7 +40,7 @@ def test_a_standing_order_pays_every_row_on_its_day_and_ends_with_the_loan() -> 
     job = order(bank, loan)
     due = [row.due_day for row in bank.rows_of(loan)]
     bank.days(due[-1] - bank.day + 1)
-    assert bank.loan(loan).status == l.CLOSED
+    assert bank.loan(loan).status == LoanStatus.CLOSED
     assert [row.paid_day for row in bank.rows_of(loan)] == due
     check_lending(bank)
     bank.days(31)

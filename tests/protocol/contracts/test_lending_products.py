@@ -1,6 +1,5 @@
 """lending: what a product can say of its rate and its rows; and that a disclosed rate is checked."""
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -9,9 +8,10 @@ from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.decisions import Findings, find_referral
+from protocol.contracts.lending.decisions import find_referral
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import CUSTOM_ROWS_MAX, get_product
+from protocol.contracts.lending.records import Findings, LoanStatus
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Rejected
 from protocol.finance.allocation import FutureRule
@@ -19,6 +19,7 @@ from protocol.finance.annual_rate import TOLERANCE_PPM
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
 from protocol.vm.program import literal
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.answers import pick
 from tests.protocol.calls import assets, credit, lending, treasury
@@ -68,7 +69,7 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     bank.gov(set_table((0, 0, 50_000), (300, 20_000, 30_000), (700, 40_000, 0), starter=15_000))
     loan = bank.ask_for(ALICE, 15_000)
     assert bank.loan(loan).rate_ppm == 150_000
-    assert bank.do(ALICE, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     record = bank.ask("lending", "decision", loan)
     found = Findings(
         *pick(
@@ -98,7 +99,7 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     assert bank.code(ALICE, lending.decide(bank.ask_for(ALICE, 15_001))) == LendingError.COMMITTEE
     # Savings carry more: twice 200,000.
     loan = bank.ask_for(BOB, 400_000)
-    assert bank.do(BOB, lending.decide(loan)) == (l.APPROVED,)
+    assert bank.do(BOB, lending.decide(loan)) == (LoanStatus.APPROVED,)
 
 
 def test_the_rate_of_a_decision_stays_whatever_the_table_says_later() -> None:
@@ -142,7 +143,7 @@ def test_daily_interest_follows_what_is_out() -> None:
     assert by_day.interest == 120 * 10 + 110 * (days - 10), "ten days longer on what was not paid"
     for bank in banks.values():
         bank.do(ALICE, lending.repay(ALICE, loan=1, amount=bank.now(1).payoff))
-        assert bank.loan(1).status == l.CLOSED
+        assert bank.loan(1).status == LoanStatus.CLOSED
         check_lending(bank)
 
 
@@ -214,7 +215,7 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
         assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (0, -1_000), "as if not paid"
     elif ends == "charged off":
         bank.wait_late(loan, 120)
-        assert bank.loan(loan).status == l.CHARGED_OFF
+        assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
         assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (-1_000, 0)
     else:
         bank.wait_late(loan, 1)
@@ -235,7 +236,7 @@ def test_a_fund_bears_what_is_lost_as_far_as_it_reaches(given: int, borne: int) 
     loan = bank.borrow(ALICE, number=2)
     surplus = find_books(list_balances(View(bank.state), COOP), 3050)
     bank.wait_late(loan, 120)
-    assert bank.loan(loan).status == l.CHARGED_OFF and bank.balance(l.PROVISIONS, 2) == 120_000
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF and bank.balance(l.PROVISIONS, 2) == 120_000
     balances = list_balances(View(bank.state), COOP)
     assert find_books(balances, 3030) == given - borne
     assert find_books(balances, 3050) == surplus + borne

@@ -1,6 +1,5 @@
 """lending: whatever was paid when, reversing a payment gives the history in which it never was."""
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -10,9 +9,11 @@ from hypothesis import strategies as st
 from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LoanStatus
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.calls import lending
 from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
@@ -54,14 +55,14 @@ def test_a_reversal_is_the_history_without_the_payment(
         if n == at:
             bank.pay(BOB, loan, amount)
             other.run()
-        assume(bank.loan(loan).status == other.loan(loan).status == l.ACTIVE)
+        assume(bank.loan(loan).status == other.loan(loan).status == LoanStatus.ACTIVE)
         for world in (bank, other):
             world.pay(ALICE, loan, paid)
     before = bank.free(BOB)
     bank.do(OFFICER, lending.reverse(loan, event=at + 1))
     other.run()
     assert bank.free(BOB) == before + amount
-    assume(bank.loan(loan).status == other.loan(loan).status == l.ACTIVE)
+    assume(bank.loan(loan).status == other.loan(loan).status == LoanStatus.ACTIVE)
     for world in (bank, other):  # so that both were looked at today
         world.pay(BOB, loan, 1)
     mine, theirs = (replace(world.stored(loan), events=0, notices=0) for world in (bank, other))

@@ -4,6 +4,7 @@ from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LoanStatus
 from protocol.errors import Code
 from protocol.vm.view import View
 from tests.protocol.calls import lending, treasury
@@ -58,9 +59,9 @@ def test_a_loan_of_which_only_interest_is_left_is_closed_as_that_is_forgiven() -
     loan = bank.borrow(ALICE, rows=1)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day + 1)
     bank.pay(ALICE, loan, 120_000)
-    assert bank.loan(loan).status == l.ACTIVE and bank.stored(loan).principal_out == 0
+    assert bank.loan(loan).status == LoanStatus.ACTIVE and bank.stored(loan).principal_out == 0
     assert bank.do(OFFICER, forgive(loan, bank.now(loan).due)) == (0,)
-    assert bank.loan(loan).status == l.CLOSED
+    assert bank.loan(loan).status == LoanStatus.CLOSED
     check_lending(bank)
 
 
@@ -100,5 +101,5 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
     assert held == [30_000, 49_999, 50_000, 50_000]
     assert bank.balance(l.RECOVERIES, 2) == -(30_000 + 19_999 + 2 + 40_000), "all of it is income"
     bank.do(BOB, lending.recover(BOB, loan, amount=500_000))
-    assert bank.loan(loan).status == l.RECOVERED
+    assert bank.loan(loan).status == LoanStatus.RECOVERED
     check_lending(bank, 2)

@@ -22,7 +22,7 @@ from node.terms.notation import (
     YesNo,
 )
 from node.terms.products import CURRENCY
-from protocol.contracts.voting.records import BY_MEMBER, BY_SHARES
+from protocol.contracts.voting.records import Weight
 from protocol.elections.decision import AT_LEAST, MORE_THAN, PARTS
 
 _PART: Final = Proportion({"": PARTS})
@@ -122,7 +122,7 @@ VOTE: Final = Form(
         Key(
             "counted_by",
             ("weight",),
-            Choice({"members": BY_MEMBER, "shares": BY_SHARES}),
+            Choice({"members": Weight.A_MEMBER_ONE_VOTE, "shares": Weight.SHARES}),
             Bilingual(
                 "members: each has one vote; shares: each share has one", "members 一人一票；shares 一股一票"
             ),

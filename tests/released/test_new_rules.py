@@ -22,16 +22,9 @@ from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import NEWEST
 from protocol.codec import Value
 from protocol.contracts.savings.records import ID as SAVINGS
-from protocol.contracts.voting.records import YES
+from protocol.contracts.voting.records import Vote
 from protocol.money import SECONDS_PER_DAY
-from tests.cluster.real_cluster import (
-    assert_same_chain,
-    coop,
-    coopd,
-    own_port,
-    wait_ready,
-    wait_until,
-)
+from tests.cluster.real_cluster import assert_same_chain, coop, coopd, own_port, wait_ready, wait_until
 from tests.released.stored_books import ARCHIVES, unpack_books
 from tests.released.test_stored_books import assert_whole
 
@@ -98,7 +91,7 @@ class Village:
 
         self.wait_for(read()["starts"])
         for who in VOTERS:
-            self.do(who, "voting.vote", proposal, YES)
+            self.do(who, "voting.vote", proposal, Vote.YES)
         for moment, state in (("ends", "open"), ("ready", "passed")):
             self.wait_for(read()[moment])
             wait_until(lambda state=state: read()["state"] != state, f"it is {state} no more")

@@ -32,7 +32,7 @@ from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol import codec
 from protocol.addresses import parse_address
 from protocol.codec import Value
-from protocol.contracts.voting.records import ABSTAIN, NO, OPEN
+from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.errors import Rejected
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
@@ -177,21 +177,28 @@ def _find_case(event: str, values: dict[str, Any]) -> str | None:
             return "moved-out"
         case "savings.moved", {"paidOut": "0"}:
             return "moved-in"
-        case "voting.changed", {"state": state} if state == OPEN:
+        case "voting.changed", {"state": state} if state == ProposalState.OPEN:
             return "changed-open"
     return None
 
 
 def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | None:
     """Write what is no choice: the contract books a sealed ballot as abstain, and a ranking as yes."""
-    proposal = {} if cast["choice"] == NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
+    proposal = (
+        {} if cast["choice"] == Vote.NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
+    )
     if proposal and proposal["kind"] != "program":
         return say(
             "voting.cast: proposal {proposal}, member {member}, a paper",
             "{member} 号社员已对 {proposal} 号提案投票。",
             **cast,
         )
-    if proposal and proposal["policy"]["sealed"] and cast["choice"] == ABSTAIN and time < proposal["ends"]:
+    if (
+        proposal
+        and proposal["policy"]["sealed"]
+        and cast["choice"] == Vote.ABSTAIN
+        and time < proposal["ends"]
+    ):
         return say(
             "voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}",
             "{member} 号社员已对 {proposal} 号提案投密封票，还没有计票。",

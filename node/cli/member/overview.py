@@ -10,7 +10,7 @@ from node.cli.member.submit import Actor, ask_all, ask_all_at, open_actor
 from node.exports.memo_text import show_line
 from node.exports.schedule_form import parse_rows, show_date
 from protocol.contracts.members.records import MemberStatus
-from protocol.contracts.voting.records import OPEN
+from protocol.contracts.voting.records import ProposalState
 
 
 class Matter(NamedTuple):
@@ -81,7 +81,7 @@ def _list_instalments(actor: Actor, member: int) -> Iterator[Matter]:
 def _list_votes(actor: Actor, member: int) -> Iterator[Matter]:
     """List the votes in which the member can still take part, and the sealed ballots that he must open."""
     client, words = actor.client, actor.words
-    for row in ask_all(client, "voting_byState", "proposal", 0, state=OPEN):
+    for row in ask_all(client, "voting_byState", "proposal", 0, state=ProposalState.OPEN):
         number = row["proposal"]
         vote = client.call("gov_getVote", proposal=number, address=actor.account)
         proposal = client.call("gov_get", proposal=number)

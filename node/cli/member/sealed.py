@@ -27,9 +27,9 @@ from node.files import write_whole
 from node.messages.message import Bilingual
 from node.typed_input import fold_name, read_json_file, read_text_file
 from protocol.contracts.voting.ballots import compute_commitment
-from protocol.contracts.voting.records import ABSTAIN, NO, YES
+from protocol.contracts.voting.records import Vote
 
-_NUMBERS: Final = {"yes": YES, "no": NO, "abstain": ABSTAIN}
+_NUMBERS: Final = {"yes": Vote.YES, "no": Vote.NO, "abstain": Vote.ABSTAIN}
 _BALLOT: Final = r"(yes|no|abstain)\s+([0-9a-f]{64})"
 
 

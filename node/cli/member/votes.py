@@ -34,10 +34,8 @@ from node.messages.message import Bilingual, join_messages
 from node.typed_input import digest_file, find_name, read_number
 from protocol import codec
 from protocol.codec import Value
-from protocol.contracts.voting.elections import APPROVAL, STV
-from protocol.contracts.voting.records import (
-    TALLIES,
-)
+from protocol.contracts.voting.elections import CountMethod
+from protocol.contracts.voting.records import TALLIES
 from protocol.errors import Code, Rejected
 from protocol.vm.kinds import HASH, Field
 from protocol.vm.program import NO_ACTOR, literal
@@ -140,7 +138,12 @@ def call_election(
         dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
-    terms = (role, seats, actor.words.seconds(term), APPROVAL if approval else STV)
+    terms = (
+        role,
+        seats,
+        actor.words.seconds(term),
+        CountMethod.APPROVAL if approval else CountMethod.SINGLE_TRANSFERABLE_VOTE,
+    )
     _put_forward(actor, "call_election", kind, title, text, *terms, dry_run=dry_run)
 
 

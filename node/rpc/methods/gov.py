@@ -26,19 +26,17 @@ from protocol.contracts.voting import records as v
 from protocol.contracts.voting import vetoes, weights
 from protocol.contracts.voting.elections import PAPERS
 from protocol.contracts.voting.priorities import PRIORITIES, SPREADS
-from protocol.contracts.voting.proposals import PROPOSED
+from protocol.contracts.voting.proposals import Proposed
+from protocol.contracts.voting.records import ProposalKind, ProposalState, Vote
 from protocol.elections.decision import count_missing_yes
 from protocol.errors import CallFailed
 from protocol.params import QUERY_ITEMS_MAX
+from protocol.vm.records import to_value
 from protocol.vm.view import View
 
-STATES: Final = {
-    v.DRAFT: "draft", v.OPEN: "open", v.PASSED: "passed", v.REJECTED: "rejected", v.NO_QUORUM: "no_quorum",
-    v.VETOED: "vetoed", v.EXECUTED: "executed", v.LAPSED: "lapsed", v.WITHDRAWN: "withdrawn",
-    v.COUNTING: "counting",
-}  # fmt: skip
-CHOICES: Final = {v.YES: "yes", v.NO: "no", v.ABSTAIN: "abstain"}
-KINDS: Final = {v.PROGRAM_KIND: "program", v.ELECTION_KIND: "election", v.PRIORITIES_KIND: "priorities"}
+STATES: Final = {number: word.replace(" ", "_") for number, word in ProposalState.words().items()}
+CHOICES: Final = Vote.words()
+KINDS: Final = ProposalKind.words()
 
 _Number = Annotated[int, msgspec.Meta(ge=1, le=(1 << 32) - 1)]
 _Type = Annotated[int, msgspec.Meta(ge=1, le=v.TYPES_MAX)]
@@ -213,9 +211,7 @@ async def list_proposals(call: Call, params: GovListParams) -> ProposalPage:
         view = View(state)
         page = v.PROPOSALS.page(view, v.BY_STATE, numbers[params.state], after=after)
         items = []
-        for (number,), row in page:
-            assert type(number) is int
-            proposal = v.Proposal(*row[1:])  # type: ignore[arg-type]
+        for (number,), proposal in page:
             name = v.get_frozen(view, number).name
             shown = STATES[proposal.state]
             items.append(ProposalLine(number, proposal.title, name, shown, proposal.starts, proposal.ends))
@@ -233,9 +229,9 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         signers = [v.SPONSORS.parts(key)[1] for key, _ in v.SPONSORS.scan(view, params.proposal)]
         objections = vetoes.count_objections(view, params.proposal)
         needed = vetoes.count_needed(view, proposal, policy)
-        _, credits, _ = PRIORITIES.get(view, PRIORITIES.key(params.proposal)) or (0, None, 0)
-    shown = {camel(field.name): kind_json(field.kind, getattr(policy, field.name), call.facts.hrp)
-             for field in v.POLICIES.fields}  # fmt: skip
+        priorities = PRIORITIES.get(view, PRIORITIES.key(params.proposal))
+    shown = {camel(field.name): kind_json(field.kind, value, call.facts.hrp)
+             for field, value in zip(v.POLICIES.fields, to_value(policy), strict=True)}  # fmt: skip
     return ProposalForm(
         height,
         params.proposal,
@@ -263,7 +259,7 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         tally,
         program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
         _find_words(call, params.proposal, proposal),
-        credits,
+        None if priorities is None else priorities.credits,
         _list_changes(raw),
     )
 
@@ -282,9 +278,7 @@ def _find_words(call: Call, number: int, proposal: v.Proposal) -> str | None:
         if header is None:
             return None
         for receipt in map(decode_receipt, chain.receipts(header)):
-            if (PROPOSED.contract, PROPOSED.id, number) in [
-                (e.contract, e.event, *e.fields[:1]) for e in receipt.events
-            ]:
+            if any(made.proposal == number for made in Proposed.find_all(receipt.events)):
                 signed = decode_signed(chain.transactions(header)[receipt.index], call.facts.genesis_hash)
                 return read_words(signed.tx.memo) or None
     return None
@@ -314,7 +308,7 @@ async def get_vote(call: Call, params: VoterParams) -> VoteForm:
         has_paper = any(one.get(view, one.key(params.proposal, member)) for one in (PAPERS, SPREADS))
     if row is None:
         return VoteForm(height, member, None, 0, 0, is_sealed, has_paper)
-    return VoteForm(height, member, CHOICES[row[1]], row[2], row[3], is_sealed)
+    return VoteForm(height, member, CHOICES[row.choice], row.own, row.carried, is_sealed)
 
 
 async def get_eligibility(call: Call, params: VoterParams) -> Eligibility:
@@ -352,7 +346,7 @@ def _find(view: View, number: int) -> v.Proposal:
     row = v.PROPOSALS.get(view, v.PROPOSALS.key(number))
     if row is None:
         raise RpcFailure("voting.no_proposal", rule="voting.proposal", limit="-", actual=number)
-    return v.Proposal(*row[1:])  # type: ignore[arg-type]
+    return row
 
 
 def _find_member(call: Call, view: View, address: str) -> int | None:
@@ -369,9 +363,21 @@ def _tally(
 ) -> TallyForm:
     row = v.get_tally(view, number)
     threshold = v.get_threshold(view, policy, proposal)
-    missing = count_missing_yes(v.read_tally(row), proposal.electorate, threshold)
+    missing = count_missing_yes(row.total, proposal.electorate, threshold)
     quorum = threshold.count_quorum(proposal.electorate)
-    return TallyForm(height, *row[1:], proposal.electorate, quorum, missing, proof)
+    return TallyForm(
+        height,
+        row.yes,
+        row.no,
+        row.abstain,
+        row.carried_yes,
+        row.carried_no,
+        row.carried_abstain,
+        proposal.electorate,
+        quorum,
+        missing,
+        proof,
+    )
 
 
 _UNKNOWN: Final = ("voting.no_proposal", "chain.pruned")

@@ -1,4 +1,4 @@
-"""voting: members decide, and what they decided is done.
+"""voting: proposals, votes and elections of the members, and the running of what has passed.
 
 A proposal is a program with a type. The type's policy says who votes with what weight, how long, what
 passing takes, and which methods such a program may call at all; policy, program, electorate and weights are
@@ -12,7 +12,7 @@ of the type that may call `set_policy`, never in favour of the vote that changes
 
 *Source*: docs/internals/ledger.md#voting, #d8, #d9.
 
-Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `ballots.py`, `proposals.py`,
+Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `tallies.py`, `proposals.py`, `ballots.py`,
 `repeat_proposals.py`, `deadlines.py`, `vetoes.py`, `hearings.py`, `dissent.py`, `elections.py`,
 `counting.py`, `priorities.py`, `queries.py` and `contract.py`.
 """

@@ -1,131 +1,119 @@
 """Casting votes: open ones, sealed ones, changed ones, and those that delegates carry.
 
 Every weight is in the tally the moment it is cast. A sealed ballot takes part at once, as an abstention, and
-counts as what it says when it is opened; so who never opens it has taken part and no more.
+counts as what it says when it is opened; one that is never opened stays an abstention.
 """
 
-from dataclasses import replace
-from typing import Final
+from typing import Annotated
 
 from protocol import codec, crypto
-from protocol.codec import Value
-from protocol.contracts.members.records import MEMBER, get_by_account
-from protocol.contracts.voting.deadlines import CLOSE_METHOD, call_later, find_end
+from protocol.contracts.members.records import get_by_account
+from protocol.contracts.voting.deadlines import call_later, find_end
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.proposals import close
 from protocol.contracts.voting.records import (
-    ABSTAIN,
     BALLOTS,
-    CHOICE,
     ID,
-    OPEN,
-    PROGRAM_KIND,
-    PROPOSAL,
+    SALT_BYTES_MIN,
     SEALED_BALLOTS,
-    TALLIES,
-    YES,
+    Ballot,
     Policy,
     Proposal,
+    ProposalId,
+    ProposalKind,
+    ProposalState,
+    SealedBallot,
+    Vote,
+    VoteChoice,
     get_frozen,
     get_proposal,
     get_tally,
     get_threshold,
     put_proposal,
-    read_tally,
 )
+from protocol.contracts.voting.tallies import Cast, add_to_tally, closing_time, find_open
 from protocol.contracts.voting.weights import find_delegate, find_weight, is_eligible, list_delegators
 from protocol.elections.decision import Outcome, Tally, decide, foresee
 from protocol.types import Address, Hash32
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import SECONDS, U63, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.kinds import Data
+from protocol.vm.records import replace
+from protocol.vm.values import Hash, Time, Uint63
 
-CAST: Final = EventType(
-    ID,
-    2,
-    "cast",
-    (
-        Field("proposal", PROPOSAL),
-        Field("member", MEMBER),
-        Field("choice", CHOICE, "3 for a sealed ballot"),
-        Field("weight", U63, "with what it carries"),
-    ),
-    "A member voted, or changed his vote.",
-)
-EXTENDED: Final = EventType(
-    ID,
-    3,
-    "extended",
-    (Field("proposal", PROPOSAL), Field("ends", SECONDS)),
-    "The result turned close to the end, so the vote takes longer.",
-)
+
+@event(ID, 3)
+class Extended(EventRecord):
+    """The result turned close to the end, so the vote takes longer."""
+
+    proposal: ProposalId
+    ends: Time
 
 
 def compute_commitment(genesis_hash: Hash32, proposal: int, member: int, choice: int, salt: bytes) -> Hash32:
-    """Compute what a sealed ballot shows: bound to chain, proposal and member, so nobody can copy it."""
+    """Compute what a sealed ballot shows: bound to chain, proposal and member, so it cannot be copied."""
     return crypto.sha256(codec.encode(("ballot", genesis_hash, proposal, member, choice, salt)))
 
 
-def vote(ctx: Context, account: Address, number: int, choice: int) -> Value:
+@method(ID, 5, Owner("account"), gas=300, pause_seconds_max=0)
+def vote(ctx: Context, account: Address, proposal: ProposalId, choice: VoteChoice) -> Uint63:
     """Vote; returns the weight, with what it carries."""
-    proposal, policy = find_open(ctx, number)
-    if proposal.kind != PROGRAM_KIND:
-        fail(VotingError.NOT_ALLOWED, "voting.kind", PROGRAM_KIND, proposal.kind)
+    row, policy = find_open(ctx, proposal)
+    if row.kind != ProposalKind.PROGRAM:
+        fail(VotingError.NOT_ALLOWED, "voting.kind", ProposalKind.PROGRAM, row.kind)
     if policy.sealed:
-        fail(VotingError.SEALED, "voting.sealed", None, number)
+        fail(VotingError.SEALED, "voting.sealed", None, proposal)
     member, _ = get_by_account(ctx.view, account)
-    before = read_tally(get_tally(ctx.view, number))
-    weight = _cast(ctx, number, proposal, policy, member, choice)
-    _watch_end(ctx, number, proposal, policy, before)
+    before = get_tally(ctx.view, proposal).total
+    weight = _cast(ctx, proposal, row, policy, member, choice)
+    _watch_end(ctx, proposal, row, policy, before)
     return weight
 
 
-def commit(ctx: Context, account: Address, number: int, commitment: bytes) -> Value:
+@method(ID, 6, Owner("account"), gas=300, pause_seconds_max=0)
+def commit(
+    ctx: Context,
+    account: Address,
+    proposal: ProposalId,
+    commitment: Annotated[Hash, "of chain, proposal, member, choice and salt"],
+) -> Uint63:
     """Leave a sealed ballot; returns the weight, with what it carries."""
-    proposal, policy = find_open(ctx, number)
+    row, policy = find_open(ctx, proposal)
     if not policy.sealed:
-        fail(VotingError.NOT_SEALED, "voting.sealed", None, number)
+        fail(VotingError.NOT_SEALED, "voting.sealed", None, proposal)
     member, _ = get_by_account(ctx.view, account)
-    weight = _cast(ctx, number, proposal, policy, member, ABSTAIN)
-    SEALED_BALLOTS.put(ctx.view, SEALED_BALLOTS.key(number, member), (SCHEMA, commitment))
+    weight = _cast(ctx, proposal, row, policy, member, Vote.ABSTAIN)
+    SEALED_BALLOTS.put(ctx.view, SEALED_BALLOTS.key(proposal, member), SealedBallot(commitment))
     return weight
 
 
-def reveal(ctx: Context, account: Address, number: int, choice: int, salt: bytes) -> Value:
+@method(ID, 8, Owner("account"), gas=60, pause_seconds_max=0)
+def reveal(
+    ctx: Context,
+    account: Address,
+    proposal: ProposalId,
+    choice: VoteChoice,
+    salt: Annotated[bytes, Data("salt", SALT_BYTES_MIN, 64)],
+) -> Uint63:
     """Open a sealed ballot after the vote; returns the weight that counts."""
     view, now = ctx.view, int(ctx.environment.time)
-    proposal, policy = get_proposal(view, number), get_frozen(view, number)
-    if proposal.state != OPEN or now >= closing_time(proposal, policy):
-        fail(VotingError.STATE, "voting.opening", OPEN, proposal.state)
-    if now < proposal.ends:
-        fail(VotingError.TOO_EARLY, "voting.ends", proposal.ends, now)
+    row, policy = get_proposal(view, proposal), get_frozen(view, proposal)
+    if row.state != ProposalState.OPEN or now >= closing_time(row, policy):
+        fail(VotingError.STATE, "voting.opening", ProposalState.OPEN, row.state)
+    if now < row.ends:
+        fail(VotingError.TOO_EARLY, "voting.ends", row.ends, now)
     member, _ = get_by_account(view, account)
-    key = SEALED_BALLOTS.key(number, member)
-    row, genesis_hash = SEALED_BALLOTS.get(view, key), ctx.environment.genesis_hash
+    key = SEALED_BALLOTS.key(proposal, member)
+    sealed, genesis_hash = SEALED_BALLOTS.get(view, key), ctx.environment.genesis_hash
     assert genesis_hash is not None, "ballots are opened in a block"
-    if row is None or row[1] != compute_commitment(genesis_hash, number, member, choice, salt):
-        fail(VotingError.OTHER_BALLOT, "voting.commitment", None if row is None else row[1])
+    if sealed is None or sealed.commitment != compute_commitment(
+        genesis_hash, proposal, member, choice, salt
+    ):
+        fail(VotingError.OTHER_BALLOT, "voting.commitment", None if sealed is None else sealed.commitment)
     SEALED_BALLOTS.delete(view, key)
-    return _cast(ctx, number, proposal, replace(policy, replace=True), member, choice)
-
-
-def find_open(ctx: Context, number: int) -> tuple[Proposal, Policy]:
-    """Return a proposal that is put to the vote now, and its policy.
-
-    Raises:
-        CallFailed: NO_PROPOSAL, STATE, TOO_EARLY.
-    """
-    proposal, now = get_proposal(ctx.view, number), int(ctx.environment.time)
-    if proposal.state != OPEN or now >= proposal.ends:
-        fail(VotingError.STATE, "voting.open", OPEN, proposal.state)
-    if now < proposal.starts:
-        fail(VotingError.TOO_EARLY, "voting.starts", proposal.starts, now)
-    return proposal, get_frozen(ctx.view, number)
-
-
-def closing_time(proposal: Proposal, policy: Policy) -> int:
-    """Return when a vote is decided at the latest: its end, and the time to open sealed ballots."""
-    return proposal.ends + (policy.quiet if policy.sealed else 0)
+    return _cast(ctx, proposal, row, replace(policy, replace=True), member, choice)
 
 
 def _cast(ctx: Context, number: int, proposal: Proposal, policy: Policy, member: int, choice: int) -> int:
@@ -135,8 +123,8 @@ def _cast(ctx: Context, number: int, proposal: Proposal, policy: Policy, member:
     if old is not None:
         if not policy.replace:
             fail(VotingError.VOTED, "voting.replace", None, member)
-        _, before, own, carried = old
-        _add(ctx, number, before, -own, -carried)
+        own, carried = old.own, old.carried
+        add_to_tally(ctx, number, old.choice, -own, -carried)
     else:
         own = find_weight(view, policy, proposal, member)
         _take_back(ctx, number, proposal, member, own)
@@ -145,26 +133,10 @@ def _cast(ctx: Context, number: int, proposal: Proposal, policy: Policy, member:
             has_voted = BALLOTS.get(view, BALLOTS.key(number, other)) is not None
             if not has_voted and is_eligible(view, policy, proposal, other):
                 carried += find_weight(view, policy, proposal, other)
-    BALLOTS.put(view, key, (SCHEMA, choice, own, carried))
-    _add(ctx, number, choice, own, carried)
-    ctx.emit(CAST, number, member, choice, own + carried)
+    BALLOTS.put(view, key, Ballot(choice, own, carried))
+    add_to_tally(ctx, number, choice, own, carried)
+    ctx.emit(Cast(number, member, choice, weight=own + carried))
     return own + carried
-
-
-def take_part(
-    ctx: Context, number: int, proposal: Proposal, policy: Policy, member: int, *, is_first: bool
-) -> None:
-    """Let a member cast a paper that is not yes or no, or another one in its place; it counts for the quorum.
-
-    Raises:
-        CallFailed: NOT_ELIGIBLE, VOTED.
-    """
-    find_weight(ctx.view, policy, proposal, member)
-    if is_first:
-        _add(ctx, number, YES, 1, 0)
-    elif not policy.replace:
-        fail(VotingError.VOTED, "voting.replace", None, member)
-    ctx.emit(CAST, number, member, YES, 1)
 
 
 def _take_back(ctx: Context, number: int, proposal: Proposal, member: int, weight: int) -> None:
@@ -172,30 +144,23 @@ def _take_back(ctx: Context, number: int, proposal: Proposal, member: int, weigh
     view = ctx.view
     delegate = find_delegate(view, member, proposal.type, proposal.snapshot)
     key = None if delegate is None else BALLOTS.key(number, delegate)
-    row = None if key is None else BALLOTS.get(view, key)
-    if key is not None and row is not None:
-        BALLOTS.put(view, key, (*row[:3], row[3] - weight))
-        _add(ctx, number, row[1], 0, -weight)
-
-
-def _add(ctx: Context, number: int, choice: int, own: int, carried: int) -> None:
-    row = list(get_tally(ctx.view, number))
-    row[choice] += own + carried
-    row[choice + ABSTAIN] += carried
-    TALLIES.put(ctx.view, TALLIES.key(number), tuple(row))  # type: ignore[arg-type]
+    ballot = None if key is None else BALLOTS.get(view, key)
+    if key is not None and ballot is not None:
+        BALLOTS.put(view, key, replace(ballot, carried=ballot.carried - weight))
+        add_to_tally(ctx, number, ballot.choice, own=0, carried=-weight)
 
 
 def _watch_end(ctx: Context, number: int, proposal: Proposal, policy: Policy, earlier: Tally) -> None:
     """End a vote that is decided for good; give it more time, once, when it turns close to its end."""
     view, now = ctx.view, int(ctx.environment.time)
     row = get_tally(view, number)
-    tally, threshold = read_tally(row), get_threshold(view, policy, proposal)
+    tally, threshold = row.total, get_threshold(view, policy, proposal)
     if policy.early:
-        certain = Tally(*[row[c] - row[c + ABSTAIN] for c in (1, 2, 3)])
+        certain = row.own
         undecided = proposal.electorate - certain.cast
         if foresee(certain, proposal.electorate, threshold, undecided) is not None:
             put_proposal(view, number, replace(proposal, ends=now))
-            call_later(ctx, number, CLOSE_METHOD, now + 1)
+            call_later(ctx, close.instruction(number), now + 1)
             return
     is_late = now + policy.quiet >= proposal.ends and proposal.ends == proposal.first_end
     if not policy.quiet or not is_late:
@@ -207,4 +172,4 @@ def _watch_end(ctx: Context, number: int, proposal: Proposal, policy: Policy, ea
     ):
         ends = find_end(ctx, proposal.ends + policy.quiet)
         put_proposal(view, number, replace(proposal, ends=ends))
-        ctx.emit(EXTENDED, number, ends)
+        ctx.emit(Extended(number, ends))

@@ -11,23 +11,24 @@ How papers move is `protocol/elections/stv.py`; who runs this when is `proposals
 """
 
 from itertools import islice
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol import codec, crypto
 from protocol.contracts.auth import holds_role
 from protocol.contracts.members.records import ID as MEMBERS_ID
 from protocol.contracts.members.records import get_member
+from protocol.contracts.members.roles import grant_role
 from protocol.contracts.voting.elections import (
-    APPROVAL,
     BUNDLES,
-    CANDIDATE,
     CANDIDATES,
-    ELECTED,
     ELECTIONS,
-    GRANT_ROLE_METHOD,
-    PAPER,
     PREFERENCES_MAX,
-    SEATS_MAX,
+    Candidate,
+    CandidateId,
+    CountMethod,
+    Elected,
+    Ranking,
+    Seats,
     get_election,
 )
 from protocol.contracts.voting.errors import VotingError
@@ -44,13 +45,14 @@ from protocol.elections.stv import (
     Progress,
     Stage,
     begin_count,
-    compute_quota,
 )
 from protocol.vm.context import Context, fail
 from protocol.vm.keys import uint_key
-from protocol.vm.kinds import BOOL, HASH, U8, U32, U63, Data, Field, Fields, Integer, Many, Maybe
-from protocol.vm.program import NO_ACTOR
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.kinds import Choice, Data, Integer
+from protocol.vm.program import NO_ACTOR, acted_by
+from protocol.vm.records import AtMost, Record, replace
+from protocol.vm.tables import Table
+from protocol.vm.values import Hash, Uint8, Uint32, Uint63
 from protocol.vm.view import View
 
 RUN_GAS: Final = 600_000
@@ -66,86 +68,83 @@ MOVE_GAS: Final = 20
 STEP_GAS: Final = 300
 """For a step of the count: who is next, by all stages so far."""
 
-RECEIVING: Final = 1
-MOVING: Final = 2
-CLEARING: Final = 3
-COUNTED: Final = 4
+Votes: TypeAlias = Annotated[tuple[Uint63, ...], AtMost(CANDIDATES_MAX)]
 
-_SIGNIFICANT: Final = Many(CANDIDATE, SEATS_MAX)
-_PARTS: Final = Many(U63, CANDIDATES_MAX)
-_PAPER: Final = Fields(
-    (
-        Field("count", U63),
-        Field("value", Integer("parts", 0, UNIT)),
-        Field("ranking", PAPER),
-        Field("place", Integer("place", 0, PREFERENCES_MAX - 1), "of their holder in it"),
-    )
-)
 
-CountRow: TypeAlias = tuple[
-    int,
-    int | None,
-    int,
-    bytes,
-    bytes,
-    int,
-    tuple[bool, ...],
-    tuple[int, ...],
-    int,
-    tuple[int, ...],
-    tuple[int, ...],
-    tuple[int, int, int] | None,
-]
-"""(schema, leaver, phase, last paper, papers, pages, continuing, votes, non-transferable, elected, pending,
-moving)"""
-StageRow: TypeAlias = tuple[int, int, int | None, tuple[int, ...], int, int]
-PageRow: TypeAlias = tuple[int, tuple[Paper, ...]]
+class Phase(Choice):
+    """What a count does next."""
 
-COUNTS: Final[Table[CountRow]] = Table(
-    ID,
-    30,
-    "count",
-    (uint_key("proposal", 32),),
-    (
-        Field("leaver", Maybe(CANDIDATE), "whose seat is filled; nil: all seats"),
-        Field("phase", U8, "1 receives papers, 2 moves them, 3 clears its pages, 4 counted"),
-        Field("last", Data("key", 0, 64), "of the bundle received last"),
-        Field("papers", HASH, "of all received, from which the lot comes"),
-        Field("pages", U32, "written so far"),
-        Field("continuing", Many(BOOL, CANDIDATES_MAX)),
-        Field("votes", _PARTS, "of each candidate, in 100,000ths; by approval: papers"),
-        Field("non_transferable", U63),
-        Field("elected", _SIGNIFICANT, "so far, in order"),
-        Field("pending", _SIGNIFICANT, "of them, whose surplus has not moved"),
-        Field(
-            "moving",
-            Maybe(Fields((Field("candidate", CANDIDATE), Field("multiplied", U63), Field("divided", U63)))),
-            "whose papers move now, and how their values change",
-        ),
-    ),
-    doc="Where the count of an election stands.",
-)
-STAGES: Final[Table[StageRow]] = Table(
-    ID,
-    31,
-    "stage",
-    (uint_key("proposal", 32), uint_key("stage", 8)),
-    (
-        Field("action", U8, "1 first preferences, 2 surplus, 3 exclusion"),
-        Field("candidate", Maybe(CANDIDATE)),
-        Field("votes", _PARTS, "of each candidate, in 100,000ths"),
-        Field("non_transferable", U63),
-        Field("lost", U63, "by rounding"),
-    ),
-    doc="The stages of a count, as far as it has come.",
-)
-PAGES: Final[Table[PageRow]] = Table(
-    ID,
-    32,
-    "page",
-    (uint_key("proposal", 32), uint_key("candidate", 8), uint_key("page", 32)),
-    (Field("papers", Many(_PAPER, PAGE_PAPERS)),),
-    doc="Papers by their holder, while a count waits for its next run.",
+    RECEIVES_PAPERS: Final = 1
+    MOVES_THEM: Final = 2
+    CLEARS_ITS_PAGES: Final = 3
+    COUNTED: Final = 4
+
+
+class StageAction(Choice):
+    """What a stage did: `stv.Action` as plain numbers."""
+
+    FIRST_PREFERENCES: Final = int(Action.FIRST_PREFERENCES)
+    SURPLUS: Final = int(Action.SURPLUS)
+    EXCLUSION: Final = int(Action.EXCLUSION)
+
+
+class Transfer(Record):
+    """The pile that moves, and the fraction of their value that its papers keep."""
+
+    candidate: CandidateId
+    multiplied: Uint63
+    divided: Uint63
+
+
+class CountState(Record):
+    """Where the count of an election stands."""
+
+    leaver: Annotated[CandidateId | None, "whose seat is filled; nil: all seats"]
+    phase: Annotated[Uint8, Phase]
+    last: Annotated[bytes, Data("key", 0, 64), "of the bundle received last"]
+    papers: Annotated[Hash, "of all received, from which the lot comes"]
+    pages: Annotated[Uint32, "written so far"] = 0
+    continuing: Annotated[tuple[bool, ...], AtMost(CANDIDATES_MAX)] = ()
+    votes: Annotated[Votes, "of each candidate, in 100,000ths; by approval: papers"] = ()
+    non_transferable: Uint63 = 0
+    elected: Annotated[Seats, "so far, in order"] = ()
+    pending: Annotated[Seats, "of them, whose surplus has not moved"] = ()
+    moving: Annotated[Transfer | None, "whose papers move now, and how their values change"] = None
+
+
+class StoredStage(Record):
+    """The stages of a count, as far as it has come."""
+
+    action: Annotated[Uint8, StageAction]
+    candidate: CandidateId | None
+    votes: Annotated[Votes, "of each candidate, in 100,000ths"]
+    non_transferable: Uint63
+    lost: Annotated[Uint63, "by rounding"]
+
+    def to_stage(self) -> Stage:
+        """Return it as `stv` takes it."""
+        return Stage(Action(self.action), self.candidate, self.votes, self.non_transferable, self.lost)
+
+
+class PiledPaper(Record):
+    """Equal papers on a pile; `stv` has them as a `Paper`."""
+
+    count: Uint63
+    value: Annotated[int, Integer("parts", 0, UNIT)]
+    ranking: Ranking
+    place: Annotated[int, Integer("place", 0, PREFERENCES_MAX - 1), "of their holder in it"]
+
+
+class PilePage(Record):
+    """Papers by their holder, while a count waits for its next run."""
+
+    papers: Annotated[tuple[PiledPaper, ...], AtMost(PAGE_PAPERS)]
+
+
+COUNTS: Final = Table(ID, 30, "count", (uint_key("proposal", 32),), CountState)
+STAGES: Final = Table(ID, 31, "stage", (uint_key("proposal", 32), uint_key("stage", 8)), StoredStage)
+PAGES: Final = Table(
+    ID, 32, "page", (uint_key("proposal", 32), uint_key("candidate", 8), uint_key("page", 32)), PilePage
 )
 
 
@@ -179,10 +178,10 @@ class _Pages:
             start = PAGES.key(self._number, candidate, self._taken[candidate])
             found = next(PAGES.scan(view, self._number, candidate, start=start), None)
             if found is not None:
-                key, (_, page) = found
+                key, stored = found
+                page = tuple([(one.count, one.value, one.ranking, one.place) for one in stored.papers])
                 PAGES.delete(view, key)
-                at = PAGES.parts(key)[2]
-                assert type(at) is int
+                _, _, at = PAGES.parts(key)
                 self._taken[candidate] = at + 1
         view.charge(MOVE_GAS * len(page))
         return page
@@ -194,8 +193,8 @@ class _Pages:
                 self._write(candidate)
 
     def _write(self, candidate: int) -> None:
-        page, self._open[candidate] = tuple(self._open[candidate]), []
-        PAGES.put(self._view, PAGES.key(self._number, candidate, self.written), (SCHEMA, page))
+        page, self._open[candidate] = tuple([PiledPaper(*paper) for paper in self._open[candidate]]), []
+        PAGES.put(self._view, PAGES.key(self._number, candidate, self.written), PilePage(page))
         self.written += 1
 
 
@@ -218,46 +217,58 @@ class _Run:
     )
 
     def __init__(
-        self, view: View, number: int, row: CountRow, stages: tuple[Stage, ...], piles: Piles
+        self, view: View, number: int, row: CountState, stages: tuple[Stage, ...], piles: Piles
     ) -> None:
         self._view = view
         self._number = number
         self._election = get_election(view, number)
         self._piles = piles
-        _, self._leaver, self.phase, self._last, self._papers, _, *_ = row
-        self.elected = row[9]
+        self._leaver, self.phase, self._last, self._papers = row.leaver, row.phase, row.last, row.papers
+        self.elected = row.elected
         self._stages_kept = len(stages)
-        self._approvals = list(row[7]) if self._election[4] == APPROVAL else None
-        self._counting = self._resume(Progress(row[6], row[7], row[8], row[9], row[10], row[11], stages))
+        self._approvals = list(row.votes) if self._election.terms.method == CountMethod.APPROVAL else None
+        pile = row.moving
+        moving = None if pile is None else (pile.candidate, pile.multiplied, pile.divided)
+        self._counting = self._resume(
+            Progress(
+                row.continuing, row.votes, row.non_transferable, row.elected, row.pending, moving, stages
+            )
+        )
 
     def step(self) -> None:
         """Receive some papers, move some, or clear some pages."""
-        if self.phase == RECEIVING:
+        if self.phase == Phase.RECEIVES_PAPERS:
             self._receive()
-        elif self.phase == MOVING:
+        elif self.phase == Phase.MOVES_THEM:
             self._view.charge(STEP_GAS)
             if not self._counting.step():
-                self.elected, self.phase = self._counting.result().elected, CLEARING
+                self.elected, self.phase = self._counting.result().elected, Phase.CLEARS_ITS_PAGES
         else:
             self._clear()
 
     def save(self, piles: _Pages) -> None:
         """Write where the count stands."""
         view, number, progress = self._view, self._number, self._counting.progress()
-        if self.phase < CLEARING:
+        if self.phase < Phase.CLEARS_ITS_PAGES:
             piles.save()
         for at in range(self._stages_kept, len(progress.stages)):
             stage = progress.stages[at]
-            shown = (int(stage.action), stage.candidate, stage.votes, stage.non_transferable, stage.lost)
-            STAGES.put(view, STAGES.key(number, at), (SCHEMA, *shown))
-        row: CountRow = (
-            *(SCHEMA, self._leaver, self.phase, self._last, self._papers, piles.written),
-            progress.continuing,
-            progress.votes if self._approvals is None else tuple(self._approvals),
-            progress.non_transferable,
-            self.elected if self.phase >= CLEARING else progress.elected,
-            progress.pending,
-            progress.moving,
+            stored = StoredStage(
+                int(stage.action), stage.candidate, stage.votes, stage.non_transferable, stage.lost
+            )
+            STAGES.put(view, STAGES.key(number, at), stored)
+        row = CountState(
+            self._leaver,
+            self.phase,
+            self._last,
+            self._papers,
+            pages=piles.written,
+            continuing=progress.continuing,
+            votes=progress.votes if self._approvals is None else tuple(self._approvals),
+            non_transferable=progress.non_transferable,
+            elected=self.elected if self.phase >= Phase.CLEARS_ITS_PAGES else progress.elected,
+            pending=progress.pending,
+            moving=None if progress.moving is None else Transfer(*progress.moving),
         )
         COUNTS.put(view, COUNTS.key(number), row)
 
@@ -265,29 +276,29 @@ class _Run:
         view = self._view
         start = self._last + b"\x00" if self._last else None
         found = list(islice(BUNDLES.scan(view, self._number, start=start), PAGE_PAPERS))
-        names = sum([len(row[2]) for _, row in found])
+        names = sum([len(bundle.ranking) for _, bundle in found])
         view.charge(RECEIVE_GAS * len(found) + NAME_GAS * names)
-        for key, (_, amount, ranking) in found:
+        for key, bundle in found:
             self._last = key
-            self._papers = crypto.sha256(self._papers + key + amount.to_bytes(8, "big"))
+            self._papers = crypto.sha256(self._papers + key + bundle.count.to_bytes(8, "big"))
             if self._approvals is None:
-                self._counting.receive(Ballots(amount, ranking))
+                self._counting.receive(Ballots(bundle.count, bundle.ranking))
             else:
-                for candidate in ranking:
-                    self._approvals[candidate] += amount
+                for candidate in bundle.ranking:
+                    self._approvals[candidate] += bundle.count
         if len(found) < PAGE_PAPERS:
             self._end_receiving()
 
     def _end_receiving(self) -> None:
         progress = self._counting.progress()
         if self._approvals is None:
-            self._counting, self.phase = self._resume(progress), MOVING
+            self._counting, self.phase = self._resume(progress), Phase.MOVES_THEM
             return
         named = [
             votes if stands else 0 for votes, stands in zip(self._approvals, progress.continuing, strict=True)
         ]
-        self.elected = elect_by_approval(named, self._election[2], self._draw_lot())
-        self.phase = COUNTED
+        self.elected = elect_by_approval(named, self._election.terms.seats, self._draw_lot())
+        self.phase = Phase.COUNTED
 
     def _clear(self) -> None:
         """Delete pages that did not move to the end."""
@@ -295,44 +306,33 @@ class _Run:
         for key, _ in found:
             PAGES.delete(self._view, key)
         if len(found) < PAGE_PAPERS:
-            self.phase = COUNTED
+            self.phase = Phase.COUNTED
 
     def _resume(self, progress: Progress) -> Counting:
-        return Counting(progress, self._piles, self._election[2], self._draw_lot())
+        return Counting(progress, self._piles, self._election.terms.seats, self._draw_lot())
 
     def _draw_lot(self) -> list[int]:
         """Draw the lot from the papers received so far; nothing asks for it before all are."""
-        drawn = [crypto.sha256(self._papers + c.to_bytes(1, "big")) for c in range(self._election[5])]
-        return sorted(range(self._election[5]), key=drawn.__getitem__)
+        drawn = [crypto.sha256(self._papers + c.to_bytes(1, "big")) for c in range(self._election.candidates)]
+        return sorted(range(self._election.candidates), key=drawn.__getitem__)
 
 
-def _begin(view: View, number: int, leaver: int | None) -> CountRow:
+def _begin(view: View, number: int, leaver: int | None) -> CountState:
     """Return a count before its first paper; without anybody to elect it is over."""
-    gone = frozenset(n for n, (_, row) in enumerate(CANDIDATES.scan(view, number)) if row[2])
-    candidates = get_election(view, number)[5]
+    gone = frozenset(n for n, (_, row) in enumerate(CANDIDATES.scan(view, number)) if row.has_left)
+    candidates = get_election(view, number).candidates
     papers = crypto.sha256(codec.encode(("lot", number)))
     if len(gone) == candidates:
-        return (SCHEMA, leaver, COUNTED, b"", papers, 0, (), (), 0, (), (), None)
+        return CountState(leaver, Phase.COUNTED, last=b"", papers=papers)
     begun = begin_count(candidates, gone)
-    return (
-        *(SCHEMA, leaver, RECEIVING, b"", papers, 0, begun.continuing, begun.votes),
-        *(begun.non_transferable, begun.elected, begun.pending, begun.moving),
+    return CountState(
+        leaver, Phase.RECEIVES_PAPERS, last=b"", papers=papers, continuing=begun.continuing, votes=begun.votes
     )
 
 
-def get_stages(view: View, number: int) -> tuple[Stage, ...]:
+def get_stages(view: View, number: int) -> tuple[StoredStage, ...]:
     """Return the stages of a count, as far as it has come; by approval there are none."""
-    return tuple([Stage(Action(row[1]), *row[2:]) for _, row in STAGES.scan(view, number)])
-
-
-def show_count(view: View, number: int) -> tuple[int, tuple[int, ...], tuple[Stage, ...]] | None:
-    """Return quota, who is elected so far, and the stages of the last count of an election, or None."""
-    row = COUNTS.get(view, COUNTS.key(number))
-    if row is None:
-        return None
-    stages = get_stages(view, number)
-    quota = compute_quota(sum(stages[0].votes) // UNIT, get_election(view, number)[2]) if stages else 0
-    return quota, row[9], stages
+    return tuple([row for _, row in STAGES.scan(view, number)])
 
 
 def go_on(view: View, number: int, leaver: int | None = None) -> tuple[int, ...] | None:
@@ -345,26 +345,26 @@ def go_on(view: View, number: int, leaver: int | None = None) -> tuple[int, ...]
         and to save it.
     """
     row = COUNTS.get(view, COUNTS.key(number))
-    if row is None or row[1] != leaver:
+    if row is None or row.leaver != leaver:
         for key, _ in list(STAGES.scan(view, number)):
             STAGES.delete(view, key)
         row = _begin(view, number, leaver)
-    if row[2] == COUNTED:
-        return row[9]
-    stages = get_stages(view, number)
-    piles = _Pages(view, number, len(row[6]), row[5])
+    if row.phase == Phase.COUNTED:
+        return row.elected
+    stages = tuple([stored.to_stage() for stored in get_stages(view, number)])
+    piles = _Pages(view, number, len(row.continuing), row.pages)
     run = _Run(view, number, row, stages, piles)
     begun = view.gas_used
-    while run.phase != COUNTED and view.gas_used - begun < RUN_GAS:
+    while run.phase != Phase.COUNTED and view.gas_used - begun < RUN_GAS:
         run.step()
     run.save(piles)
-    return run.elected if run.phase == COUNTED else None
+    return run.elected if run.phase == Phase.COUNTED else None
 
 
 def is_counting(view: View, number: int) -> bool:
     """Return whether a count has begun and is not over."""
     row = COUNTS.get(view, COUNTS.key(number))
-    return row is not None and row[2] != COUNTED
+    return row is not None and row.phase != Phase.COUNTED
 
 
 # --- what follows from it
@@ -379,10 +379,11 @@ def make_result(ctx: Context, number: int) -> bytes | None:
     elected = go_on(view, number)
     if elected is None:
         return None
-    row = get_election(view, number)
-    ELECTIONS.put(view, ELECTIONS.key(number), (*row[:6], elected, int(ctx.environment.time) + row[3]))
-    ctx.emit(ELECTED, number, tuple(_member_of(view, number, candidate) for candidate in elected))
-    return _make_program(ctx, number, elected, row[1], row[3])
+    election = get_election(view, number)
+    term_end = int(ctx.environment.time) + election.terms.term
+    ELECTIONS.put(view, ELECTIONS.key(number), replace(election, elected=elected, term_end=term_end))
+    ctx.emit(Elected(number, members=tuple(_member_of(view, number, candidate) for candidate in elected)))
+    return _make_program(ctx, number, elected, election.terms.role, election.terms.term)
 
 
 def make_successor(ctx: Context, number: int, leaver: int) -> tuple[bytes, int] | None:
@@ -396,29 +397,29 @@ def make_successor(ctx: Context, number: int, leaver: int) -> tuple[bytes, int] 
             STATE (another seat is counted now).
     """
     view, now = ctx.view, int(ctx.environment.time)
-    row = get_election(view, number)
+    election = get_election(view, number)
     counted = COUNTS.get(view, COUNTS.key(number))
-    if counted is not None and counted[2] != COUNTED:
-        if counted[1] != leaver:
-            fail(VotingError.STATE, "voting.counting", counted[1], leaver)
+    if counted is not None and counted.phase != Phase.COUNTED:
+        if counted.leaver != leaver:
+            fail(VotingError.STATE, "voting.counting", counted.leaver, leaver)
         go_on(view, number, leaver)  # and no more: whatever is said below, a count comes to its end
         return None
-    if leaver not in row[6] or now >= row[7]:
+    if leaver not in election.elected or now >= election.term_end:
         fail(VotingError.IN_OFFICE, "voting.elected", None, leaver)
     member = _member_of(view, number, leaver)
-    if holds_role(view, get_member(view, member).account, row[1]):
+    if holds_role(view, get_member(view, member).account, election.terms.role):
         fail(VotingError.IN_OFFICE, "voting.in_office", None, leaver)
-    CANDIDATES.put(view, CANDIDATES.key(number, leaver), (SCHEMA, member, True))
+    CANDIDATES.put(view, CANDIDATES.key(number, leaver), Candidate(member, has_left=True))
     elected = go_on(view, number, leaver)
     if elected is None:
         return None
-    fresh = [candidate for candidate in elected if candidate not in row[6]]
-    if not fresh:
+    successor = next((candidate for candidate in elected if candidate not in election.elected), None)
+    if successor is None:
         fail(VotingError.CANDIDACY, "voting.countback", 1, 0)
-    seated = tuple(fresh[0] if candidate == leaver else candidate for candidate in row[6])
-    ELECTIONS.put(view, ELECTIONS.key(number), (*row[:6], seated, row[7]))
-    ctx.emit(ELECTED, number, (_member_of(view, number, fresh[0]),))
-    return _make_program(ctx, number, (fresh[0],), row[1], row[7] - now), fresh[0]
+    seated = tuple(successor if candidate == leaver else candidate for candidate in election.elected)
+    ELECTIONS.put(view, ELECTIONS.key(number), replace(election, elected=seated))
+    ctx.emit(Elected(number, members=(_member_of(view, number, successor),)))
+    return _make_program(ctx, number, (successor,), election.terms.role, election.term_end - now), successor
 
 
 def _make_program(ctx: Context, number: int, elected: tuple[int, ...], role: str, term: int) -> bytes:
@@ -426,11 +427,11 @@ def _make_program(ctx: Context, number: int, elected: tuple[int, ...], role: str
         return b""
     view, version = ctx.view, ctx.registry.by_id[MEMBERS_ID].version
     accounts = [get_member(view, _member_of(view, number, candidate)).account for candidate in elected]
-    calls = tuple((MEMBERS_ID, GRANT_ROLE_METHOD, NO_ACTOR, (account, role, term)) for account in accounts)
+    calls = tuple(acted_by(NO_ACTOR, grant_role.instruction(account, role, term)) for account in accounts)
     return codec.encode((((MEMBERS_ID, version),), calls))
 
 
 def _member_of(view: View, number: int, candidate: int) -> int:
     row = CANDIDATES.get(view, CANDIDATES.key(number, candidate))
     assert row is not None, "papers name candidates"
-    return row[1]
+    return row.member

@@ -1,11 +1,11 @@
-"""Leaving over a decision: who voted against may take the shares out before it counts, and too many end it.
+"""Exit rights of dissenters: they may leave with their shares during the time lock of a decision.
 
 A type of proposals may have terms for it: most members, and most shares of a class, that may leave while a
-proposal of the type waits for its time lock, in basis points of the electorate. Who voted no or abstained
-leaves at the price that everybody gets, ahead of the queue; the membership ends in the usual way. When more
-leave than the terms allow, the proposal has failed. The terms are frozen when the proposal is made.
+proposal of the type waits for its time lock, in basis points of the electorate. A member who voted no or
+abstained leaves at the price that everybody gets, ahead of the queue; the membership ends in the usual way.
+When more leave than the terms allow, the proposal has failed. The terms are frozen when the proposal is made.
 
-Knows no price and no queue (`shares/queue.py`).
+Price and queue are in `shares/queue.py`.
 
 The terms are a record of their own, since most types have none. A member who has left stays out even if the
 exits make the proposal fail.
@@ -13,11 +13,10 @@ exits make the proposal fail.
 *Source*: docs/internals/ledger.md#shares.
 """
 
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol import codec
-from protocol.codec import Value
-from protocol.contracts.members.records import MEMBER, get_by_account
+from protocol.contracts.members.records import MemberId, get_by_account
 from protocol.contracts.members.status import change, check_step, count_eligible
 from protocol.contracts.shares.queue import redeem_all
 from protocol.contracts.shares.records import HOLDINGS, count_issued_at
@@ -25,72 +24,89 @@ from protocol.contracts.shares.records import ID as SHARES_ID
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     BALLOTS,
-    BASIS_POINTS,
-    COUNTER,
     ID,
-    PASSED,
-    PROPOSAL,
-    YES,
+    BasisPoints,
     Proposal,
+    ProposalId,
+    ProposalState,
+    ProposalType,
+    Vote,
+    get_counter,
     get_policy,
     get_proposal,
 )
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
+from protocol.vm.contract import GOV
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import uint_key
-from protocol.vm.kinds import U32, U63, Field
 from protocol.vm.program import NO_ACTOR
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.records import Record
+from protocol.vm.tables import Table
+from protocol.vm.values import Uint32, Uint63
 from protocol.vm.view import View
 
-RetentionRow: TypeAlias = tuple[int, int]
-LeavingRow: TypeAlias = tuple[int, int, int]
-SharesRow: TypeAlias = tuple[int, int]
+RetentionLimit: TypeAlias = Annotated[BasisPoints, "most that may leave; 0: nobody leaves over it"]
 
-_RETENTION: Final = Field("retention_bp", BASIS_POINTS, "most that may leave; 0: nobody leaves over it")
-RETENTIONS: Final[Table[RetentionRow]] = Table(
-    ID, 23, "retention", (uint_key("type", 8),), (_RETENTION,), doc="Who may leave over which type."
-)
-LEAVING: Final[Table[LeavingRow]] = Table(
-    ID,
-    24,
-    "leaving",
-    (uint_key("proposal", 32),),
-    (_RETENTION, Field("members", U32, "who have left over it")),
-    doc="The terms of a proposal, as they were when it was made, and how many have left.",
-)
-LEFT_SHARES: Final[Table[SharesRow]] = Table(
-    ID,
-    25,
-    "left_shares",
-    (uint_key("proposal", 32), uint_key("class", 16)),
-    (Field("shares", U63),),
-    doc="Shares that were taken out over a proposal.",
-)
-LEFT: Final = EventType(
-    ID,
-    9,
-    "left",
-    (Field("proposal", PROPOSAL), Field("member", MEMBER), Field("shares", U63)),
-    "A member leaves over a decision, with all shares that are free.",
+
+class Retention(Record):
+    """Who may leave over which type."""
+
+    retention_bp: RetentionLimit
+
+
+class Leaving(Record):
+    """The terms of a proposal, as they were when it was made, and how many have left."""
+
+    retention_bp: RetentionLimit
+    members: Annotated[Uint32, "who have left over it"]
+
+
+class LeftShares(Record):
+    """Shares that were taken out over a proposal."""
+
+    shares: Uint63
+
+
+RETENTIONS: Final = Table(ID, 23, "retention", (uint_key("type", 8),), Retention)
+LEAVING: Final = Table(ID, 24, "leaving", (uint_key("proposal", 32),), Leaving)
+LEFT_SHARES: Final = Table(
+    ID, 25, "left_shares", (uint_key("proposal", 32), uint_key("class", 16)), LeftShares
 )
 
 
-def set_retention(ctx: Context, proposal_type: int, retention_bp: int) -> Value:
-    """Set how many may leave over a type that waits; its own vote never makes that more, or nobody."""
+@event(ID, 9)
+class Left(EventRecord):
+    """A member leaves over a decision, with all shares that are free."""
+
+    proposal: ProposalId
+    member: MemberId
+    shares: Uint63
+
+
+@method(ID, 20, GOV, gas=40, pause_seconds_max=0)
+def set_retention(
+    ctx: Context,
+    type_: ProposalType,
+    retention_bp: Annotated[BasisPoints, "of members and of each class; 0: nobody leaves"],
+) -> bool:
+    """Set how many may leave over decisions of a type before they fail by it.
+
+    Rules: 1. the type has a time lock. 2. a proposal of this very type neither raises nor removes the limit.
+    """
     view = ctx.view
-    policy = get_policy(view, proposal_type)
+    policy = get_policy(view, type_)
     if retention_bp and not policy.timelock:
         fail(VotingError.POLICY, "voting.retention_timelock", 1, 0)
-    key = RETENTIONS.key(proposal_type)
-    old, counter = RETENTIONS.get(view, key), COUNTER.get(view, COUNTER.key())
-    is_own = counter is not None and counter[2] and get_proposal(view, counter[2]).type == proposal_type
-    if is_own and old is not None and not 0 < retention_bp <= old[1]:
-        fail(VotingError.WEAKENS_ITSELF, "voting.retention_bp", old[1], retention_bp)
+    key = RETENTIONS.key(type_)
+    old, counter = RETENTIONS.get(view, key), get_counter(view)
+    is_own = counter.running and get_proposal(view, counter.running).type == type_
+    if is_own and old is not None and not 0 < retention_bp <= old.retention_bp:
+        fail(VotingError.WEAKENS_ITSELF, "voting.retention_bp", old.retention_bp, retention_bp)
     if retention_bp:
-        RETENTIONS.put(view, key, (SCHEMA, retention_bp))
+        RETENTIONS.put(view, key, Retention(retention_bp))
     else:
         RETENTIONS.delete(view, key)
     return True
@@ -100,14 +116,14 @@ def freeze_terms(view: View, number: int, proposal_type: int) -> None:
     """Keep with a proposal what its type says about leaving, if it says anything."""
     row = RETENTIONS.get(view, RETENTIONS.key(proposal_type))
     if row is not None:
-        LEAVING.put(view, LEAVING.key(number), (SCHEMA, row[1], 0))
+        LEAVING.put(view, LEAVING.key(number), Leaving(row.retention_bp, members=0))
 
 
 def carry_terms(view: View, number: int, first: int) -> None:
     """Keep with a second reading what its first one says about leaving."""
     row = LEAVING.get(view, LEAVING.key(first))
     if row is not None:
-        LEAVING.put(view, LEAVING.key(number), (SCHEMA, row[1], 0))
+        LEAVING.put(view, LEAVING.key(number), Leaving(row.retention_bp, members=0))
 
 
 def begin_leaving(ctx: Context, account: Address, number: int) -> tuple[int, bytes]:
@@ -120,23 +136,22 @@ def begin_leaving(ctx: Context, account: Address, number: int) -> tuple[int, byt
     proposal, row = get_proposal(view, number), LEAVING.get(view, LEAVING.key(number))
     if row is None:
         fail(VotingError.NO_LEAVING, "voting.retention", None, number)
-    if proposal.state != PASSED or now >= proposal.ready:
-        fail(VotingError.STATE, "voting.leave", PASSED, proposal.state)
+    if proposal.state != ProposalState.PASSED or now >= proposal.ready:
+        fail(VotingError.STATE, "voting.leave", ProposalState.PASSED, proposal.state)
     member, record = get_by_account(view, account)
     ballot = BALLOTS.get(view, BALLOTS.key(number, member))
-    if ballot is None or ballot[1] == YES:
+    if ballot is None or ballot.choice == Vote.YES:
         fail(VotingError.NOT_ELIGIBLE, "voting.voted_against", None, member)
     change(ctx, member, record, check_step(record, "exit"))
     shares = 0
-    for key, holding in HOLDINGS.page_rows(view, member):
-        share_class = key[1]
+    for (_, share_class), holding in HOLDINGS.page_rows(view, member):
         left_key = LEFT_SHARES.key(number, share_class)
         left = LEFT_SHARES.get(view, left_key)
         free = holding[1] - holding[3]
-        LEFT_SHARES.put(view, left_key, (SCHEMA, free + (0 if left is None else left[1])))
+        LEFT_SHARES.put(view, left_key, LeftShares(free + (0 if left is None else left.shares)))
         shares += free
-    LEAVING.put(view, LEAVING.key(number), (SCHEMA, row[1], row[2] + 1))
-    ctx.emit(LEFT, number, member, shares)
+    LEAVING.put(view, LEAVING.key(number), Leaving(row.retention_bp, members=row.members + 1))
+    ctx.emit(Left(number, member, shares))
     if not shares:
         return member, b""
     shares_contract = ctx.registry.by_id[SHARES_ID]
@@ -148,11 +163,10 @@ def have_too_many_left(view: View, number: int, proposal: Proposal) -> bool:
     """Return whether more members, or shares of a class, have left over a proposal than its terms allow."""
     row = LEAVING.get(view, LEAVING.key(number))
     assert row is not None, "somebody leaves"
-    if row[2] * WHOLE_BP > row[1] * count_eligible(view, proposal.snapshot):
+    if row.members * WHOLE_BP > row.retention_bp * count_eligible(view, proposal.snapshot):
         return True
     for key, left in LEFT_SHARES.scan(view, number):
-        share_class = LEFT_SHARES.parts(key)[1]
-        assert type(share_class) is int
-        if left[1] * WHOLE_BP > row[1] * count_issued_at(view, share_class, proposal.snapshot):
+        _, share_class = LEFT_SHARES.parts(key)
+        if left.shares * WHOLE_BP > row.retention_bp * count_issued_at(view, share_class, proposal.snapshot):
             return True
     return False

@@ -1,4 +1,4 @@
-"""Hearings: who is to lose an office or the membership is heard before the members vote.
+"""Hearings: a member who is to lose an office or the membership is heard ahead of the vote.
 
 A type of proposals may ask for that. Each of its proposals then names a document, which says what the matter
 is, and a time in its discussion at which the one concerned is heard, with so much notice as the type gives.
@@ -6,30 +6,37 @@ is, and a time in its discussion at which the one concerned is heard, with so mu
 *Source*: docs/internals/ledger.md#voting.
 """
 
-from typing import Final, TypeAlias
+from typing import Final
 
 from protocol.contracts.voting.errors import VotingError
-from protocol.contracts.voting.records import ID, PROPOSAL, Policy
+from protocol.contracts.voting.records import ID, Policy, ProposalId
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
+from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import uint_key
-from protocol.vm.kinds import HASH, SECONDS, Field
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.records import Record
+from protocol.vm.tables import Table
+from protocol.vm.values import Hash, Time
 from protocol.vm.view import View
 
 NO_DOCUMENT: Final = bytes(32)
 
-HearingRow: TypeAlias = tuple[int, int]
-HEARINGS: Final[Table[HearingRow]] = Table(
-    ID, 33, "hearing", (uint_key("proposal", 32),), (Field("time", SECONDS),), doc="When somebody is heard."
-)
-HEARING: Final = EventType(
-    ID,
-    11,
-    "hearing",
-    (Field("proposal", PROPOSAL), Field("time", SECONDS), Field("document", HASH)),
-    "Before the members vote, somebody is heard about a document.",
-)
+
+class Hearing(Record):
+    """When somebody is heard."""
+
+    time: Time
+
+
+HEARINGS: Final = Table(ID, 33, "hearing", (uint_key("proposal", 32),), Hearing)
+
+
+@event(ID, 11)
+class HearingEvent(EventRecord):
+    """Before the members vote, somebody is heard about a document."""
+
+    proposal: ProposalId
+    time: Time
+    document: Hash
 
 
 def check_hearing(ctx: Context, policy: Policy, document: bytes, time: int) -> None:
@@ -55,11 +62,11 @@ def check_hearing(ctx: Context, policy: Policy, document: bytes, time: int) -> N
 
 def keep_hearing(ctx: Context, number: int, document: bytes, time: int) -> None:
     """Keep with a proposal when somebody is heard about it."""
-    HEARINGS.put(ctx.view, HEARINGS.key(number), (SCHEMA, time))
-    ctx.emit(HEARING, number, time, document)
+    HEARINGS.put(ctx.view, HEARINGS.key(number), Hearing(time))
+    ctx.emit(HearingEvent(number, time, document))
 
 
 def find_hearing(view: View, number: int) -> int | None:
     """Return when somebody is heard about a proposal, or None."""
     row = HEARINGS.get(view, HEARINGS.key(number))
-    return None if row is None else row[1]
+    return None if row is None else row.time

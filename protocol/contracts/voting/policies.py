@@ -1,9 +1,7 @@
-"""Policies: who sets them, what every policy keeps, and that no vote loosens what binds itself."""
+"""Voting policies: setting one, its validation, and the rule that no vote weakens its own policy."""
 
-from dataclasses import replace
 from typing import Final
 
-from protocol.codec import Value
 from protocol.contracts.registry.authority import CANCELLED_BY, RETURN_METHODS, take_over
 from protocol.contracts.registry.records import ID as REGISTRY_ID
 from protocol.contracts.shares.records import CLASS
@@ -11,33 +9,38 @@ from protocol.contracts.voting.deadlines import set_calendar
 from protocol.contracts.voting.dissent import set_retention
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
-    BY_SHARES,
-    COUNTER,
     EXACT_VERSION,
     ID,
     POLICIES,
-    TYPE,
+    AllowedMethod,
     Policy,
+    PolicyTerms,
+    ProposalType,
+    Weight,
     find_policy,
+    get_counter,
     get_frozen,
     get_proposal,
 )
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import U32, Field
-from protocol.vm.tables import pack_record
-
-POLICY_SET: Final = EventType(
-    ID,
-    1,
-    "policy_set",
-    (Field("type", TYPE), Field("version", U32)),
-    "A type of proposals is decided by other rules from now on; open proposals keep theirs.",
-)
+from protocol.vm.contract import GOV
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import Inline, from_value, to_value
+from protocol.vm.values import Uint32
 
 
-def set_policy(ctx: Context, proposal_type: int, *values: Value) -> Value:
-    """Set what it takes to decide a type; returns the version.
+@event(ID, 1)
+class PolicySet(EventRecord):
+    """A type of proposals is decided by other rules from now on; open proposals keep theirs."""
+
+    type: ProposalType
+    version: Uint32
+
+
+@method(ID, 1, GOV, gas=100, pause_seconds_max=0)
+def set_policy(ctx: Context, type_: ProposalType, terms: Inline[PolicyTerms]) -> Uint32:
+    """Set what it takes to decide a type of proposals; returns the version.
 
     Rules: 1. methods of voting itself may be called by no program, but those that set its rules. 2. who
         votes by shares decides on a class of shares and nothing else. 3. a sealed vote does not end early;
@@ -49,44 +52,44 @@ def set_policy(ctx: Context, proposal_type: int, *values: Value) -> Value:
         around.
     """
     view = ctx.view
-    new = Policy(*values)  # type: ignore[arg-type]
-    _check(ctx, new)
-    old = find_policy(view, proposal_type)
-    counter = COUNTER.get(view, COUNTER.key())
-    if counter is not None and counter[2]:
-        _check_locked(ctx, counter[2], proposal_type, old, new)
-    new = replace(new, version=1 if old is None else old.version + 1)
-    POLICIES.put(view, POLICIES.key(proposal_type), pack_record(new))
-    for contract, method in _RETURNS:
-        if (contract, method) in new.methods:
-            take_over(ctx.enter(REGISTRY_ID), method)
-    ctx.emit(POLICY_SET, proposal_type, new.version)
-    return new.version
+    _check(ctx, terms)
+    old = find_policy(view, type_)
+    running = get_counter(view).running
+    if running:
+        _check_locked(ctx, running, type_, old, terms)
+    version = 1 if old is None else old.version + 1
+    POLICIES.put(view, POLICIES.key(type_), from_value(Policy, (*to_value(terms), version)))
+    for allowed in _RETURNS:
+        if allowed in terms.methods:
+            take_over(ctx.enter(REGISTRY_ID), allowed.method)
+    ctx.emit(PolicySet(type_, version))
+    return version
 
 
-_OPEN_TO_VOTES: Final = (set_policy, set_retention, set_calendar)
+_OPEN_TO_VOTES: Final = (set_policy.id, set_retention.id, set_calendar.id)
 """What of voting itself a program may call."""
 
 
-BYLAW: Final = (("quorum_bp", 3_000), ("approval_bp", 6_670), ("least_yes_bp", 2_500))
+BYLAW: Final = {"quorum_bp": 3_000, "approval_bp": 6_670, "least_yes_bp": 2_500}
 """What a bylaw takes at least, and with it the way back to Raft, in every co-op."""
-EXACT_BYLAW: Final = (BYLAW[0], ("approval_bp", 6_666), BYLAW[2])
+EXACT_BYLAW: Final = BYLAW | {"approval_bp": 6_666}
 """The same from version 2 on, which can say: at least two thirds."""
-_RETURNS: Final = tuple([(REGISTRY_ID, method) for method in RETURN_METHODS])
-_CANCELS: Final[dict[tuple[int, int], tuple[int, int]]] = {
-    (REGISTRY_ID, cancel): (REGISTRY_ID, decide) for decide, cancel in CANCELLED_BY.items()
+_RETURNS: Final = tuple([AllowedMethod(REGISTRY_ID, number) for number in RETURN_METHODS])
+_CANCELS: Final = {
+    AllowedMethod(REGISTRY_ID, cancel): AllowedMethod(REGISTRY_ID, decide)
+    for decide, cancel in CANCELLED_BY.items()
 }
 
 
-def _check(ctx: Context, policy: Policy) -> None:
+def _check(ctx: Context, policy: PolicyTerms) -> None:
     if len(set(policy.methods)) != len(policy.methods):
         fail(VotingError.POLICY, "voting.method_once")
-    for contract, method in policy.methods:
-        found = ctx.registry.methods.get((contract, method))
-        if found is None or (contract == ID and found[1].run not in _OPEN_TO_VOTES):
-            fail(VotingError.POLICY, "voting.method", contract, method)
-        if policy.weight == BY_SHARES and all(field.kind is not CLASS for field in found[1].arguments):
-            fail(VotingError.POLICY, "voting.share_class", contract, method)
+    for allowed in policy.methods:
+        _, found = ctx.registry.methods.get((allowed.contract, allowed.method), (None, None))
+        if found is None or (allowed.contract == ID and allowed.method not in _OPEN_TO_VOTES):
+            fail(VotingError.POLICY, "voting.method", allowed.contract, allowed.method)
+        if policy.weight == Weight.SHARES and all(field.kind is not CLASS for field in found.arguments):
+            fail(VotingError.POLICY, "voting.share_class", allowed.contract, allowed.method)
     _check_consensus(policy, EXACT_BYLAW if ctx.contract.version >= EXACT_VERSION else BYLAW)
     if policy.notice > policy.discussion:
         fail(VotingError.POLICY, "voting.notice", policy.discussion, policy.notice)
@@ -104,30 +107,32 @@ def _check(ctx: Context, policy: Policy) -> None:
         fail(VotingError.POLICY, "voting.quiet", policy.voting, policy.quiet)
 
 
-def _check_consensus(policy: Policy, bylaw: tuple[tuple[str, int], ...]) -> None:
+def _check_consensus(policy: PolicyTerms, bylaw: dict[str, int]) -> None:
     """Check that members lower what protects the chain by no less than a bylaw, and cancel as they decide."""
-    for method in policy.methods:
-        for name, least in bylaw if method in _RETURNS else ():
+    for allowed in policy.methods:
+        for name, least in bylaw.items() if allowed in _RETURNS else ():
             if getattr(policy, name) < least:
                 fail(VotingError.POLICY, f"voting.{name}", least, getattr(policy, name))
-        decides = _CANCELS.get(method)
+        decides = _CANCELS.get(allowed)
         if decides is not None and decides not in policy.methods:
-            fail(VotingError.POLICY, "voting.cancels", *decides)
+            fail(VotingError.POLICY, "voting.cancels", decides.contract, decides.method)
 
 
-def _check_locked(ctx: Context, running: int, proposal_type: int, old: Policy | None, new: Policy) -> None:
+def _check_locked(
+    ctx: Context, running: int, proposal_type: int, old: Policy | None, new: PolicyTerms
+) -> None:
     """Check that the proposal which runs loosens nothing that binds it, here or by way of another type."""
     if get_proposal(ctx.view, running).type == proposal_type:
         assert old is not None, "a proposal has a type"
         _check_not_weaker(old, new)
-        for contract, method in new.methods:
-            if (contract, method) not in old.methods:
-                fail(VotingError.WEAKENS_ITSELF, "voting.method", contract, method)
-    elif any(contract == ID for contract, _ in new.methods):
+        for allowed in new.methods:
+            if allowed not in old.methods:
+                fail(VotingError.WEAKENS_ITSELF, "voting.method", allowed.contract, allowed.method)
+    elif any(allowed.contract == ID for allowed in new.methods):
         _check_not_weaker(get_frozen(ctx.view, running), new)
 
 
-def _check_not_weaker(old: Policy, new: Policy) -> None:
+def _check_not_weaker(old: Policy, new: PolicyTerms) -> None:
     names = (
         *("quorum_bp", "approval_bp", "least_yes_bp", "member_days", "sponsors", "notice"),
         *("discussion", "voting", "timelock", "cooldown"),

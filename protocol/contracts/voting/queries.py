@@ -1,135 +1,237 @@
-"""What can be asked of voting. What blocks have counted is read, and not counted again."""
+"""Queries of voting. They read what blocks have counted, and count nothing again."""
 
-from protocol.codec import Value
-from protocol.contracts.stored import load_program
+from typing import Annotated
+
+from protocol.contracts.members.records import MemberId
+from protocol.contracts.stored import PROGRAM, load_program
 from protocol.contracts.voting import counting, dissent, elections, hearings, priorities, vetoes, weights
+from protocol.contracts.voting.counting import StoredStage
+from protocol.contracts.voting.dissent import Leaving
+from protocol.contracts.voting.elections import Candidate, CandidateId, Election, Seats
+from protocol.contracts.voting.priorities import Option, OptionId
 from protocol.contracts.voting.records import (
     BALLOTS,
     BY_STATE,
+    DELEGATORS_MAX,
     HEIGHT_LAST,
+    ID,
     POLICIES,
     PROGRAMS,
     PROPOSALS,
+    TYPES_MAX,
+    Ballot,
+    CastWeights,
+    Policy,
+    PolicyName,
     Proposal,
+    ProposalId,
+    ProposalType,
+    State,
+    Title,
     get_frozen,
     get_tally,
     get_threshold,
-    read_tally,
 )
 from protocol.elections.decision import count_missing_yes
+from protocol.elections.stv import CANDIDATES_MAX, UNIT, compute_quota
 from protocol.vm.context import QueryContext
-from protocol.vm.tables import read_record
+from protocol.vm.declare import query
+from protocol.vm.records import AtMost, Inline, Record
+from protocol.vm.values import Page, Time, Uint32, Uint63
 
 
-def query_policy(query: QueryContext, proposal_type: int) -> Value:
+class PolicySummary(Record):
+    """A type of proposals in a list."""
+
+    type: ProposalType
+    name: PolicyName
+
+
+class ProposalAnswer(Record):
+    """A proposal with its number."""
+
+    proposal: ProposalId
+    record: Inline[Proposal]
+
+
+class ProposalSummary(Record):
+    """A proposal in a list."""
+
+    proposal: ProposalId
+    title: Title
+    ends: Uint63
+
+
+class ObjectionsAnswer(Record):
+    """How many members object, and how many it takes."""
+
+    members: Uint32
+    needed: Annotated[Uint32, "to stop it; 0: members do not"]
+
+
+class TallyAnswer(Record):
+    """What was cast, and what is missing."""
+
+    record: Inline[CastWeights]
+    electorate: Uint63
+    missing_yes: Annotated[Uint63 | None, "to pass; nil: it cannot pass any more"]
+
+
+class CandidateAnswer(Record):
+    """A candidate with the number that papers name."""
+
+    candidate: CandidateId
+    record: Inline[Candidate]
+
+
+class OptionAnswer(Record):
+    """An option with its number."""
+
+    option: OptionId
+    record: Inline[Option]
+
+
+class CountAnswer(Record):
+    """A count as far as it has come."""
+
+    quota: Uint63
+    elected: Seats
+    stages: Annotated[tuple[StoredStage, ...], AtMost(CANDIDATES_MAX)]
+
+
+@query(ID)
+def query_policy(ctx: QueryContext, type_: ProposalType) -> Policy | None:
     """Return a policy."""
-    row = POLICIES.get(query.view, POLICIES.key(proposal_type))
-    return None if row is None else row[1:]
+    return POLICIES.get(ctx.view, POLICIES.key(type_))
 
 
-def query_policies(query: QueryContext) -> Value:
+@query(ID)
+def query_policies(ctx: QueryContext) -> Annotated[tuple[PolicySummary, ...], AtMost(TYPES_MAX)]:
     """List the types of proposals."""
-    return tuple((POLICIES.parts(key)[0], row[1]) for key, row in POLICIES.scan(query.view))
+    return tuple([PolicySummary(type_, row.name) for (type_,), row in POLICIES.page_rows(ctx.view)])
 
 
-def query_proposal(query: QueryContext, number: int) -> Value:
+@query(ID)
+def query_proposal(ctx: QueryContext, proposal: ProposalId) -> ProposalAnswer | None:
     """Return a proposal."""
-    row = PROPOSALS.get(query.view, PROPOSALS.key(number))
-    return None if row is None else (number, *row[1:])
+    row = PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
+    return None if row is None else ProposalAnswer(proposal, row)
 
 
-def query_by_state(query: QueryContext, state: int, after: int) -> Value:
+@query(ID)
+def query_by_state(
+    ctx: QueryContext,
+    state: State,
+    after: Annotated[Uint32, "number of the last one seen; 0: from the first"],
+) -> Page[ProposalSummary]:
     """List proposals in a state."""
-    page = PROPOSALS.page(query.view, BY_STATE, state, after=(after,) if after else ())
-    return tuple((number, row[2], row[13]) for (number,), row in page)
+    page = PROPOSALS.page(ctx.view, BY_STATE, state, after=(after,) if after else ())
+    return tuple(ProposalSummary(number, row.title, row.ends) for (number,), row in page)
 
 
-def query_program(query: QueryContext, number: int) -> Value:
-    """Return what would run, or None."""
-    return load_program(query.view, PROGRAMS, number) or None
+@query(ID)
+def query_program(ctx: QueryContext, proposal: ProposalId) -> Annotated[bytes, PROGRAM] | None:
+    """Return what would run."""
+    return load_program(ctx.view, PROGRAMS, proposal) or None
 
 
-def query_tally(query: QueryContext, number: int) -> Value:
+@query(ID)
+def query_tally(ctx: QueryContext, proposal: ProposalId) -> TallyAnswer | None:
     """Return what was cast, and how many yes are missing."""
-    row = PROPOSALS.get(query.view, PROPOSALS.key(number))
+    row = PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
     if row is None:
         return None
-    proposal = read_record(Proposal, row)
-    tally = get_tally(query.view, number)
-    threshold = get_threshold(query.view, get_frozen(query.view, number), proposal)
-    missing = count_missing_yes(read_tally(tally), proposal.electorate, threshold)
-    return (*tally[1:], proposal.electorate, missing)
+    tally = get_tally(ctx.view, proposal)
+    threshold = get_threshold(ctx.view, get_frozen(ctx.view, proposal), row)
+    missing = count_missing_yes(tally.total, row.electorate, threshold)
+    return TallyAnswer(tally, row.electorate, missing_yes=missing)
 
 
-def query_ballot(query: QueryContext, number: int, member: int) -> Value:
+@query(ID)
+def query_ballot(ctx: QueryContext, proposal: ProposalId, member: MemberId) -> Ballot | None:
     """Return a ballot."""
-    row = BALLOTS.get(query.view, BALLOTS.key(number, member))
-    return None if row is None else row[1:]
+    return BALLOTS.get(ctx.view, BALLOTS.key(proposal, member))
 
 
-def query_may_vote(query: QueryContext, number: int, member: int) -> Value:
-    """Return whether a member may vote."""
-    row = PROPOSALS.get(query.view, PROPOSALS.key(number))
+@query(ID)
+def query_may_vote(ctx: QueryContext, proposal: ProposalId, member: MemberId) -> bool:
+    """Return whether a member may vote on it."""
+    row = PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
     if row is None:
         return False
-    proposal = read_record(Proposal, row)
-    return weights.is_eligible(query.view, get_frozen(query.view, number), proposal, member)
+    return weights.is_eligible(ctx.view, get_frozen(ctx.view, proposal), row, member)
 
 
-def query_delegate(query: QueryContext, member: int, proposal_type: int) -> Value:
+@query(ID)
+def query_delegate(ctx: QueryContext, member: MemberId, type_: ProposalType) -> MemberId | None:
     """Return who votes for a member."""
-    return weights.find_delegate(query.view, member, proposal_type, HEIGHT_LAST)
+    return weights.find_delegate(ctx.view, member, type_, HEIGHT_LAST)
 
 
-def query_delegators(query: QueryContext, member: int, proposal_type: int) -> Value:
+@query(ID)
+def query_delegators(
+    ctx: QueryContext, member: MemberId, type_: ProposalType
+) -> Annotated[tuple[MemberId, ...], AtMost(DELEGATORS_MAX)]:
     """List for whom a member votes."""
-    return tuple(weights.list_delegators(query.view, member, proposal_type, HEIGHT_LAST))
+    return tuple(weights.list_delegators(ctx.view, member, type_, HEIGHT_LAST))
 
 
-def query_election(query: QueryContext, number: int) -> Value:
+@query(ID)
+def query_election(ctx: QueryContext, proposal: ProposalId) -> Election | None:
     """Return which office an election fills."""
-    row = elections.find_election(query.view, number)
-    return None if row is None else row[1:]
+    return elections.find_election(ctx.view, proposal)
 
 
-def query_candidates(query: QueryContext, number: int) -> Value:
+@query(ID)
+def query_candidates(
+    ctx: QueryContext, proposal: ProposalId
+) -> Annotated[tuple[CandidateAnswer, ...], AtMost(CANDIDATES_MAX)]:
     """List who stands for election."""
-    return tuple(
-        (elections.CANDIDATES.parts(key)[1], *row[1:])
-        for key, row in elections.CANDIDATES.scan(query.view, number)
-    )
+    page = elections.CANDIDATES.page_rows(ctx.view, proposal)
+    return tuple([CandidateAnswer(candidate, row) for (_, candidate), row in page])
 
 
-def query_count(query: QueryContext, number: int) -> Value:
-    """Show the last count of an election, as far as it has come."""
-    found = counting.show_count(query.view, number)
-    if found is None:
-        return None
-    quota, elected, stages = found
-    shown = [(int(s.action), s.candidate, s.votes, s.non_transferable, s.lost) for s in stages]
-    return quota, elected, tuple(shown)
-
-
-def query_leaving(query: QueryContext, number: int) -> Value:
-    """Return how many may leave over a proposal, and how many have."""
-    row = dissent.LEAVING.get(query.view, dissent.LEAVING.key(number))
-    return None if row is None else row[1:]
-
-
-def query_hearing(query: QueryContext, number: int) -> Value:
-    """Return when somebody is heard, or None."""
-    return hearings.find_hearing(query.view, number)
-
-
-def query_objections(query: QueryContext, number: int) -> Value:
-    """Return how many members object, and how many stop it."""
-    view, row = query.view, PROPOSALS.get(query.view, PROPOSALS.key(number))
+@query(ID)
+def query_count(ctx: QueryContext, proposal: ProposalId) -> CountAnswer | None:
+    """Show the last count of an election, stage by stage, as far as it has come; nil: none has begun."""
+    row = counting.COUNTS.get(ctx.view, counting.COUNTS.key(proposal))
     if row is None:
-        return (0, 0)
-    needed = vetoes.count_needed(view, read_record(Proposal, row), get_frozen(view, number))
-    return (vetoes.count_objections(view, number), needed)
+        return None
+    stages, quota = counting.get_stages(ctx.view, proposal), 0
+    if stages:
+        seats = elections.get_election(ctx.view, proposal).terms.seats
+        quota = compute_quota(sum(stages[0].votes) // UNIT, seats)
+    return CountAnswer(quota, row.elected, stages)
 
 
-def query_ranking(query: QueryContext, number: int) -> Value:
+@query(ID)
+def query_leaving(ctx: QueryContext, proposal: ProposalId) -> Leaving | None:
+    """Return how many may leave over a proposal, and how many have."""
+    return dissent.LEAVING.get(ctx.view, dissent.LEAVING.key(proposal))
+
+
+@query(ID)
+def query_hearing(ctx: QueryContext, proposal: ProposalId) -> Time | None:
+    """Return when somebody is heard."""
+    return hearings.find_hearing(ctx.view, proposal)
+
+
+@query(ID)
+def query_objections(ctx: QueryContext, proposal: ProposalId) -> ObjectionsAnswer:
+    """Return how many members object to what has passed."""
+    view, row = ctx.view, PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
+    if row is None:
+        return ObjectionsAnswer(members=0, needed=0)
+    needed = vetoes.count_needed(view, row, get_frozen(view, proposal))
+    return ObjectionsAnswer(members=vetoes.count_objections(view, proposal), needed=needed)
+
+
+@query(ID)
+def query_ranking(
+    ctx: QueryContext, proposal: ProposalId
+) -> Annotated[tuple[OptionAnswer, ...], AtMost(priorities.OPTIONS_MAX)]:
     """List options, the most wanted first."""
-    return priorities.list_ranking(query.view, number)
+    found = [
+        OptionAnswer(option, row) for (_, option), row in priorities.OPTIONS.page_rows(ctx.view, proposal)
+    ]
+    return tuple(sorted(found, key=lambda one: (-one.record.votes, one.option)))

@@ -1,71 +1,67 @@
-"""What voting keeps: policies, proposals, tallies, ballots and delegations.
+"""Records of voting: policies, proposals, tallies, ballots and delegations."""
 
-Knows no step (`proposals.py`, `ballots.py`).
-"""
+from typing import Annotated, Final, TypeAlias
 
-from dataclasses import dataclass
-from typing import Final, TypeAlias
-
-from protocol.contracts.members.records import MEMBER
+from protocol.contracts.members.records import MemberId, RoleName
 from protocol.contracts.stored import program_table
 from protocol.contracts.voting.errors import VotingError
 from protocol.elections.decision import WHOLE_BP, Tally, Threshold
-from protocol.params import ROLE_NAME_BYTES_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import fail
 from protocol.vm.contract import compute_contract_address
-from protocol.vm.keys import KeyPart, uint_key
-from protocol.vm.kinds import (
-    ADDRESS,
-    AMOUNT,
-    ASSET,
-    BOOL,
-    HASH,
-    HEIGHT,
-    SECONDS,
-    U8,
-    U16,
-    U32,
-    U63,
-    Field,
-    Fields,
-    Integer,
-    Many,
-    Text,
-)
-from protocol.vm.tables import SCHEMA, Index, Table, pack_record, read_record
-from protocol.vm.view import Row, View
+from protocol.vm.keys import uint_key
+from protocol.vm.kinds import Choice, Integer, Text
+from protocol.vm.records import AtMost, Record, replace
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import Amount, AssetId, BlockHeight, Hash, Time, Uint8, Uint16, Uint32, Uint63
+from protocol.vm.view import View
 
 ID: Final = ContractId(22)
 ADDRESS_OF: Final[Address] = compute_contract_address("voting")
 ESCROW: Final = 2040
 
 
-DRAFT: Final = 1
-"""It waits for sponsors."""
-OPEN: Final = 2
-"""In discussion until it starts, then put to the vote until it ends."""
-PASSED: Final = 3
-"""It waits for its time lock, or to be run again."""
-REJECTED: Final = 4
-NO_QUORUM: Final = 5
-VETOED: Final = 6
-EXECUTED: Final = 7
-LAPSED: Final = 8
-WITHDRAWN: Final = 9
-COUNTING: Final = 10
-"""Its time has come; the papers of an election are counted, over several runs."""
+class ProposalState(Choice):
+    """How far a proposal has come."""
 
-PROGRAM_KIND: Final = 1
-ELECTION_KIND: Final = 2
-PRIORITIES_KIND: Final = 3
+    DRAFT: Final = 1
+    """It waits for sponsors."""
+    OPEN: Final = 2
+    """In discussion until it starts, then put to the vote until it ends."""
+    PASSED: Final = 3
+    """It waits for its time lock, or to be run again."""
+    REJECTED: Final = 4
+    NO_QUORUM: Final = 5
+    VETOED: Final = 6
+    EXECUTED: Final = 7
+    LAPSED: Final = 8
+    WITHDRAWN: Final = 9
+    COUNTING: Final = 10
+    """Its time has come; the papers of an election are counted, over several runs."""
 
-YES: Final = 1
-NO: Final = 2
-ABSTAIN: Final = 3
 
-BY_MEMBER: Final = 1
-BY_SHARES: Final = 2
+class ProposalKind(Choice):
+    """What a proposal decides."""
+
+    PROGRAM: Final = 1
+    ELECTION: Final = 2
+    PRIORITIES: Final = 3
+
+
+class Vote(Choice):
+    """What a ballot says."""
+
+    YES: Final = 1
+    NO: Final = 2
+    ABSTAIN: Final = 3
+
+
+class Weight(Choice):
+    """What a vote weighs."""
+
+    A_MEMBER_ONE_VOTE: Final = 1
+    SHARES: Final = 2
+
 
 TYPES_MAX: Final = 32
 """Types of proposals."""
@@ -83,274 +79,235 @@ TRIES_MAX: Final = 3
 SALT_BYTES_MIN: Final = 16
 HEIGHT_LAST: Final = (1 << 40) - 1
 
-TYPE: Final = Integer("proposal type", 1, TYPES_MAX)
-PROPOSAL: Final = Integer("proposal", 1, (1 << 32) - 1)
-CHOICE: Final = Integer("choice", YES, ABSTAIN)
-WEIGHT_KIND: Final = Integer("weight", BY_MEMBER, BY_SHARES)
-BASIS_POINTS: Final = Integer("basis points", 0, WHOLE_BP)
-SHORT: Final = Integer("seconds", 0, VOTING_SECONDS_MAX)
-LONG: Final = Integer("seconds", 0, DELAY_SECONDS_MAX)
-METHOD: Final = Fields((Field("contract", U16), Field("method", U16)))
+ProposalType: TypeAlias = Annotated[int, Integer("proposal type", 1, TYPES_MAX)]
+ProposalId: TypeAlias = Annotated[int, Integer("proposal", 1, (1 << 32) - 1)]
+State: TypeAlias = Annotated[Uint8, ProposalState]
+VoteChoice: TypeAlias = Annotated[int, Integer("choice", Vote.YES, Vote.ABSTAIN), Vote]
+BasisPoints: TypeAlias = Annotated[int, Integer("basis points", 0, WHOLE_BP)]
+ShortSpan: TypeAlias = Annotated[int, Integer("seconds", 0, VOTING_SECONDS_MAX)]
+LongSpan: TypeAlias = Annotated[int, Integer("seconds", 0, DELAY_SECONDS_MAX)]
+PolicyName: TypeAlias = Annotated[str, Text("name", 32)]
+Title: TypeAlias = Annotated[str, Text("title", 128)]
+TextHash: TypeAlias = Annotated[Hash, "of the text"]
 
 
-@dataclass(frozen=True, slots=True)
-class Policy:
-    """What it takes to decide a type of proposal, in the order of its record."""
+class AllowedMethod(Record):
+    """A method that a program may call."""
 
-    name: str
-    weight: int
-    share_class: int
-    cap_bp: int
-    quorum_bp: int
-    approval_bp: int
-    least_yes_bp: int
-    member_days: int
-    sponsors: int
-    discussion: int
-    voting: int
-    quiet: int
-    timelock: int
-    window: int
-    cooldown: int
-    deposit_asset: int
-    deposit: int
-    early: bool
-    replace: bool
-    sealed: bool
-    two_readings: bool
-    veto_role: str
-    veto_bp: int
-    notice: int
-    methods: tuple[tuple[int, int], ...]
-    version: int = 1
+    contract: Uint16
+    method: Uint16
 
 
-@dataclass(frozen=True, slots=True)
-class Proposal:
-    """A proposal, in the order of its record."""
+class PolicyTerms(Record):
+    """What `set_policy` sets: a policy without its version."""
 
-    type: int
-    title: str
-    document: bytes
-    program_hash: bytes
-    calls: int
-    proposer: int
-    snapshot: int
-    electorate: int
-    created_day: int
-    state: int
-    sponsors: int
-    starts: int
-    ends: int
-    first_end: int
-    ready: int
-    expires: int
-    tries: int
-    code: int
-    reading: int
-    kind: int
+    name: PolicyName
+    weight: Annotated[int, Integer("weight", Weight.A_MEMBER_ONE_VOTE, Weight.SHARES), Weight]
+    share_class: Annotated[Uint16, "of weight 2"]
+    cap_bp: Annotated[BasisPoints, "most of all shares that one member votes with"]
+    quorum_bp: Annotated[BasisPoints, "of the electorate, abstentions included"]
+    approval_bp: Annotated[
+        int, Integer("basis points", 0, WHOLE_BP - 1), "yes is more than this of yes and no"
+    ]
+    least_yes_bp: Annotated[BasisPoints, "of the electorate"]
+    member_days: Annotated[int, Integer("days", 0, 3660), "for how long a voter is a member already"]
+    sponsors: Annotated[int, Integer("members", 0, SPONSORS_MAX), "who must sign before it is discussed"]
+    discussion: ShortSpan
+    voting: Annotated[int, Integer("seconds", 1, VOTING_SECONDS_MAX)]
+    quiet: Annotated[
+        ShortSpan, "added once when the leading side changes, or the quorum comes, so close to the end"
+    ]
+    timelock: Annotated[LongSpan, "between passing and running"]
+    window: Annotated[int, Integer("seconds", 1, DELAY_SECONDS_MAX), "in which it can run"]
+    cooldown: Annotated[LongSpan, "before the same is proposed again after a refusal"]
+    deposit_asset: AssetId
+    deposit: Annotated[Amount, "given back when the quorum comes"]
+    early: Annotated[bool, "ends when nothing can change the result any more"]
+    replace: Annotated[bool, "a vote may be changed"]
+    sealed: Annotated[bool, "ballots are opened after the vote"]
+    two_readings: Annotated[bool, "it passes twice, a time lock apart"]
+    veto_role: Annotated[RoleName, "who may stop it before it runs; empty: no office"]
+    veto_bp: Annotated[BasisPoints, "of the members stop it before it runs; 0: they do not"]
+    notice: Annotated[ShortSpan, "before the hearing that each proposal names, in its discussion; 0: none"]
+    methods: Annotated[
+        tuple[AllowedMethod, ...], AtMost(POLICY_METHODS_MAX), "what its program may call; none: no program"
+    ]
 
 
-POLICY_FIELDS: Final = (
-    Field("name", Text("name", 32)),
-    Field("weight", WEIGHT_KIND, "1 a member one vote, 2 shares"),
-    Field("share_class", U16, "of weight 2"),
-    Field("cap_bp", BASIS_POINTS, "most of all shares that one member votes with"),
-    Field("quorum_bp", BASIS_POINTS, "of the electorate, abstentions included"),
-    Field("approval_bp", Integer("basis points", 0, WHOLE_BP - 1), "yes is more than this of yes and no"),
-    Field("least_yes_bp", BASIS_POINTS, "of the electorate"),
-    Field("member_days", Integer("days", 0, 3_660), "for how long a voter is a member already"),
-    Field("sponsors", Integer("members", 0, SPONSORS_MAX), "who must sign before it is discussed"),
-    Field("discussion", SHORT),
-    Field("voting", Integer("seconds", 1, VOTING_SECONDS_MAX)),
-    Field(
-        "quiet", SHORT, "added once when the leading side changes, or the quorum comes, so close to the end"
-    ),
-    Field("timelock", LONG, "between passing and running"),
-    Field("window", Integer("seconds", 1, DELAY_SECONDS_MAX), "in which it can run"),
-    Field("cooldown", LONG, "before the same is proposed again after a refusal"),
-    Field("deposit_asset", ASSET),
-    Field("deposit", AMOUNT, "given back when the quorum comes"),
-    Field("early", BOOL, "ends when nothing can change the result any more"),
-    Field("replace", BOOL, "a vote may be changed"),
-    Field("sealed", BOOL, "ballots are opened after the vote"),
-    Field("two_readings", BOOL, "it passes twice, a time lock apart"),
-    Field("veto_role", Text("role", ROLE_NAME_BYTES_MAX), "who may stop it before it runs; empty: no office"),
-    Field("veto_bp", BASIS_POINTS, "of the members stop it before it runs; 0: they do not"),
-    Field("notice", SHORT, "before the hearing that each proposal names, in its discussion; 0: none"),
-    Field("methods", Many(METHOD, POLICY_METHODS_MAX), "what its program may call; none: no program"),
-)
-POLICIES: Final[Table[Row]] = Table(
-    ID,
-    1,
-    "policy",
-    (uint_key("type", 8),),
-    (*POLICY_FIELDS, Field("version", U32)),
-    doc="What it takes to decide each type of proposal.",
-)
-FROZEN: Final[Table[Row]] = Table(
+class Policy(PolicyTerms):
+    """What it takes to decide each type of proposal."""
+
+    version: Uint32
+
+
+class Proposal(Record):
+    """What was proposed and what became of it."""
+
+    type: ProposalType
+    title: Title
+    document: TextHash
+    program_hash: Annotated[Hash, "of the program; zeros: none"]
+    calls: Annotated[Uint16, "that differ in what they call and upon what"]
+    proposer: MemberId
+    snapshot: Annotated[BlockHeight, "standing and weights are those after this block"]
+    electorate: Annotated[Uint63, "sum of all weights"]
+    created_day: Uint32
+    state: State = ProposalState.DRAFT
+    sponsors: Uint32 = 0
+    starts: Annotated[Time, "of the vote"] = 0
+    ends: Time = 0
+    first_end: Annotated[Time, "before an extension"] = 0
+    ready: Annotated[Time, "from when it may run"] = 0
+    expires: Annotated[Time, "until when"] = 0
+    tries: Annotated[Uint8, "runs that failed"] = 0
+    code: Annotated[Uint32, "why the last run failed; 0: it did not"] = 0
+    reading: Annotated[Uint8, "1 or 2"] = 1
+    kind: Annotated[Uint8, ProposalKind] = ProposalKind.PROGRAM
+
+    @property
+    def is_undecided(self) -> bool:
+        """Return whether it is a draft, in discussion or put to the vote."""
+        return self.state in (ProposalState.DRAFT, ProposalState.OPEN)
+
+
+class CastWeights(Record):
+    """Weights that were cast, summed as they come."""
+
+    yes: Uint63 = 0
+    no: Uint63 = 0
+    abstain: Uint63 = 0
+    carried_yes: Annotated[Uint63, "by delegates, so it can be taken back"] = 0
+    carried_no: Uint63 = 0
+    carried_abstain: Uint63 = 0
+
+    @property
+    def total(self) -> Tally:
+        """Return all that was cast."""
+        return Tally(self.yes, self.no, self.abstain)
+
+    @property
+    def own(self) -> Tally:
+        """Return what members cast for themselves, without what delegates carry."""
+        return Tally(
+            self.yes - self.carried_yes, self.no - self.carried_no, self.abstain - self.carried_abstain
+        )
+
+    def add(self, choice: int, own: int, carried: int) -> "CastWeights":
+        """Return the sums with more weight for a choice; a negative weight is taken back."""
+        weight = own + carried
+        if choice == Vote.YES:
+            return replace(self, yes=self.yes + weight, carried_yes=self.carried_yes + carried)
+        if choice == Vote.NO:
+            return replace(self, no=self.no + weight, carried_no=self.carried_no + carried)
+        return replace(self, abstain=self.abstain + weight, carried_abstain=self.carried_abstain + carried)
+
+
+class Ballot(Record):
+    """Who voted how."""
+
+    choice: VoteChoice
+    own: Uint63
+    carried: Annotated[Uint63, "of members who delegated"]
+
+
+class SealedBallot(Record):
+    """Ballots that are not opened yet."""
+
+    commitment: Hash
+
+
+class Sponsor(Record):
+    """Who signed for a proposal."""
+
+
+class Delegation(Record):
+    """Whom a member lets vote on a type, after the block of each height at which that changed."""
+
+    delegate: MemberId
+    slot: Annotated[int, Integer("slot", 0, DELEGATORS_MAX), "0: nobody any more"]
+
+
+class Slot(Record):
+    """Who delegated to a member, slot by slot, after the block of each height at which that changed."""
+
+    member: MemberId
+    is_taken: bool
+
+
+class Counter(Record):
+    """Number of the newest proposal, and the one that runs."""
+
+    proposals: Uint32 = 0
+    running: Annotated[Uint32, "proposal whose program runs now; 0: none"] = 0
+
+
+class Deposit(Record):
+    """What was left as a deposit."""
+
+    account: Address
+    asset: AssetId
+    amount: Amount
+
+
+class Roll(Record):
+    """Who can vote on the proposals of a type that were opened in a block."""
+
+    left: Annotated[Uint32, "members up to this number are not counted yet"]
+    voters: Annotated[Uint32, "active for long enough, whatever they hold"]
+    weight: Annotated[Uint63, "that they can cast"]
+
+
+POLICIES: Final = Table(ID, 1, "policy", (uint_key("type", 8),), Policy)
+FROZEN: Final = Table(
     ID,
     2,
     "frozen_policy",
     (uint_key("proposal", 32),),
-    POLICIES.fields,
+    Policy,
     doc="The policy of a proposal, as it was when it was made.",
 )
 
-PROPOSAL_STATE: Final = Field(
-    "state",
-    U8,
-    "1 draft, 2 open, 3 passed, 4 rejected, 5 no quorum, 6 vetoed, 7 executed, 8 lapsed, 9 withdrawn, "
-    "10 counting",
+
+BY_PROPOSER: Final = Index(
+    5,
+    "by_proposer",
+    (uint_key("proposer", 32),),
+    lambda _, row: (row.proposer,) if row.is_undecided else None,
 )
-PROPOSAL_FIELDS: Final = (
-    Field("type", TYPE),
-    Field("title", Text("title", 128)),
-    Field("document", HASH, "of the text"),
-    Field("program_hash", HASH, "of the program; zeros: none"),
-    Field("calls", U16, "that differ in what they call and upon what"),
-    Field("proposer", MEMBER),
-    Field("snapshot", HEIGHT, "standing and weights are those after this block"),
-    Field("electorate", U63, "sum of all weights"),
-    Field("created_day", U32),
-    PROPOSAL_STATE,
-    Field("sponsors", U32),
-    Field("starts", SECONDS, "of the vote"),
-    Field("ends", SECONDS),
-    Field("first_end", SECONDS, "before an extension"),
-    Field("ready", SECONDS, "from when it may run"),
-    Field("expires", SECONDS, "until when"),
-    Field("tries", U8, "runs that failed"),
-    Field("code", U32, "why the last run failed; 0: it did not"),
-    Field("reading", U8, "1 or 2"),
-    Field("kind", U8, "1 program, 2 election, 3 priorities"),
-)  # fmt: skip
-
-
-def _select_proposer(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    proposer, state = row[6], row[10]
-    assert type(proposer) is int
-    return (proposer,) if state in (DRAFT, OPEN) else None
-
-
-def _select_state(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    state = row[10]
-    assert type(state) is int
-    return (state,)
-
-
-BY_PROPOSER: Final = Index(5, "by_proposer", (uint_key("proposer", 32),), _select_proposer)
-BY_STATE: Final = Index(6, "by_state", (uint_key("state", 8),), _select_state)
-PROPOSALS: Final[Table[Row]] = Table(
-    ID,
-    3,
-    "proposal",
-    (uint_key("proposal", 32),),
-    PROPOSAL_FIELDS,
-    (BY_PROPOSER, BY_STATE),
-    doc="What was proposed and what became of it.",
-)
+BY_STATE: Final = Index(6, "by_state", (uint_key("state", 8),), lambda _, row: (row.state,))
+PROPOSALS: Final = Table(ID, 3, "proposal", (uint_key("proposal", 32),), Proposal, (BY_PROPOSER, BY_STATE))
 PROGRAMS: Final = program_table(ID, 7)
 
-TallyRow: TypeAlias = tuple[int, int, int, int, int, int, int]
-"""(schema, yes, no, abstain, of them carried by delegates: yes, no, abstain)"""
-TALLIES: Final[Table[TallyRow]] = Table(
-    ID,
-    8,
-    "tally",
-    (uint_key("proposal", 32),),
-    (
-        Field("yes", U63),
-        Field("no", U63),
-        Field("abstain", U63),
-        Field("carried_yes", U63, "by delegates, so it can be taken back"),
-        Field("carried_no", U63),
-        Field("carried_abstain", U63),
-    ),
-    doc="Weights that were cast, summed as they come.",
-)
+TALLIES: Final = Table(ID, 8, "tally", (uint_key("proposal", 32),), CastWeights)
 
-BallotRow: TypeAlias = tuple[int, int, int, int]
-"""(schema, choice, own weight, carried weight)"""
-BALLOTS: Final[Table[BallotRow]] = Table(
-    ID,
-    9,
-    "ballot",
-    (uint_key("proposal", 32), uint_key("member", 32)),
-    (Field("choice", CHOICE), Field("own", U63), Field("carried", U63, "of members who delegated")),
-    doc="Who voted how.",
+BALLOTS: Final = Table(ID, 9, "ballot", (uint_key("proposal", 32), uint_key("member", 32)), Ballot)
+SEALED_BALLOTS: Final = Table(
+    ID, 10, "sealed_ballot", (uint_key("proposal", 32), uint_key("member", 32)), SealedBallot
 )
-SealedRow: TypeAlias = tuple[int, bytes]
-SEALED_BALLOTS: Final[Table[SealedRow]] = Table(
-    ID,
-    10,
-    "sealed_ballot",
-    (uint_key("proposal", 32), uint_key("member", 32)),
-    (Field("commitment", HASH),),
-    doc="Ballots that are not opened yet.",
-)
-SponsorRow: TypeAlias = tuple[int]
-SPONSORS: Final[Table[SponsorRow]] = Table(
-    ID,
-    11,
-    "sponsor",
-    (uint_key("proposal", 32), uint_key("member", 32)),
-    (),
-    doc="Who signed for a proposal.",
-)
+SPONSORS: Final = Table(ID, 11, "sponsor", (uint_key("proposal", 32), uint_key("member", 32)), Sponsor)
 
-DelegationRow: TypeAlias = tuple[int, int, int]
-DELEGATIONS: Final[Table[DelegationRow]] = Table(
+DELEGATIONS: Final = Table(
     ID,
     12,
     "delegation",
     (uint_key("member", 32), uint_key("type", 8), uint_key("height_from_end", 40)),
-    (Field("delegate", MEMBER), Field("slot", Integer("slot", 0, DELEGATORS_MAX), "0: nobody any more")),
-    doc="Whom a member lets vote on a type, after the block of each height at which that changed.",
+    Delegation,
 )
-SlotRow: TypeAlias = tuple[int, int, bool]
-SLOTS: Final[Table[SlotRow]] = Table(
+SLOTS: Final = Table(
     ID,
     13,
     "slot",
     (uint_key("delegate", 32), uint_key("type", 8), uint_key("slot", 8), uint_key("height_from_end", 40)),
-    (Field("member", MEMBER), Field("is_taken", BOOL)),
-    doc="Who delegated to a member, slot by slot, after the block of each height at which that changed.",
+    Slot,
 )
 
-CounterRow: TypeAlias = tuple[int, int, int]
-COUNTER: Final[Table[CounterRow]] = Table(
-    ID,
-    14,
-    "counter",
-    (),
-    (Field("proposals", U32), Field("running", U32, "proposal whose program runs now; 0: none")),
-    doc="Number of the newest proposal, and the one that runs.",
-)
-DepositRow: TypeAlias = tuple[int, Address, int, int]
-DEPOSITS: Final[Table[DepositRow]] = Table(
-    ID,
-    15,
-    "deposit",
-    (uint_key("proposal", 32),),
-    (Field("account", ADDRESS), Field("asset", ASSET), Field("amount", AMOUNT)),
-    doc="What was left as a deposit.",
-)
+COUNTER: Final = Table(ID, 14, "counter", (), Counter)
+DEPOSITS: Final = Table(ID, 15, "deposit", (uint_key("proposal", 32),), Deposit)
 
 EXACT_VERSION: Final = 2
 """A vote that opens under it has a roll, and is decided by an exact threshold."""
-RollRow: TypeAlias = tuple[int, int, int, int]
-ROLLS: Final[Table[RollRow]] = Table(
-    ID,
-    34,
-    "roll",
-    (uint_key("height", 40), uint_key("type", 8), uint_key("policy_version", 32)),
-    (
-        Field("left", U32, "members up to this number are not counted yet"),
-        Field("voters", U32, "active for long enough, whatever they hold"),
-        Field("weight", U63, "that they can cast"),
-    ),
-    doc="Who can vote on the proposals of a type that were opened in a block.",
+ROLLS: Final = Table(
+    ID, 34, "roll", (uint_key("height", 40), uint_key("type", 8), uint_key("policy_version", 32)), Roll
 )
 
 
@@ -359,7 +316,7 @@ def roll_key(policy: Policy, proposal: Proposal) -> bytes:
     return ROLLS.key(proposal.snapshot + 1, proposal.type, policy.version)
 
 
-def find_roll(view: View, policy: Policy, proposal: Proposal) -> RollRow | None:
+def find_roll(view: View, policy: Policy, proposal: Proposal) -> Roll | None:
     """Return the roll of a vote; None: version 1 opened it. Without gas, so that one costs what it did."""
     return ROLLS.peek(view, roll_key(policy, proposal))
 
@@ -384,15 +341,14 @@ def get_policy(view: View, proposal_type: int) -> Policy:
 
 def find_policy(view: View, proposal_type: int) -> Policy | None:
     """Return the policy of a type, or None."""
-    row = POLICIES.get(view, POLICIES.key(proposal_type))
-    return None if row is None else read_record(Policy, row)
+    return POLICIES.get(view, POLICIES.key(proposal_type))
 
 
 def get_frozen(view: View, number: int) -> Policy:
     """Return the policy with which a proposal was made."""
     row = FROZEN.get(view, FROZEN.key(number))
     assert row is not None, "a proposal has its policy"
-    return read_record(Policy, row)
+    return row
 
 
 def get_proposal(view: View, number: int) -> Proposal:
@@ -401,20 +357,19 @@ def get_proposal(view: View, number: int) -> Proposal:
     Raises:
         CallFailed: NO_PROPOSAL.
     """
-    row = PROPOSALS.need(view, PROPOSALS.key(number), VotingError.NO_PROPOSAL, "voting.proposal", number)
-    return read_record(Proposal, row)
+    return PROPOSALS.need(view, PROPOSALS.key(number), VotingError.NO_PROPOSAL, "voting.proposal", number)
 
 
 def put_proposal(view: View, number: int, proposal: Proposal) -> None:
     """Write a proposal."""
-    PROPOSALS.put(view, PROPOSALS.key(number), pack_record(proposal))
+    PROPOSALS.put(view, PROPOSALS.key(number), proposal)
 
 
-def get_tally(view: View, number: int) -> TallyRow:
+def get_counter(view: View) -> Counter:
+    """Return the numbers of the newest proposal and of the one that runs."""
+    return COUNTER.get(view, COUNTER.key()) or Counter()
+
+
+def get_tally(view: View, number: int) -> CastWeights:
     """Return what was cast."""
-    return TALLIES.get(view, TALLIES.key(number)) or (SCHEMA, 0, 0, 0, 0, 0, 0)
-
-
-def read_tally(row: TallyRow) -> Tally:
-    """Return what was cast as a sum to decide on."""
-    return Tally(row[1], row[2], row[3])
+    return TALLIES.get(view, TALLIES.key(number)) or CastWeights()

@@ -1,4 +1,4 @@
-"""What makes a proposal the same as one that was refused: a call of the same method upon the same things.
+"""Cooldown of refused proposals: a call of the same method upon the same things has to wait.
 
 A thing is what an argument names: an account, a member, a fund, a parameter. How much, how long, from when
 and with which paper is none, so one more yuan, another date or another document is not another proposal. Each
@@ -9,7 +9,7 @@ A proposal for a smaller amount waits as well.
 *Source*: docs/internals/ledger.md#voting.
 """
 
-from typing import Final, TypeAlias
+from typing import Final
 
 from protocol import codec, crypto
 from protocol.contracts.voting.errors import VotingError
@@ -17,9 +17,11 @@ from protocol.contracts.voting.records import ID
 from protocol.types import Hash32
 from protocol.vm.context import Context, fail
 from protocol.vm.keys import data_key, uint_key
-from protocol.vm.kinds import ADDRESS, SECONDS, Field, Kind
+from protocol.vm.kinds import ADDRESS, Kind
 from protocol.vm.program import Call, Template
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.records import Record
+from protocol.vm.tables import Table
+from protocol.vm.values import Time
 from protocol.vm.view import View
 
 THINGS: Final = (
@@ -39,24 +41,19 @@ THINGS: Final = (
 )
 """Kinds of arguments that name a thing; all others say how much, when, or why."""
 
-CallRow: TypeAlias = tuple[int]
-RefusedRow: TypeAlias = tuple[int, int]
-CALLS: Final[Table[CallRow]] = Table(
-    ID,
-    29,
-    "call",
-    (uint_key("proposal", 32), data_key("call", 32)),
-    (),
-    doc="What proposals call and upon what, as long as they may be refused.",
-)
-REFUSED: Final[Table[RefusedRow]] = Table(
-    ID,
-    4,
-    "refused",
-    (data_key("call", 32),),
-    (Field("time", SECONDS),),
-    doc="When a call upon the same things was refused last.",
-)
+
+class ProposedCall(Record):
+    """What proposals call and upon what, as long as they may be refused."""
+
+
+class Refusal(Record):
+    """When a call upon the same things was refused last."""
+
+    time: Time
+
+
+CALLS: Final = Table(ID, 29, "call", (uint_key("proposal", 32), data_key("call", 32)), ProposedCall)
+REFUSED: Final = Table(ID, 4, "refused", (data_key("call", 32),), Refusal)
 
 
 def is_thing(kind: Kind) -> bool:
@@ -86,20 +83,21 @@ def check_cooldown(ctx: Context, calls: tuple[bytes, ...], cooldown: int) -> Non
     """
     for call in calls:
         row = REFUSED.get(ctx.view, REFUSED.key(call))
-        if row is not None and ctx.environment.time < row[1] + cooldown:
-            fail(VotingError.COOLDOWN, "voting.cooldown", row[1] + cooldown, ctx.environment.time)
+        if row is not None and ctx.environment.time < row.time + cooldown:
+            fail(VotingError.COOLDOWN, "voting.cooldown", row.time + cooldown, ctx.environment.time)
 
 
 def keep_calls(view: View, number: int, calls: tuple[bytes, ...]) -> None:
     """Keep with a proposal what it calls."""
     for call in calls:
-        CALLS.put(view, CALLS.key(number, call), (SCHEMA,))
+        CALLS.put(view, CALLS.key(number, call), ProposedCall())
 
 
 def move_calls(view: View, first: int, second: int) -> None:
     """Keep with a second reading what its first one calls."""
     for key, row in list(CALLS.scan(view, first)):
-        CALLS.put(view, CALLS.key(second, CALLS.parts(key)[1]), row)
+        _, call = CALLS.parts(key)
+        CALLS.put(view, CALLS.key(second, call), row)
         CALLS.delete(view, key)
 
 
@@ -107,5 +105,6 @@ def drop_calls(ctx: Context, number: int, *, is_refused: bool) -> None:
     """Forget what a proposal calls once it has ended; of a refused one every call is refused now."""
     for key, _ in list(CALLS.scan(ctx.view, number)):
         if is_refused:
-            REFUSED.put(ctx.view, REFUSED.key(CALLS.parts(key)[1]), (SCHEMA, int(ctx.environment.time)))
+            _, call = CALLS.parts(key)
+            REFUSED.put(ctx.view, REFUSED.key(call), Refusal(int(ctx.environment.time)))
         CALLS.delete(ctx.view, key)

@@ -1,35 +1,39 @@
-"""Who may vote with what weight, as it was at the snapshot; and who votes for whom.
+"""Eligibility and weight of voters at the snapshot, and delegation.
 
 A weight is one for a member, or his shares up to a cap. A delegate carries the weight of at most so many
-members on one type of proposals, directly and never on; who votes himself takes his weight back.
+members on one type of proposals, directly and never on; a member who votes takes that weight back.
 """
 
-from protocol.codec import Value
-from protocol.contracts.members.records import MemberStatus, find_member, get_by_account
+from protocol.contracts.members.records import MemberId, MemberStatus, find_member, get_by_account
 from protocol.contracts.members.status import count_eligible, find_standing
 from protocol.contracts.shares.records import count_held_at, count_issued_at
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
-    BY_MEMBER,
     DELEGATIONS,
     DELEGATORS_MAX,
     HEIGHT_LAST,
+    ID,
     SLOTS,
+    Delegation,
     Policy,
     Proposal,
+    ProposalType,
+    Slot,
+    Weight,
     find_roll,
     get_policy,
 )
 from protocol.elections.decision import read_part
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
 from protocol.vm.view import View
 
 
 def compute_electorate(view: View, policy: Policy, snapshot: int) -> int:
     """Compute the active members, or all shares, after the block of a height. One seek."""
-    if policy.weight == BY_MEMBER:
+    if policy.weight == Weight.A_MEMBER_ONE_VOTE:
         return count_eligible(view, snapshot)
     return count_issued_at(view, policy.share_class, snapshot)
 
@@ -41,7 +45,7 @@ def find_weight(view: View, policy: Policy, proposal: Proposal, number: int) -> 
         CallFailed: NOT_ELIGIBLE, with the rule that says why.
     """
     find_weight_of_one(view, policy, proposal, number)
-    if policy.weight == BY_MEMBER:
+    if policy.weight == Weight.A_MEMBER_ONE_VOTE:
         return 1
     held = count_held_at(view, number, policy.share_class, proposal.snapshot)
     if not held:
@@ -90,7 +94,7 @@ def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> 
     """Return whether a member may vote on a proposal."""
     if not is_voter(view, policy, proposal, number):
         return False
-    return policy.weight == BY_MEMBER or bool(
+    return policy.weight == Weight.A_MEMBER_ONE_VOTE or bool(
         count_held_at(view, number, policy.share_class, proposal.snapshot)
     )
 
@@ -98,29 +102,31 @@ def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> 
 # --- delegation
 
 
-def delegate(ctx: Context, account: Address, proposal_type: int, to: Address) -> Value:
-    """Let another member vote on proposals of a type that come from now on; returns his number."""
+@method(ID, 11, Owner("account"), gas=40)
+def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -> MemberId:
+    """Let another member vote on proposals of a type that are made from now on; returns who it is."""
     view = ctx.view
-    get_policy(view, proposal_type)
+    get_policy(view, type_)
     member, _ = get_by_account(view, account)
     other, record = get_by_account(view, to)
     if other == member or record.status != MemberStatus.ACTIVE:
         fail(VotingError.NOT_ELIGIBLE, "voting.delegate", MemberStatus.ACTIVE, record.status)
-    if find_delegate(view, member, proposal_type, HEIGHT_LAST) is not None:
-        _leave(ctx, member, proposal_type)
+    if find_delegate(view, member, type_, HEIGHT_LAST) is not None:
+        _leave(ctx, member, type_)
     for slot in range(1, DELEGATORS_MAX + 1):
-        if _find_in_slot(view, other, proposal_type, slot, HEIGHT_LAST) is None:
-            _put(ctx, member, proposal_type, other, slot)
+        if _find_in_slot(view, other, type_, slot, HEIGHT_LAST) is None:
+            _put(ctx, member, type_, other, slot)
             return other
     fail(VotingError.DELEGATES_FULL, "voting.delegators", DELEGATORS_MAX, DELEGATORS_MAX + 1)
 
 
-def undelegate(ctx: Context, account: Address, proposal_type: int) -> Value:
+@method(ID, 12, Owner("account"), gas=40, pause_seconds_max=0)
+def undelegate(ctx: Context, account: Address, type_: ProposalType) -> bool:
     """Vote oneself again on proposals that are made from now on."""
     member, _ = get_by_account(ctx.view, account)
-    if find_delegate(ctx.view, member, proposal_type, HEIGHT_LAST) is None:
-        fail(VotingError.NOT_DELEGATED, "voting.delegation", None, proposal_type)
-    _leave(ctx, member, proposal_type)
+    if find_delegate(ctx.view, member, type_, HEIGHT_LAST) is None:
+        fail(VotingError.NOT_DELEGATED, "voting.delegation", None, type_)
+    _leave(ctx, member, type_)
     return True
 
 
@@ -128,7 +134,7 @@ def find_delegate(view: View, member: int, proposal_type: int, height: int) -> i
     """Return who votes for a member on a type, after the block of a height. One seek."""
     start = DELEGATIONS.key(member, proposal_type, HEIGHT_LAST - height)
     for _, row in DELEGATIONS.scan(view, member, proposal_type, start=start):
-        return row[1] if row[2] else None
+        return row.delegate if row.slot else None
     return None
 
 
@@ -143,18 +149,18 @@ def list_delegators(view: View, member: int, proposal_type: int, height: int) ->
 def _find_in_slot(view: View, member: int, proposal_type: int, slot: int, height: int) -> int | None:
     start = SLOTS.key(member, proposal_type, slot, HEIGHT_LAST - height)
     for _, row in SLOTS.scan(view, member, proposal_type, slot, start=start):
-        return row[1] if row[2] else None
+        return row.member if row.is_taken else None
     return None
 
 
 def _leave(ctx: Context, member: int, proposal_type: int) -> None:
     for _, row in DELEGATIONS.scan(ctx.view, member, proposal_type):
-        _put(ctx, member, proposal_type, row[1], row[2], is_taken=False)
+        _put(ctx, member, proposal_type, row.delegate, row.slot, is_taken=False)
         return
 
 
 def _put(ctx: Context, member: int, proposal_type: int, other: int, slot: int, is_taken: bool = True) -> None:
     at = HEIGHT_LAST - int(ctx.environment.height)
-    row = (SCHEMA, other, slot if is_taken else 0)
+    row = Delegation(delegate=other, slot=slot if is_taken else 0)
     DELEGATIONS.put(ctx.view, DELEGATIONS.key(member, proposal_type, at), row)
-    SLOTS.put(ctx.view, SLOTS.key(other, proposal_type, slot, at), (SCHEMA, member, is_taken))
+    SLOTS.put(ctx.view, SLOTS.key(other, proposal_type, slot, at), Slot(member, is_taken))

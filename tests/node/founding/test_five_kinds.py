@@ -20,7 +20,7 @@ from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.policies import compute_address
-from protocol.contracts.voting.records import EXECUTED
+from protocol.contracts.voting.records import ProposalState
 from protocol.money import compute_day
 from protocol.params import VALIDATORS_MAX
 from protocol.transition import apply_genesis, rules_of
@@ -122,7 +122,7 @@ def test_members_join_save_borrow_and_vote(kind: str, tmp_path: Path) -> None:
         world.do(who, "voting.vote", who.address, proposal, 1)
     world.run(seconds=4 * DAY)
     world.run()
-    executed: Any = world.ask("voting", "by_state", EXECUTED, 0)
+    executed: Any = world.ask("voting", "by_state", ProposalState.EXECUTED, 0)
     assert [number for number, *_ in executed] == [proposal]
 
 

@@ -14,6 +14,7 @@ from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.codec import Value, decode
 from protocol.contracts.voting import records as v
+from protocol.contracts.voting.records import Vote
 from protocol.errors import Rejected
 from tests.node.rpc.conftest import open_gateway
 from tests.node.small_chain import SmallChain
@@ -38,7 +39,7 @@ def hall(tmp_path: Path) -> Iterator[Any]:
     chain.commit(chain.act("cy", voting.delegate(demo_address("cy"), ADVISORY, demo_address("bo"))))
     terms: Value = (demo_address("ada"), ADVISORY, "a well?", bytes(32), b"")
     chain.commit(chain.act("ada", voting.propose(*terms)))
-    chain.commit(chain.act("ada", vote("ada", v.NO)), chain.act("bo", vote("bo", v.YES)))
+    chain.commit(chain.act("ada", vote("ada", Vote.NO)), chain.act("bo", vote("bo", Vote.YES)))
     yield from open_gateway(chain)
 
 

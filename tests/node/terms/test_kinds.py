@@ -11,7 +11,7 @@ from protocol.builtins import REGISTRY
 from protocol.codec import Value, encode
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
-from protocol.contracts.voting.records import EXECUTED, YES
+from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
 from protocol.vm.program import NO_ACTOR, literal
@@ -94,10 +94,10 @@ def test_members_of_each_kind_join_save_borrow_and_vote(kind: str) -> None:
     (proposal,) = coop.do(wema, call("voting.propose", wema.address, 3, "A fund for the roof", HASH, raw))
     coop.run(seconds=SECONDS_PER_DAY)
     for who in PEOPLE:
-        coop.do(who, call("voting.vote", who.address, proposal, YES))
+        coop.do(who, call("voting.vote", who.address, proposal, Vote.YES))
     coop.days(16)
     row = coop.ask("voting", "proposal", proposal)
-    assert row.state == EXECUTED
+    assert row.state == ProposalState.EXECUTED
     assert coop.ask("treasury", "fund", 3) is not None
     check_books(coop)
 

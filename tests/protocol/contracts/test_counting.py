@@ -10,11 +10,15 @@ from hypothesis import strategies as st
 
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
-from protocol.contracts.voting import records as v
+from protocol.contracts.voting.counting import Phase
+from protocol.contracts.voting.elections import CountMethod
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.queries import query_count
+from protocol.contracts.voting.records import ProposalState
 from protocol.elections.approval import elect_by_approval
-from protocol.elections.stv import UNIT, Action, Ballots, MemoryPiles, Stage, count_votes
-from protocol.vm.tables import SCHEMA
+from protocol.elections.stv import UNIT, Ballots, MemoryPiles, Stage, count_votes
+from protocol.types import Seconds
+from protocol.vm.context import QueryContext
 from protocol.vm.view import MemoryState, View
 from tests.protocol.calls import members, voting
 from tests.protocol.contracts.test_elections import TERM, Assembly, held
@@ -28,15 +32,17 @@ Papers = list[tuple[int, tuple[int, ...]]]
 FEW: dict[Any, tuple[int, ...]] = {ALICE: (1, 2), BOB: (1, 2), CAROL: (1, 3), DAN: (3,), EVE: (2,)}
 
 
-def write_election(papers: Papers, candidates: int, seats: int, method: int = e.STV) -> MemoryState:
+def write_election(
+    papers: Papers, candidates: int, seats: int, method: int = CountMethod.SINGLE_TRANSFERABLE_VOTE
+) -> MemoryState:
     """Return a state with an election and its papers, and nothing else."""
     state = MemoryState()
     view = View(state)
     e.ELECTIONS.put(
-        view, e.ELECTIONS.key(NUMBER), (SCHEMA, "auditor", seats, TERM, method, candidates, (), 0)
+        view, e.ELECTIONS.key(NUMBER), e.Election(e.ElectionTerms("auditor", seats, TERM, method), candidates)
     )
     for at in range(candidates):
-        e.CANDIDATES.put(view, e.CANDIDATES.key(NUMBER, at), (SCHEMA, at + 1, False))
+        e.CANDIDATES.put(view, e.CANDIDATES.key(NUMBER, at), e.Candidate(member=at + 1, has_left=False))
     for amount, ranking in papers:
         e._bundle(view, NUMBER, ranking, amount)
     state.apply(view.collect_writes())
@@ -56,12 +62,18 @@ def count_in_runs(state: MemoryState) -> tuple[tuple[int, ...], list[int]]:
 
 
 def read_stages(state: MemoryState) -> tuple[Stage, ...]:
-    return tuple([Stage(Action(row[1]), *row[2:]) for _, row in c.STAGES.scan(View(state), NUMBER)])
+    return tuple([row.to_stage() for _, row in c.STAGES.scan(View(state), NUMBER)])
+
+
+def show_count(state: MemoryState) -> tuple[int, tuple[int, ...], tuple[Stage, ...]]:
+    shown = query_count(QueryContext(View(state), Seconds(0)), NUMBER)
+    assert shown is not None
+    return shown.quota, shown.elected, tuple(stored.to_stage() for stored in shown.stages)
 
 
 def draw_lot(state: MemoryState, candidates: int) -> list[int]:
     run = c._Run(View(state), NUMBER, c._begin(View(state), NUMBER, None), (), MemoryPiles(candidates))
-    while run.phase == c.RECEIVING:
+    while run.phase == Phase.RECEIVES_PAPERS:
         run.step()
     return run._draw_lot()
 
@@ -114,10 +126,10 @@ def test_wherever_runs_end_the_count_is_the_one_in_one_go(
         patched.setattr(c, "RUN_GAS", run_gas)
         patched.setattr(c, "PAGE_PAPERS", page_papers)
         elected, _ = count_in_runs(state)
-    bundles = [Ballots(row[1], row[2]) for _, row in e.BUNDLES.scan(View(state), NUMBER)]
+    bundles = [Ballots(row.count, row.ranking) for _, row in e.BUNDLES.scan(View(state), NUMBER)]
     whole = count_votes(bundles, candidates, seats, draw_lot(state, candidates))
     assert (elected, read_stages(state)) == (whole.elected, whole.stages)
-    assert c.show_count(View(state), NUMBER) == (whole.quota, elected, whole.stages)
+    assert show_count(state) == (whole.quota, elected, whole.stages)
     kept = {*before, c.COUNTS.key(NUMBER), *[key for key, _ in c.STAGES.scan(View(state), NUMBER)]}
     assert kept == set(state.items()), "no page is left"
 
@@ -128,14 +140,14 @@ def test_an_approval_count_over_several_runs_is_the_one_in_one_go(
     election: tuple[int, Papers, int], run_gas: int
 ) -> None:
     candidates, papers, seats = election
-    state = write_election(papers, candidates, seats, e.APPROVAL)
+    state = write_election(papers, candidates, seats, CountMethod.APPROVAL)
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(c, "RUN_GAS", run_gas)
         patched.setattr(c, "PAGE_PAPERS", 3)
         elected, _ = count_in_runs(state)
     approvals = [sum(count for count, names in papers if at in names) for at in range(candidates)]
     assert elected == elect_by_approval(approvals, seats, draw_lot(state, candidates))
-    assert c.show_count(View(state), NUMBER) == (0, elected, ())
+    assert show_count(state) == (0, elected, ())
 
 
 def test_an_election_is_seen_to_be_counted_and_nobody_is_in_office_before(
@@ -147,12 +159,12 @@ def test_an_election_is_seen_to_be_counted_and_nobody_is_in_office_before(
     number = held(hall, 1, FEW)
     blocks = 0
     assert hall.code(EVE, voting.countback(number, candidate=1)) == VotingError.STATE
-    while hall.state_of(number) == v.COUNTING:
+    while hall.state_of(number) == ProposalState.COUNTING:
         assert not any(hall.holds(who) for who in PEOPLE)
         hall.run()
         blocks += 1
     assert blocks > 5
-    assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
     assert not list(c.PAGES.scan(View(hall.state), number))
 
 
@@ -162,10 +174,10 @@ def test_anybody_helps_a_count_and_the_chain_goes_on_with_one_job(monkeypatch: p
     number = held(hall, 1, FEW)
     hall.do(EVE, voting.execute(number))
     due = hall.ask("sched", "due", None)
-    assert hall.state_of(number) == v.COUNTING and isinstance(due, tuple) and len(due) == 1
+    assert hall.state_of(number) == ProposalState.COUNTING and isinstance(due, tuple) and len(due) == 1
     for _ in range(40):
         hall.run()
-    assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
     assert hall.ask("sched", "due", None) == ()
 
 
@@ -175,7 +187,7 @@ def test_a_count_that_was_begun_in_its_window_comes_to_its_end(monkeypatch: pyte
     number = held(hall, 1, FEW)
     for _ in range(40):
         hall.run()
-    assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
 
 
 def test_an_office_that_is_full_after_the_count_is_tried_again_without_counting_again(
@@ -187,10 +199,10 @@ def test_an_office_that_is_full_after_the_count_is_tried_again_without_counting_
     number = held(hall, 1, FEW)
     for _ in range(40):
         hall.run()
-    assert hall.state_of(number) == v.PASSED and hall.field(number, 17) == 1
+    assert hall.state_of(number) == ProposalState.PASSED and hall.field(number, 17) == 1
     hall.wait(2_000)
     hall.run(seconds=2_000)
-    assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
 
 
 def test_a_vacant_seat_is_filled_over_several_runs_one_seat_at_a_time(

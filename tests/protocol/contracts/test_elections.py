@@ -12,9 +12,13 @@ from protocol.contracts import auth
 from protocol.contracts.members import contract as members
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
-from protocol.contracts.voting import records as v
+from protocol.contracts.voting.elections import CountMethod
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.queries import query_count
+from protocol.contracts.voting.records import ProposalState
 from protocol.elections.stv import CANDIDATES_MAX
+from protocol.types import Seconds
+from protocol.vm.context import QueryContext
 from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.calls import voting
@@ -48,7 +52,7 @@ class Assembly(Hall):
             )
         )
 
-    def call(self, seats: int = 1, method: int = e.STV) -> int:
+    def call(self, seats: int = 1, method: int = CountMethod.SINGLE_TRANSFERABLE_VOTE) -> int:
         (number,) = self.do(ALICE, election(seats, method))
         assert type(number) is int
         return number
@@ -57,7 +61,9 @@ class Assembly(Hall):
         return auth.has_role(View(self.state), who.address, "auditor")
 
 
-def election(seats: int = 1, method: int = e.STV, role: str = "auditor") -> Value:
+def election(
+    seats: int = 1, method: int = CountMethod.SINGLE_TRANSFERABLE_VOTE, role: str = "auditor"
+) -> Value:
     return voting.call_election(ALICE, TYPE, "who audits", HASH, role, seats, TERM, method)
 
 
@@ -69,7 +75,12 @@ def rank(who: Person, number: int, *ranking: int) -> Value:
     return voting.rank(who, number, ranking=(0, *ranking))
 
 
-def held(hall: Assembly, seats: int, papers: dict[Person, tuple[int, ...]], method: int = e.STV) -> int:
+def held(
+    hall: Assembly,
+    seats: int,
+    papers: dict[Person, tuple[int, ...]],
+    method: int = CountMethod.SINGLE_TRANSFERABLE_VOTE,
+) -> int:
     """Hold an election in which everybody stands, in the order of `PEOPLE`."""
     number = hall.call(seats, method)
     for who in PEOPLE:
@@ -85,7 +96,7 @@ def test_the_elected_hold_the_office_for_its_term() -> None:
     hall = Assembly()
     papers = {ALICE: (1, 2), BOB: (1, 2), CAROL: (1, 2), DAN: (4,), EVE: (2, 4)}
     number = held(hall, 2, papers)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     assert [hall.holds(who) for who in PEOPLE] == [False, True, True, False, False]
     row = hall.ask("voting", "election", number)
     assert row.elected == (1, 2)
@@ -94,14 +105,14 @@ def test_the_elected_hold_the_office_for_its_term() -> None:
 def test_approval_counts_who_is_named_most() -> None:
     hall = Assembly()
     papers = {ALICE: (0, 3), BOB: (3, 1), CAROL: (3,), DAN: (0,)}
-    held(hall, 1, papers, e.APPROVAL)
+    held(hall, 1, papers, CountMethod.APPROVAL)
     assert [hall.holds(who) for who in PEOPLE] == [False, False, False, True, False]
 
 
 def test_without_a_quorum_nobody_is_elected() -> None:
     hall = Assembly()
     number = held(hall, 1, {ALICE: (1,)})
-    assert hall.state_of(number) == v.NO_QUORUM
+    assert hall.state_of(number) == ProposalState.NO_QUORUM
     assert not any(hall.holds(who) for who in PEOPLE)
 
 
@@ -111,7 +122,7 @@ def test_nobody_stands_and_nothing_breaks() -> None:
     hall.run(seconds=60)
     assert hall.code(ALICE, rank(ALICE, number, 0)) == VotingError.RANKING
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.NO_QUORUM
+    assert hall.state_of(number) == ProposalState.NO_QUORUM
 
 
 def test_standing_ends_when_the_vote_starts_and_standing_down_when_it_ends() -> None:
@@ -190,17 +201,17 @@ def test_the_elected_get_the_office_whatever_version_of_members_is_in_force(
     hall = Assembly()
     put_in_force(hall, monkeypatch, replace(members.CONTRACT, version=2))
     number = held(hall, 1, {ALICE: (1,), BOB: (1,), CAROL: (1,)})
-    assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
 
 
 def test_an_office_that_is_full_is_tried_again() -> None:
     hall = Assembly(seats_of_role=1)
     hall.gov(calls.members.grant_role(EVE, "auditor", term_seconds=2_000))
     number = held(hall, 1, {ALICE: (1,), BOB: (1,), CAROL: (1,)})
-    assert hall.state_of(number) == v.PASSED and hall.field(number, 17) == 1
+    assert hall.state_of(number) == ProposalState.PASSED and hall.field(number, 17) == 1
     hall.wait(2_000)
     hall.run(seconds=2_000)
-    assert hall.state_of(number) == v.EXECUTED and hall.holds(BOB)
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
 
 
 def test_a_vacant_seat_goes_to_whom_the_same_papers_name_next() -> None:
@@ -224,18 +235,18 @@ def test_a_real_ward_is_counted_on_the_chain() -> None:
     row = e.get_election(view, number)
     candidates = len(ward["input"]["candidates"])
     for at in range(candidates):
-        e.CANDIDATES.put(view, e.CANDIDATES.key(number, at), (1, hall.numbers[ALICE], False))
-    e.ELECTIONS.put(view, e.ELECTIONS.key(number), (*row[:5], candidates, *row[6:]))
+        e.CANDIDATES.put(view, e.CANDIDATES.key(number, at), e.Candidate(hall.numbers[ALICE], has_left=False))
+    e.ELECTIONS.put(view, e.ELECTIONS.key(number), e.Election(row.terms, candidates))
     for count, ranking in ward["input"]["ballots"]:
         for _ in range(count):
             e._bundle(view, number, tuple(c - 1 for c in ranking), 1)
     used = view.gas_used
-    assert c.show_count(view, number) is None, "it has not begun"
+    assert query_count(QueryContext(view, Seconds(hall.time)), number) is None, "it has not begun"
     elected = None
     while elected is None:
         elected = c.go_on(view, number)
-    shown = c.show_count(view, number)
-    assert shown is not None and shown[:2] == (int(ward["expect"]["quota"]), elected)
+    shown = query_count(QueryContext(view, Seconds(hall.time)), number)
+    assert shown is not None and (shown.quota, shown.elected) == (int(ward["expect"]["quota"]), elected)
     assert sorted(c + 1 for c in elected) == sorted(ward["expect"]["elected"])
     assert view.gas_used - used < 1_000_000
 
@@ -245,7 +256,7 @@ def test_so_many_stand_and_not_one_more() -> None:
     number = hall.call()
     view = View(hall.state)
     row = e.get_election(view, number)
-    e.ELECTIONS.put(view, e.ELECTIONS.key(number), (*row[:5], CANDIDATES_MAX - 1, *row[6:]))
+    e.ELECTIONS.put(view, e.ELECTIONS.key(number), e.Election(row.terms, candidates=CANDIDATES_MAX - 1))
     hall.state.apply(view.collect_writes())
     hall.do(ALICE, stand(ALICE, number))
     assert hall.code(BOB, stand(BOB, number)) == VotingError.CANDIDACY

@@ -5,8 +5,8 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from tests.protocol.calls import shares, voting
 from tests.protocol.contracts.coop_world import check_books
@@ -31,7 +31,7 @@ class Split(Hall):
         names = dict(against)
         self.vote(number, *[(who, names.get(who, YES)) for who in PEOPLE])
         self.run(seconds=1_000)
-        assert self.state_of(number) == v.PASSED
+        assert self.state_of(number) == ProposalState.PASSED
         return number
 
 
@@ -48,13 +48,13 @@ def test_who_voted_against_leaves_at_once_ahead_of_the_queue_and_its_cap() -> No
     hall.do(CAROL, shares.request(CAROL, class_=1, shares=5))  # waits, and the cap lets nobody through
     number = hall.pass_against((ALICE, NO), (BOB, ABSTAIN))
     for who in (ALICE, BOB):
-        assert hall.do(who, leave(who, number)) == (v.PASSED,)
+        assert hall.do(who, leave(who, number)) == (ProposalState.PASSED,)
         assert hall.free(who) == 1_000
         assert hall.member(hall.numbers[who]).status == MemberStatus.EXITING
     assert hall.ask("voting", "leaving", number) == (4_000, 2)
     assert hall.free(CAROL) == 1_000 - 10 * PAR
     hall.run(seconds=100)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     check_books(hall)
 
 
@@ -63,9 +63,9 @@ def test_one_more_than_the_terms_allow_ends_the_proposal() -> None:
     number = hall.pass_against((ALICE, NO), (BOB, ABSTAIN), (CAROL, ABSTAIN))
     hall.do(ALICE, leave(ALICE, number))
     hall.do(BOB, leave(BOB, number))
-    assert hall.do(CAROL, leave(CAROL, number)) == (v.REJECTED,)
+    assert hall.do(CAROL, leave(CAROL, number)) == (ProposalState.REJECTED,)
     hall.run(seconds=200)
-    assert hall.state_of(number) == v.REJECTED and not hall.has_role()
+    assert hall.state_of(number) == ProposalState.REJECTED and not hall.has_role()
     check_books(hall)
 
 
@@ -73,7 +73,7 @@ def test_capital_counts_as_well_as_members() -> None:
     hall = Split(retention_bp=2_500)
     hall.do(ALICE, shares.buy(ALICE, class_=1, shares=6))  # 16 of 56 shares are more than a quarter
     number = hall.pass_against((ALICE, NO))
-    assert hall.do(ALICE, leave(ALICE, number)) == (v.REJECTED,)
+    assert hall.do(ALICE, leave(ALICE, number)) == (ProposalState.REJECTED,)
 
 
 def test_only_those_against_and_only_in_the_time_lock() -> None:
@@ -132,7 +132,7 @@ def test_a_vote_never_lets_more_leave_before_it_fails(asked: int, code: int) -> 
     hall.run(seconds=1_000)
     hall.run(seconds=101)
     assert hall.field(number, 18) == code
-    assert (hall.state_of(number) == v.EXECUTED) == (code == Code.OK)
+    assert (hall.state_of(number) == ProposalState.EXECUTED) == (code == Code.OK)
 
 
 def test_nobody_leaves_over_what_does_not_wait() -> None:

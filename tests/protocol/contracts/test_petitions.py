@@ -1,7 +1,7 @@
 """voting, petitions: a signed text becomes a proposal by itself, for those who are members on that day."""
 
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import BOARD1, DAY
 from tests.protocol.contracts.voting_world import PEOPLE, YES, Hall, vote
@@ -25,16 +25,16 @@ def test_the_last_signature_starts_the_discussion_by_itself() -> None:
     square = make_square()
     number = square.propose(program=b"")
     assert [square.add_signature(who, number) for who in (ALICE, BOB)] == [0, 0]
-    assert square.state_of(number) == v.DRAFT and square.field(number, 11) == 2
+    assert square.state_of(number) == ProposalState.DRAFT and square.field(number, 11) == 2
     assert square.add_signature(CAROL, number) == 0
-    assert square.state_of(number) == v.OPEN
+    assert square.state_of(number) == ProposalState.OPEN
     assert square.code(ALICE, vote(ALICE, number, YES)) == VotingError.TOO_EARLY
     assert square.add_signature(DAN, number) == VotingError.STATE
     square.run(seconds=50)
     square.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
     square.run(seconds=1_001)
     square.run(seconds=101)
-    assert square.state_of(number) == v.EXECUTED
+    assert square.state_of(number) == ProposalState.EXECUTED
 
 
 def test_who_joins_while_it_is_signed_decides_on_it_and_who_comes_later_does_not() -> None:
@@ -75,5 +75,5 @@ def test_too_few_signatures_end_with_the_time_for_them() -> None:
     number = square.propose(program=b"")
     square.add_signature(BOB, number)
     square.run(seconds=30 * DAY)
-    assert square.state_of(number) == v.LAPSED
+    assert square.state_of(number) == ProposalState.LAPSED
     assert square.add_signature(CAROL, number) == VotingError.STATE

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import HASH
 from tests.protocol.contracts.voting_world import TYPE, Hall, vote
@@ -39,7 +39,7 @@ def test_many_small_wishes_outweigh_one_large_one() -> None:
     assert ranking(hall, number) == ((2, "school", 14_142), (1, "well", 14_000), (0, "roof", 10_000))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
 
 
 def test_credits_at_the_limit_and_one_beyond() -> None:

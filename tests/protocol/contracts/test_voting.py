@@ -12,6 +12,7 @@ from protocol.contracts.members.errors import MembersError
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from protocol.types import Hash32
 from tests.protocol.calls import assets, auth, ledger, voting
@@ -43,22 +44,22 @@ def test_what_passes_waits_for_its_time_lock_and_runs_by_itself() -> None:
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, NO))
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.PASSED and not hall.has_role()
+    assert hall.state_of(number) == ProposalState.PASSED and not hall.has_role()
     hall.run(seconds=98)
-    assert hall.state_of(number) == v.PASSED and not hall.has_role()
+    assert hall.state_of(number) == ProposalState.PASSED and not hall.has_role()
     hall.run(seconds=2)
-    assert hall.state_of(number) == v.EXECUTED and hall.has_role()
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.has_role()
     assert hall.code(ALICE, voting.execute(number)) == VotingError.STATE
 
 
 @pytest.mark.parametrize(
     ("votes", "state"),
     [
-        (((ALICE, YES),), v.NO_QUORUM),
-        (((ALICE, YES), (BOB, NO)), v.REJECTED),
-        (((ALICE, YES), (BOB, ABSTAIN)), v.PASSED),
-        (tuple((who, ABSTAIN) for who in PEOPLE), v.REJECTED),
-        ((), v.NO_QUORUM),
+        (((ALICE, YES),), ProposalState.NO_QUORUM),
+        (((ALICE, YES), (BOB, NO)), ProposalState.REJECTED),
+        (((ALICE, YES), (BOB, ABSTAIN)), ProposalState.PASSED),
+        (tuple((who, ABSTAIN) for who in PEOPLE), ProposalState.REJECTED),
+        ((), ProposalState.NO_QUORUM),
     ],
 )
 def test_what_passing_takes(votes: tuple[tuple[Person, int], ...], state: int) -> None:
@@ -68,7 +69,7 @@ def test_what_passing_takes(votes: tuple[tuple[Person, int], ...], state: int) -
     hall.run(seconds=1_000)
     assert hall.state_of(number) == state
     hall.run(seconds=5_000)
-    assert hall.has_role() is (state == v.PASSED)
+    assert hall.has_role() is (state == ProposalState.PASSED)
 
 
 def test_anybody_closes_and_runs_but_not_before_the_time() -> None:
@@ -89,7 +90,7 @@ def test_a_program_that_cannot_run_lapses_with_its_window() -> None:
         tries.append((hall.field(number, 17), hall.field(number, 18)))
     assert [count for count, _ in tries] == [1, 2, 3, 3]
     assert {code for _, code in tries} == {int(Code.ASSET)}
-    assert hall.do(EVE, voting.execute(number)) == (v.LAPSED,)
+    assert hall.do(EVE, voting.execute(number)) == (ProposalState.LAPSED,)
 
 
 def test_after_the_chains_own_tries_anybody_may_run_it() -> None:
@@ -101,7 +102,7 @@ def test_after_the_chains_own_tries_anybody_may_run_it() -> None:
         hall.run(seconds=3_601)
     assert hall.field(number, 17) == v.TRIES_MAX
     hall.gov(assets.create("NEW", "New", decimals=2, kind=1, cap=1_000))
-    assert hall.do(EVE, voting.execute(number)) == (v.EXECUTED,)
+    assert hall.do(EVE, voting.execute(number)) == (ProposalState.EXECUTED,)
 
 
 def test_a_draft_waits_for_sponsors_and_lapses_without() -> None:
@@ -111,13 +112,13 @@ def test_a_draft_waits_for_sponsors_and_lapses_without() -> None:
     assert hall.code(ALICE, vote(ALICE, number, YES)) == VotingError.STATE
     hall.do(BOB, sign[0])
     assert hall.code(BOB, sign[0]) == VotingError.SPONSORED
-    assert hall.state_of(number) == v.DRAFT
+    assert hall.state_of(number) == ProposalState.DRAFT
     hall.do(CAROL, sign[1])
-    assert hall.state_of(number) == v.OPEN
+    assert hall.state_of(number) == ProposalState.OPEN
     assert hall.code(ALICE, vote(ALICE, number, YES)) == VotingError.TOO_EARLY
     lonely = hall.propose(BOB)
     hall.run(seconds=10_001)
-    assert hall.state_of(lonely) == v.LAPSED
+    assert hall.state_of(lonely) == ProposalState.LAPSED
     assert hall.code(ALICE, voting.sponsor(ALICE, lonely)) == VotingError.STATE
 
 
@@ -126,7 +127,7 @@ def test_a_proposal_is_withdrawn_by_its_author_before_the_vote() -> None:
     number = hall.propose()
     assert hall.code(BOB, voting.withdraw(BOB, number)) == VotingError.NOT_ELIGIBLE
     hall.do(ALICE, voting.withdraw(ALICE, number))
-    assert hall.state_of(number) == v.WITHDRAWN
+    assert hall.state_of(number) == ProposalState.WITHDRAWN
     second = hall.propose()
     hall.run(seconds=50)
     assert hall.code(ALICE, voting.withdraw(ALICE, second)) == VotingError.STATE
@@ -141,7 +142,7 @@ def test_a_deposit_comes_back_with_the_quorum_and_is_lost_without() -> None:
     assert hall.free(ALICE) == 1_000
     second = hall.propose(program=b"")
     hall.run(seconds=1_001)
-    assert hall.state_of(second) == v.NO_QUORUM and hall.free(ALICE) == 900
+    assert hall.state_of(second) == ProposalState.NO_QUORUM and hall.free(ALICE) == 900
     check_books(hall)
 
 
@@ -152,7 +153,7 @@ def test_two_readings_are_two_votes_of_those_who_are_members_then() -> None:
     hall.run(seconds=1_000)
     hall.join(person("frank"))
     hall.run(seconds=200)
-    assert hall.state_of(first) == v.EXECUTED and not hall.has_role()
+    assert hall.state_of(first) == ProposalState.EXECUTED and not hall.has_role()
     second = first + 1
     assert hall.field(second, 19) == 2 and hall.field(second, 8) == 6
     hall.vote(second, (ALICE, YES), (person("frank"), YES), (EVE, YES))
@@ -172,7 +173,7 @@ def test_a_veto_stops_what_has_passed() -> None:
     assert hall.code(BOB, stop[1]) == Code.ROLE
     hall.do(CAROL, stop[0])
     hall.run(seconds=500)
-    assert hall.state_of(number) == v.VETOED and not hall.has_role()
+    assert hall.state_of(number) == ProposalState.VETOED and not hall.has_role()
 
 
 # --- votes
@@ -196,7 +197,7 @@ def test_it_ends_early_when_nothing_can_change_it() -> None:
     assert hall.code(EVE, voting.close(number)) == VotingError.TOO_EARLY
     hall.vote(number, (CAROL, YES))
     assert hall.code(DAN, vote(DAN, number, NO)) == VotingError.STATE
-    assert hall.state_of(number) == v.EXECUTED and hall.has_role(), "nobody has to close it"
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.has_role(), "nobody has to close it"
 
 
 def test_the_last_second_brings_more_time_once() -> None:
@@ -209,11 +210,11 @@ def test_the_last_second_brings_more_time_once() -> None:
     hall.vote(number, (BOB, YES), (CAROL, YES))
     assert hall.field(number, 13) == ends + 100
     hall.run(seconds=80)
-    assert hall.state_of(number) == v.OPEN
+    assert hall.state_of(number) == ProposalState.OPEN
     hall.vote(number, (DAN, NO), (EVE, NO))
     assert hall.field(number, 13) == ends + 100
     hall.run(seconds=100)
-    assert hall.state_of(number) == v.REJECTED
+    assert hall.state_of(number) == ProposalState.REJECTED
 
 
 def make_tied_hall() -> tuple[Hall, int, int]:
@@ -356,7 +357,7 @@ def test_sealed_ballots_take_part_at_once_and_count_when_opened() -> None:
     assert hall.code(ALICE, opened(ALICE, number, YES)) == VotingError.OTHER_BALLOT
     assert hall.tally(number) == (2, 0, 1)
     hall.run(seconds=100)
-    assert hall.state_of(number) == v.PASSED
+    assert hall.state_of(number) == ProposalState.PASSED
     assert hall.code(CAROL, opened(CAROL, number, NO)) == VotingError.STATE
 
 
@@ -466,7 +467,7 @@ def test_no_vote_loosens_what_binds_itself(weaker: dict[str, Any]) -> None:
     hall.vote(other, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
-    assert hall.state_of(other) == v.EXECUTED
+    assert hall.state_of(other) == ProposalState.EXECUTED
 
 
 @pytest.mark.parametrize("weaker", [{"quorum_bp": 3_999}, {"timelock": 99}, {}])
@@ -485,12 +486,12 @@ def test_an_old_defeat_stays_one_when_the_quorum_is_lowered() -> None:
     number = hall.propose()
     hall.vote(number, (ALICE, YES))
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.NO_QUORUM
+    assert hall.state_of(number) == ProposalState.NO_QUORUM
     hall.gov(set_policy(quorum_bp=0))
     for method in (voting.close, voting.execute):
         assert hall.code(EVE, method(number)) == VotingError.STATE
     assert hall.code(BOB, vote(BOB, number, YES)) == VotingError.STATE
-    assert hall.state_of(number) == v.NO_QUORUM and not hall.has_role()
+    assert hall.state_of(number) == ProposalState.NO_QUORUM and not hall.has_role()
 
 
 def test_what_proposing_costs_does_not_grow_with_the_members() -> None:
@@ -512,7 +513,7 @@ def test_a_changed_policy_leaves_open_proposals_alone() -> None:
     hall.gov(set_policy(quorum_bp=10_000))
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.PASSED
+    assert hall.state_of(number) == ProposalState.PASSED
 
 
 def test_nobody_floods_the_hall() -> None:

@@ -4,8 +4,8 @@ import pytest
 
 from protocol.builtins import BUILTINS
 from protocol.codec import Value
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.contracts.voting.repeat_proposals import THINGS, is_thing
 from protocol.errors import Code
 from protocol.vm.contract import GOV
@@ -22,7 +22,7 @@ def refuse(hall: Hall, *calls: Value) -> None:
     number = hall.propose(program=stored(*calls))
     hall.vote(number, (ALICE, NO), (BOB, NO))
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.REJECTED
+    assert hall.state_of(number) == ProposalState.REJECTED
 
 
 def cashier(limit: int, who: object = BOB) -> Value:

@@ -13,6 +13,7 @@ from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.proposals import AFTERWARDS_GAS
+from protocol.contracts.voting.records import ProposalState
 from protocol.elections.stv import CANDIDATES_MAX
 from protocol.params import JOB_GAS_MAX
 from protocol.types import Address
@@ -65,7 +66,7 @@ def compute_costs(members: int) -> tuple[int, ...]:
     decides = hall.tx(vote(BOB, 1, YES), actors=(BOB,), gas=400_000)
     closes = hall.tx(calls.voting.close(proposal=1), actors=(CAROL,), gas=400_000)
     voting, closing = [receipt.gas for receipt in hall.ok(decides, closes)]
-    assert hall.state_of(1) == v.EXECUTED
+    assert hall.state_of(1) == ProposalState.EXECUTED
     return proposing, voting, closing
 
 
@@ -152,6 +153,6 @@ def test_the_run_that_ends_a_count_has_gas_left_for_as_many_offices_as_there_are
     for at, who in enumerate(people):
         hall.do(who, rank(who, number, at))
     (job,) = hall.run(seconds=1_000).job_receipts
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     assert sum(hall.holds(who) for who in people) == e.SEATS_MAX
     assert job.gas < JOB_GAS_MAX - c.RUN_GAS - AFTERWARDS_GAS

@@ -8,6 +8,7 @@ from protocol.codec import Value
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.deadlines import HOLIDAYS_MAX
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Rejected
 from protocol.money import compute_day, days_from_date
 from protocol.vm.view import View
@@ -70,11 +71,11 @@ def test_a_proposal_runs_once_and_its_rules_and_program_never_change(steps: list
             hall.gov(set_policy(quorum_bp=10_000, timelock=0))
         else:
             hall.run(seconds=600)
-        was, is_done = runs, hall.state_of(number) == v.EXECUTED
+        was, is_done = runs, hall.state_of(number) == ProposalState.EXECUTED
         runs = int(hall.has_role())
         assert was <= runs == int(is_done)
         assert v.get_frozen(View(hall.state), number) == frozen
-        if not is_done and hall.state_of(number) in (v.OPEN, v.PASSED):
+        if not is_done and hall.state_of(number) in (ProposalState.OPEN, ProposalState.PASSED):
             assert hall.ask("voting", "program", number) == make_auditor()
         row = hall.ask("voting", "tally", number)
         assert sum((row.yes, row.no, row.abstain)) <= row.electorate == len(PEOPLE)

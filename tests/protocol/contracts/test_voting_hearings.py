@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from tests.protocol.calls import auth, members, voting
 from tests.protocol.contracts.coop_world import HASH
@@ -59,7 +59,7 @@ def test_a_hearing_is_kept_and_the_vote_comes_after_it() -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
 
 
 def test_a_type_that_asks_for_a_hearing_takes_no_proposal_without_document_or_time() -> None:

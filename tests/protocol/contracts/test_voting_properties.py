@@ -6,6 +6,7 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState, Vote, Weight
 from protocol.contracts.voting.weights import find_weight, is_eligible
 from protocol.vm.view import View
 from tests.protocol.calls import assets, shares, voting
@@ -32,7 +33,7 @@ def votes(draw: st.DrawFn) -> tuple[tuple[Ballot, ...], dict[Person, Person]]:
     to = st.sampled_from((order[0], order[0], order[0], order[1]))
     handed = draw(st.dictionaries(st.sampled_from(order[1:]), to, max_size=4))
     majority = draw(st.sampled_from((YES, NO)))
-    choice = st.sampled_from((majority, YES, NO, v.ABSTAIN))
+    choice = st.sampled_from((majority, YES, NO, Vote.ABSTAIN))
     count = draw(st.sampled_from((1, 2, 3, 4, 5, 5, 5)))
     return tuple([(who, draw(choice)) for who in order[:count]]), handed
 
@@ -71,8 +72,8 @@ def test_an_early_end_is_the_end_that_would_have_come(
     early, number, taken = hold(cast, handed, rule, early=True)
     late, other, whole = hold(cast, handed, rule, early=False)
     assert taken <= whole == len(cast)
-    passed = early.state_of(number) == v.EXECUTED
-    assert passed == (late.state_of(other) == v.EXECUTED)
+    passed = early.state_of(number) == ProposalState.EXECUTED
+    assert passed == (late.state_of(other) == ProposalState.EXECUTED)
     assert early.has_role() is late.has_role() is passed
 
 
@@ -100,7 +101,7 @@ def test_what_passed_runs_once_at_most_whoever_calls_and_however_often(taken: li
         else:
             hall.run(seconds=1_000 if step == "wait" else 3_600)
         runs = version_of(hall, SECOND_TYPE)
-        assert runs == (hall.state_of(number) == v.EXECUTED)
+        assert runs == (hall.state_of(number) == ProposalState.EXECUTED)
     assert version_of(hall, TYPE) == 1
 
 
@@ -116,12 +117,12 @@ pairs = st.tuples(st.sampled_from(CROWD), st.sampled_from(CROWD))
 
 @settings(max_examples=30, deadline=None)
 @given(
-    st.sampled_from((v.BY_MEMBER, v.BY_SHARES)),
+    st.sampled_from((Weight.A_MEMBER_ONE_VOTE, Weight.SHARES)),
     st.sampled_from((0, 1, 1_000, 2_500, 10_000)),
     st.lists(counts, min_size=len(CROWD), max_size=len(CROWD)),
     st.lists(pairs, max_size=8),
     st.lists(st.tuples(st.sampled_from(CROWD), st.integers(1, 40)), max_size=4),
-    st.lists(st.tuples(st.sampled_from(CROWD), st.sampled_from((YES, NO, v.ABSTAIN))), max_size=12),
+    st.lists(st.tuples(st.sampled_from(CROWD), st.sampled_from((YES, NO, Vote.ABSTAIN))), max_size=12),
 )
 def test_all_weights_together_are_within_the_electorate(
     weight: int,
@@ -152,7 +153,7 @@ def test_all_weights_together_are_within_the_electorate(
     for who, count in zip(CROWD, held, strict=True):
         if count:
             hall.do(who, shares.buy(who, class_=1, shares=count))
-    share_class = 1 if weight == v.BY_SHARES else 0
+    share_class = 1 if weight == Weight.SHARES else 0
     hall.gov(set_policy(weight=weight, share_class=share_class, cap_bp=cap, methods=()))
     for who, to in handed:
         if who != to:
@@ -160,7 +161,7 @@ def test_all_weights_together_are_within_the_electorate(
     hall.run()
     number = hall.propose(program=b"")
     electorate = hall.field(number, 8)
-    assert electorate == (len(CROWD) if weight == v.BY_MEMBER else sum(held))
+    assert electorate == (len(CROWD) if weight == Weight.A_MEMBER_ONE_VOTE else sum(held))
     for who, count in bought:
         hall.code(who, shares.buy(who, class_=1, shares=count))
     weights = []
@@ -174,6 +175,6 @@ def test_all_weights_together_are_within_the_electorate(
         if is_eligible(view, policy, row, hall.numbers[who]):
             weights.append(find_weight(view, policy, row, hall.numbers[who]))
     assert sum(weights) <= electorate  # type: ignore[operator]
-    if weight == v.BY_SHARES:
+    if weight == Weight.SHARES:
         most = max(1, sum(held) * cap // 10_000)
         assert weights == [min(count, most) for count in held if count]

@@ -11,8 +11,8 @@ from protocol.contracts.registry.authority import CANCELLED_BY
 from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import COUNCIL
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from protocol.params import EPOCH_DELAY_BLOCKS, RAFT_RETURN_SECONDS
 from protocol.vm.contract import GOV, Role
@@ -58,7 +58,7 @@ def test_members_move_the_running_chain_from_raft_to_bft() -> None:
     hall = make_hall(registry.propose.key)
     get_ready(hall, 4)
     number = decide(hall, MOVE)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     records = [hall.run().next_record for _ in range(EPOCH_DELAY_BLOCKS)]
     (record,) = [r for r in records if r is not None]
     assert record.engine is EngineKind.BFT and len(record.validators) == 4
@@ -68,10 +68,10 @@ def test_a_move_waits_for_validators_who_are_not_ready() -> None:
     hall = make_hall(registry.propose.key)
     get_ready(hall, 3)
     number = decide(hall, MOVE)
-    assert hall.state_of(number) == v.PASSED and hall.field(number, 18) == RegistryError.NOT_READY
+    assert hall.state_of(number) == ProposalState.PASSED and hall.field(number, 18) == RegistryError.NOT_READY
     get_ready(hall, 4)
     hall.run(seconds=3_600)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
 
 
 def test_members_cancel_a_move_before_its_seal() -> None:
@@ -84,7 +84,7 @@ def test_members_cancel_a_move_before_its_seal() -> None:
     hall.vote(number, (ALICE, 1), (BOB, 1))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     assert hall.ask("registry", "pending") is None
 
 
@@ -125,11 +125,13 @@ def test_members_close_a_door_of_the_council_for_good() -> None:
     get_ready(hall, 4)
     move = registry.propose(*MOVE[3])
     assert hall.code(BOB, registry.take_over(method=registry.propose.id, actor=0)) == Code.ROLE
-    assert hall.state_of(decide(hall, registry.take_over(method=registry.propose.id))) == v.EXECUTED
+    assert (
+        hall.state_of(decide(hall, registry.take_over(method=registry.propose.id))) == ProposalState.EXECUTED
+    )
     assert hall.code(BOB, move) == RegistryError.FOR_MEMBERS
     hall.gov(auth.grant_role(CAROL, COUNCIL))
     assert hall.code(CAROL, move) == RegistryError.FOR_MEMBERS, "nor another council"
-    assert hall.state_of(decide(hall, MOVE)) == v.EXECUTED
+    assert hall.state_of(decide(hall, MOVE)) == ProposalState.EXECUTED
 
 
 # --- the way back
@@ -194,9 +196,9 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
     number = hall.propose(program=program)
     hall.vote(number, (ALICE, 1), (BOB, 1), (CAROL, 2))
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.REJECTED, "two of three are not enough"
+    assert hall.state_of(number) == ProposalState.REJECTED, "two of three are not enough"
     hall.run(seconds=5_000)
-    assert hall.state_of(decide(hall, go_back(actor=NONE))) == v.EXECUTED
+    assert hall.state_of(decide(hall, go_back(actor=NONE))) == ProposalState.EXECUTED
     pending = hall.ask("registry", "pending")
     assert type(pending.not_before) is int
     assert 0 <= int(hall.time) + RAFT_RETURN_SECONDS - pending.not_before < 10
@@ -205,9 +207,9 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
             RegistryError.WAY_BACK,
             RegistryError.FOR_MEMBERS,
         )
-    assert hall.state_of(decide(hall, registry.cancel_return(actor=NONE))) == v.EXECUTED
+    assert hall.state_of(decide(hall, registry.cancel_return(actor=NONE))) == ProposalState.EXECUTED
     assert hall.ask("registry", "pending") is None
-    assert hall.state_of(decide(hall, go_back(actor=NONE))) == v.EXECUTED
+    assert hall.state_of(decide(hall, go_back(actor=NONE))) == ProposalState.EXECUTED
     hall.run(seconds=RAFT_RETURN_SECONDS - 100)
     records = [hall.run(seconds=20).next_record for _ in range(6)]
     (record,) = [r for r in records if r is not None]
@@ -234,7 +236,7 @@ def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_bette
 def test_a_vote_reaches_what_a_board_key_reaches(call: Value) -> None:
     assert isinstance(call, tuple) and type(call[0]) is int and type(call[1]) is int
     hall = make_hall((call[0], call[1]))
-    assert hall.state_of(decide(hall, call)) == v.EXECUTED
+    assert hall.state_of(decide(hall, call)) == ProposalState.EXECUTED
     other = make_hall(auth.grant_role.key)
     program = stored(call)
     assert (
@@ -325,7 +327,7 @@ def test_a_vote_opens_every_door_that_is_made_for_it() -> None:
             values = [literal(sample(field.kind)) for field in method.arguments]
             number = decide(hall, (contract.id, method.id, NONE, tuple(values)))
             code = hall.field(number, 18)
-            assert code or hall.state_of(number) == v.EXECUTED
+            assert code or hall.state_of(number) == ProposalState.EXECUTED
             found[f"{contract.name}.{method.name}"] = code
     assert not {Code.ROLE, Code.POLICY_UNMET} & set(found.values()), "nothing asks for another authority"
     assert found == OUTCOMES

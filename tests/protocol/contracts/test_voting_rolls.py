@@ -9,9 +9,9 @@ from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import change
 from protocol.contracts.registry.authority import RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.contract import VERSION_2
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState
 from protocol.contracts.voting.rolls import FIRST_RUN_MEMBERS, RUN_MEMBERS
 from protocol.errors import Code
 from protocol.vm.tables import SCHEMA
@@ -43,8 +43,8 @@ def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() ->
         hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
         assert hall.tally(number) == (15, 0, 0)
     hall.run(seconds=1_000)
-    assert (hall.field(old, ELECTORATE), hall.state_of(old)) == (100, v.NO_QUORUM)
-    assert (hall.field(new, ELECTORATE), hall.state_of(new)) == (15, v.PASSED)
+    assert (hall.field(old, ELECTORATE), hall.state_of(old)) == (100, ProposalState.NO_QUORUM)
+    assert (hall.field(new, ELECTORATE), hall.state_of(new)) == (15, ProposalState.PASSED)
 
 
 @pytest.mark.parametrize("status", [one for one in m.OPEN_STATUSES if one != MemberStatus.ACTIVE])
@@ -65,7 +65,7 @@ def test_who_is_too_new_counts_neither_for_the_quorum_nor_for_a_veto() -> None:
     number = hall.propose()
     hall.vote(number, *[(who, YES) for who in PEOPLE])
     hall.run(seconds=1_000)
-    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (5, v.PASSED)
+    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (5, ProposalState.PASSED)
     assert [hall.do(who, veto(who, number)) for who in (BOB, CAROL)] == [(False,), (True,)]
 
 
@@ -74,7 +74,7 @@ def test_a_vote_without_any_voter_has_no_quorum() -> None:
     hall.take(VERSION_2)
     number = hall.propose()
     hall.run(seconds=1_000)
-    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (0, v.NO_QUORUM)
+    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (0, ProposalState.NO_QUORUM)
 
 
 @pytest.mark.parametrize(("more", "runs"), [(0, 0), (1, 1), (RUN_MEMBERS, 1), (RUN_MEMBERS + 1, 2)])
@@ -88,7 +88,7 @@ def test_a_long_roll_is_counted_in_runs_while_members_vote(more: int, runs: int)
     assert hall.field(number, ELECTORATE) == 15
     hall.vote(number, (BOB, YES))
     hall.run(seconds=1_000)
-    assert hall.state_of(number) == v.PASSED
+    assert hall.state_of(number) == ProposalState.PASSED
 
 
 def test_who_votes_and_is_suspended_before_the_roll_reaches_him_still_counts() -> None:
@@ -101,7 +101,7 @@ def test_who_votes_and_is_suspended_before_the_roll_reaches_him_still_counts() -
     assert hall.field(number, ELECTORATE) == 100
     for seconds in (1, 1, 1_000):
         hall.run(seconds=seconds)
-    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, v.PASSED)
+    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, ProposalState.PASSED)
 
 
 def test_each_reading_waits_for_its_roll() -> None:
@@ -111,9 +111,9 @@ def test_each_reading_waits_for_its_roll() -> None:
     for number in (first, first + 1):
         hall.vote(number, (BOB, YES))
         hall.run(seconds=1_000)
-        assert hall.state_of(number) == v.OPEN
+        assert hall.state_of(number) == ProposalState.OPEN
         hall.run()
-        assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, v.PASSED)
+        assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, ProposalState.PASSED)
         hall.run(seconds=100)
 
 
@@ -134,7 +134,10 @@ def test_a_petition_gets_its_roll_when_it_opens() -> None:
     assert hall.field(number, ELECTORATE) == 15
 
 
-@pytest.mark.parametrize(("second", "state"), [(ABSTAIN, v.REJECTED), (NO, v.REJECTED), (YES, v.PASSED)])
+@pytest.mark.parametrize(
+    ("second", "state"),
+    [(ABSTAIN, ProposalState.REJECTED), (NO, ProposalState.REJECTED), (YES, ProposalState.PASSED)],
+)
 def test_abstentions_do_not_carry_a_lone_yes(second: int, state: int) -> None:
     hall = Hall(quorum_bp=6_000)
     hall.take(VERSION_2)
@@ -158,7 +161,7 @@ def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
     number = hall.pass_matter()
     hall.take(*LATER_VERSIONS)
     hall.run(seconds=100)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     for version, code in ((0, Code.VERSION_PIN), (1, Code.OK), (2, Code.OK), (3, Code.VERSION_PIN)):
         program = encode((((auth.id, version),), (auth.grant_role(BOB, "auditor"),)))
         assert hall.code(ALICE, propose(ALICE, program)) == code

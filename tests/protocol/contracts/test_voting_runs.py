@@ -9,7 +9,7 @@ from protocol.builtins import BUILTINS, REGISTRY
 from protocol.contracts import auth
 from protocol.contracts.registry.records import VERSIONS
 from protocol.contracts.voting import proposals
-from protocol.contracts.voting import records as v
+from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
 from protocol.vm.contract import Contract, Registry
@@ -45,9 +45,9 @@ def test_a_program_that_uses_up_the_gas_leaves_its_reason_and_is_tried_again(
         patched.setattr(proposals, "AFTERWARDS_GAS", JOB_GAS_MAX - 5_000)
         hall.run(seconds=101)
         assert (hall.field(number, 17), hall.field(number, 18)) == (1, Code.GAS)
-        assert hall.state_of(number) == v.PASSED and not hall.has_role(role="role 0")
+        assert hall.state_of(number) == ProposalState.PASSED and not hall.has_role(role="role 0")
     hall.run(seconds=3_601)
-    assert hall.state_of(number) == v.EXECUTED and hall.has_role(role="role 39")
+    assert hall.state_of(number) == ProposalState.EXECUTED and hall.has_role(role="role 39")
 
 
 def test_what_is_kept_back_pays_for_writing_how_a_run_ended() -> None:
@@ -70,4 +70,4 @@ def test_a_program_whose_contract_was_swapped_after_the_vote_does_not_run(
     hall.run(seconds=1_000)
     hall.run(seconds=101)
     assert hall.field(number, 18) == Code.VERSION_PIN
-    assert hall.state_of(number) == v.PASSED and not hall.has_role()
+    assert hall.state_of(number) == ProposalState.PASSED and not hall.has_role()

@@ -7,8 +7,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol.codec import Value
-from protocol.contracts.voting import records as v
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalState, Weight
 from protocol.errors import Code
 from tests.protocol import calls
 from tests.protocol.calls import auth, voting
@@ -32,7 +32,7 @@ class Holders(Hall):
         )
         for who, count in HOLDINGS:
             self.do(who, calls.shares.buy(who, class_=1, shares=count))
-        by_shares = {"weight": v.BY_SHARES, "share_class": 1, "cap_bp": 4_000, "quorum_bp": 2_000}
+        by_shares = {"weight": Weight.SHARES, "share_class": 1, "cap_bp": 4_000, "quorum_bp": 2_000}
         self.gov(set_policy(MATTER, **{**by_shares, "methods": (calls.shares.set_terms.key,), **changes}))
         self.run()
 
@@ -44,7 +44,7 @@ class Holders(Hall):
         assert type(number) is int
         self.vote(number, (ALICE, YES), (CAROL, YES))
         self.run(seconds=1_000)
-        assert self.state_of(number) == v.PASSED
+        assert self.state_of(number) == ProposalState.PASSED
         return number
 
 
@@ -81,7 +81,7 @@ def test_holders_of_a_class_decide_on_that_class_and_on_no_other() -> None:
     assert hall.code(ALICE, hall.ask_for(share_class=2)) == VotingError.NOT_ALLOWED
     number = hall.pass_matter()
     hall.run(seconds=101)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     most = {row.class_: row.maximum for row in hall.ask("shares", "classes")}  # type: ignore
     assert most == {1: 500, 2: 1_000}
 
@@ -96,14 +96,14 @@ def test_holders_of_a_class_decide_on_that_class_and_on_no_other() -> None:
     ],
 )
 def test_shares_decide_on_shares_only(methods: tuple[tuple[int, int], ...], code: int) -> None:
-    policy = set_policy(MATTER, weight=v.BY_SHARES, share_class=1, methods=methods)
+    policy = set_policy(MATTER, weight=Weight.SHARES, share_class=1, methods=methods)
     assert Hall().gov_outcome(policy).code == code
 
 
 def test_no_vote_of_members_makes_itself_one_of_shares() -> None:
     hall = Hall(methods=(voting.set_policy.key, calls.shares.set_terms.key))
     number = hall.propose(
-        program=stored(set_policy(weight=v.BY_SHARES, share_class=1, methods=(calls.shares.set_terms.key,)))
+        program=stored(set_policy(weight=Weight.SHARES, share_class=1, methods=(calls.shares.set_terms.key,)))
     )
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
@@ -122,7 +122,7 @@ def test_enough_members_stop_what_holders_decided_each_with_one_vote() -> None:
     assert hall.ask("voting", "objections", number) == (1, 2)
     assert hall.do(EVE, veto(EVE, number)) == (True,)
     hall.run(seconds=101)
-    assert hall.state_of(number) == v.VETOED
+    assert hall.state_of(number) == ProposalState.VETOED
     assert hall.code(BOB, hall.ask_for(who=BOB)) == VotingError.COOLDOWN
 
 
@@ -131,7 +131,7 @@ def test_too_few_objections_stop_nothing() -> None:
     number = hall.pass_matter()
     assert hall.do(DAN, veto(DAN, number)) == hall.do(EVE, veto(EVE, number)) == (False,)
     hall.run(seconds=101)
-    assert hall.state_of(number) == v.EXECUTED
+    assert hall.state_of(number) == ProposalState.EXECUTED
     assert hall.code(BOB, veto(BOB, number)) == VotingError.STATE
 
 

@@ -4,7 +4,7 @@ from typing import Any
 
 from protocol.codec import Value, encode
 from protocol.contracts import auth
-from protocol.contracts.voting import records as v
+from protocol.contracts.voting.records import Weight
 from protocol.vm.program import literal
 from protocol.vm.view import View
 from tests.protocol import calls
@@ -20,7 +20,7 @@ SECRET = b"a salt of sixteen"
 
 POLICY: dict[str, Any] = {
     "name": "ordinary",
-    "weight": v.BY_MEMBER,
+    "weight": Weight.A_MEMBER_ONE_VOTE,
     "share_class": 0,
     "cap_bp": 10_000,
     "quorum_bp": 4_000,

@@ -5,12 +5,13 @@ A contract calls lower layers only (docs/internals/ledger.md#d17).
 
 from typing import Final
 
-from protocol.contracts import auth, documents, grants, multisig, recovery, sched
+from protocol.contracts import auth, documents, grants, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.credit import contract as credit
 from protocol.contracts.ledger import contract as ledger
 from protocol.contracts.lending import contract as lending
 from protocol.contracts.members import contract as members
+from protocol.contracts.multisig import contract as multisig
 from protocol.contracts.registry import contract as registry
 from protocol.contracts.registry.pauses import paused_until
 from protocol.contracts.retirement import find_holding

@@ -31,7 +31,8 @@ from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
-from protocol.contracts.multisig import PENDING, PENDINGS, is_signer_of
+from protocol.contracts.multisig.records import PENDING, PENDINGS
+from protocol.contracts.multisig.signers import is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS
 from protocol.contracts.sched import JOBS
@@ -121,7 +122,7 @@ def _waits_for(call: Call, own: Address, value: Any) -> bool:
         row = PENDINGS.get(view, PENDINGS.key(value)) if PENDING.holds(value) else None
         if row is None:
             return False
-        _, account, *_ = row
+        account = row.account
         return account == own or is_signer_of(REGISTRY, view, account, own, value)
 
 

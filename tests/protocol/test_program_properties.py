@@ -12,7 +12,8 @@ from hypothesis import strategies as st
 from protocol import crypto
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, decode, encode
-from protocol.contracts import grants, multisig, sched
+from protocol.contracts import grants, sched
+from protocol.contracts.multisig.records import PENDINGS, PROGRAMS, PendingState
 from protocol.contracts.policies import compute_address
 from protocol.transition import build_block, execute_block, simulate
 from protocol.types import PublicKey
@@ -140,10 +141,10 @@ def check_limits(world: World) -> None:
             assert uses is None or uses >= 0
             assert all(n <= cap[2] for n, cap in zip(spent, caps, strict=True))
             assert row[12] <= row[9]
-        elif key.startswith((sched.JOBS.prefix, multisig.PENDINGS.prefix)):
-            is_kept = key.startswith(sched.JOBS.prefix) or row[9] == multisig.OPEN
+        elif key.startswith((sched.JOBS.prefix, PENDINGS.prefix)):
+            is_kept = key.startswith(sched.JOBS.prefix) or row[9] == PendingState.OPEN
             programs[key[:2] + key[3:9]] = programs.get(key[:2] + key[3:9], 0) + is_kept
-        elif key.startswith((sched.PROGRAMS.prefix, multisig.PROGRAMS.prefix)):
+        elif key.startswith((sched.PROGRAMS.prefix, PROGRAMS.prefix)):
             programs[key[:2] + key[3:9]] = programs.get(key[:2] + key[3:9], 0) - 1
     assert not any(programs.values())
 

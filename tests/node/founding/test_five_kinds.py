@@ -15,10 +15,10 @@ from node.terms.products import LOAN, SAVINGS
 from protocol import codec, crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import multisig
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import ProposalState
 from protocol.money import compute_day
@@ -137,7 +137,7 @@ def test_a_board_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -
     program = codec.encode((((grant[0], REGISTRY.by_id[grant[0]].version),), (grant,)))
     proposed = world.do(wema, "multisig.propose", wema.address, board, program, int(world.time) + DAY)
     approved = world.do(omari, "multisig.approve", omari.address, proposed[0], crypto.sha256(program))
-    assert approved[0] == multisig.EXECUTED
+    assert approved[0] == PendingState.EXECUTED
     assert world.do(wema, "auth.open", person("ada").address) is True
 
 

@@ -1,9 +1,9 @@
 """lending: a credit committee whose office acts with a delay."""
 
 from protocol.codec import encode
-from protocol.contracts import multisig
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code
 from protocol.vm.program import literal
@@ -40,9 +40,9 @@ def test_a_committee_with_a_delay_decides_by_what_has_waited() -> None:
     assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
     raw = encode((((lending.id, 1),), (lending.approve(loan),)))
     proposed = bank.do(COMMITTEE1, calls.multisig.propose(who, who, raw, expires=bank.time + 5 * DAY))
-    assert proposed == ((1, multisig.OPEN, LendingError.COMMITTEE),)
+    assert proposed == ((1, PendingState.OPEN, LendingError.COMMITTEE),)
     bank.wait(DAY)
-    assert bank.do(COMMITTEE1, calls.multisig.execute(who, pending=1)) == ((multisig.EXECUTED, Code.OK),)
+    assert bank.do(COMMITTEE1, calls.multisig.execute(who, pending=1)) == ((PendingState.EXECUTED, Code.OK),)
     assert bank.loan(loan).status == LoanStatus.APPROVED
 
 

@@ -11,11 +11,12 @@ import pytest
 
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts import documents, multisig, policies
+from protocol.contracts import documents, policies
 from protocol.contracts.credit import records as credit
 from protocol.contracts.ledger import accounts
 from protocol.contracts.lending import product_records as loan_product
 from protocol.contracts.lending import records as lending
+from protocol.contracts.multisig.records import TIERS_MAX
 from protocol.contracts.registry import pauses
 from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.records import YEAR_MAX
@@ -48,7 +49,7 @@ LIMITS: tuple[tuple[int, str, str, Make], ...] = (
     (accounts.REF_BYTES_MAX, "ledger.hold", "ref", bytes),
     (PACKAGE_BYTES_MAX, "registry.upgrade", "package", text),
     (YEAR_MAX, "treasury.allot", "year", number),
-    (multisig.TIERS_MAX, "multisig.set_rule", "tier", number),
+    (TIERS_MAX, "multisig.set_rule", "tier", number),
     (documents.KIND_BYTES_MAX, "docs.register", "kind", text),
     (voting.TYPES_MAX, "voting.set_policy", "type", number),
     (voting.SPONSORS_MAX, "voting.set_policy", "sponsors", number),

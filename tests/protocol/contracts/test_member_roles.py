@@ -3,11 +3,12 @@
 import pytest
 
 from protocol.codec import Value, encode
-from protocol.contracts import auth, multisig
+from protocol.contracts import auth
 from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.status import settle_due
-from protocol.contracts.multisig import MultisigError
+from protocol.contracts.multisig.errors import MultisigError
+from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code, Rejected
 from protocol.params import PENDING_DELAY_SECONDS_MAX, QUERY_ITEMS_MAX
@@ -212,11 +213,11 @@ def test_an_office_with_a_delay_acts_by_what_has_waited_alone(slow: Coop) -> Non
     receipt = slow.failed(slow.tx(opening, actors=(REGISTRAR,)))
     assert receipt.code == Code.ROLE and receipt.reason is not None
     assert receipt.reason.rule == "vm.role_delay" and receipt.reason.limit == "registrar"
-    assert propose(slow) == (1, multisig.OPEN, Code.ROLE)
+    assert propose(slow) == (1, PendingState.OPEN, Code.ROLE)
     execute: Value = calls.multisig.execute(REGISTRAR, pending=1)
     slow.wait(DAY - 3)
-    assert slow.do(REGISTRAR, execute) == ((multisig.OPEN, Code.ROLE),)
-    assert slow.do(REGISTRAR, execute) == ((multisig.EXECUTED, Code.OK),)
+    assert slow.do(REGISTRAR, execute) == ((PendingState.OPEN, Code.ROLE),)
+    assert slow.do(REGISTRAR, execute) == ((PendingState.EXECUTED, Code.OK),)
     assert auth.is_open(View(slow.state), STRANGER.address)
     slow.gov(members.delay_role("registrar", seconds=0))
     slow.do(REGISTRAR, opening)
@@ -226,7 +227,7 @@ def test_the_guardian_stops_what_waits_and_nobody_else(slow: Coop) -> None:
     propose(slow)
     for who in (BOB, BOARD1):
         assert slow.code(who, calls.multisig.cancel(who, pending=1)) == MultisigError.NOT_SIGNER
-    assert slow.do(CAROL, calls.multisig.cancel(CAROL, pending=1)) == ((multisig.CANCELLED, 0),)
+    assert slow.do(CAROL, calls.multisig.cancel(CAROL, pending=1)) == ((PendingState.CANCELLED, 0),)
     slow.wait(DAY)
     assert slow.code(REGISTRAR, calls.multisig.execute(REGISTRAR, pending=1)) == MultisigError.NOT_OPEN
 

@@ -9,8 +9,9 @@ from hypothesis import strategies as st
 from protocol import crypto
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value, encode
-from protocol.contracts import multisig
-from protocol.contracts.multisig import CANCELLED, EXECUTED, EXPIRED, OPEN, VOID, MultisigError
+from protocol.contracts.multisig import methods
+from protocol.contracts.multisig.errors import MultisigError
+from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import compute_address
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -118,11 +119,11 @@ def state_of(world: World, number: int = 1) -> Value:
 
 def test_the_last_approval_runs_it() -> None:
     world = club_world()
-    assert result(world.ok(propose(world))) == (1, OPEN, 0)
+    assert result(world.ok(propose(world))) == (1, PendingState.OPEN, 0)
     assert world.ask("multisig", "open", CLUB.address) == (1,)
     assert world.ask("multisig", "program", 1) == PAY
     (receipt,) = world.ok(approve(world, BOB))
-    assert receipt.results == ((EXECUTED, 0),)
+    assert receipt.results == ((PendingState.EXECUTED, 0),)
     names = [(e.contract, e.event) for e in receipt.events]
     assert names == [(calls.multisig.id, 2), (calls.multisig.id, 6), (assets.id, 6), (calls.multisig.id, 4)]
     assert (balance(world, CLUB.address), balance(world, CAROL.address)) == (900, 100)
@@ -143,7 +144,7 @@ def test_one_signature_can_be_enough() -> None:
     world = world_of(one)
     address = compute_address(one)
     raw = stored(pay(source=address))
-    assert result(world.ok(propose(world, raw, account=address))) == (1, EXECUTED, 0)
+    assert result(world.ok(propose(world, raw, account=address))) == (1, PendingState.EXECUTED, 0)
     assert balance(world, CAROL.address) == 100
 
 
@@ -154,7 +155,7 @@ def test_accounts_and_roles_sign_too() -> None:
     raw = stored(pay(source=address))
     assert world.failed(propose(world, raw, by=ALICE, account=address)).code == MultisigError.NOT_SIGNER
     world.ok(propose(world, raw, by=BOB, account=address))
-    assert result(world.ok(approve(world, CAROL, raw=raw))) == (EXECUTED, 0)
+    assert result(world.ok(approve(world, CAROL, raw=raw))) == (PendingState.EXECUTED, 0)
 
 
 def test_trees_inside_count_as_one() -> None:
@@ -164,8 +165,8 @@ def test_trees_inside_count_as_one() -> None:
     world = world_of(body)
     raw = stored(pay(source=address))
     world.ok(propose(world, raw, account=address))
-    assert result(world.ok(approve(world, CAROL, raw=raw))) == (OPEN, 0)
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (EXECUTED, 0)
+    assert result(world.ok(approve(world, CAROL, raw=raw))) == (PendingState.OPEN, 0)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (PendingState.EXECUTED, 0)
 
 
 def test_simulation_is_execution() -> None:
@@ -264,13 +265,13 @@ def test_revoked_approvals_do_not_count() -> None:
     world = club_world()
     world.ok(propose(world))
     assert world.failed(simple(world, calls.multisig.revoke, BOB)).code == MultisigError.NOT_APPROVED
-    assert result(world.ok(simple(world, calls.multisig.revoke, ALICE))) == (OPEN, 0)
-    assert result(world.ok(approve(world, BOB))) == (OPEN, 0)
-    assert result(world.ok(approve(world, ALICE))) == (EXECUTED, 0)
+    assert result(world.ok(simple(world, calls.multisig.revoke, ALICE))) == (PendingState.OPEN, 0)
+    assert result(world.ok(approve(world, BOB))) == (PendingState.OPEN, 0)
+    assert result(world.ok(approve(world, ALICE))) == (PendingState.EXECUTED, 0)
 
 
 def test_expiry_at_the_limit_and_one_beyond() -> None:
-    for seconds, state in ((9, EXECUTED), (10, EXPIRED)):
+    for seconds, state in ((9, PendingState.EXECUTED), (10, PendingState.EXPIRED)):
         world = club_world()
         world.ok(propose(world, lasts=9))
         tx = approve(world, BOB)
@@ -288,20 +289,20 @@ def test_a_change_of_policy_makes_it_void(method: Call) -> None:
     change = world.tx(auth.set_policy(CLUB, tagged(TWO_OF_THREE)), actors=(CLUB,))
     world.ok(world.sign(change.tx, (0, BOB.key), (0, CAROL.key)))
     tx = approve(world, BOB) if method == calls.multisig.approve else simple(world, method, ALICE)
-    assert result(world.ok(tx)) == (VOID, 0)
-    assert state_of(world) == VOID and balance(world, CLUB.address) == 1_000
+    assert result(world.ok(tx)) == (PendingState.VOID, 0)
+    assert state_of(world) == PendingState.VOID and balance(world, CLUB.address) == 1_000
 
 
 def test_cancelling() -> None:
     world = club_world()
     world.ok(propose(world), propose(world), propose(world))
     assert world.failed(simple(world, calls.multisig.cancel, BOB)).code == MultisigError.NOT_SIGNER
-    assert result(world.ok(simple(world, calls.multisig.cancel, ALICE))) == (CANCELLED, 0)
+    assert result(world.ok(simple(world, calls.multisig.cancel, ALICE))) == (PendingState.CANCELLED, 0)
     own = world.tx(calls.multisig.cancel(CLUB, pending=2), actors=(CLUB,))
-    assert result(world.ok(world.sign(own.tx, (0, BOB.key), (0, CAROL.key)))) == (CANCELLED, 0)
+    assert result(world.ok(world.sign(own.tx, (0, BOB.key), (0, CAROL.key)))) == (PendingState.CANCELLED, 0)
     configure(world, veto=True)
     assert world.failed(simple(world, calls.multisig.cancel, STRANGER, 3)).code == MultisigError.NOT_SIGNER
-    assert result(world.ok(simple(world, calls.multisig.cancel, CAROL, 3))) == (CANCELLED, 0)
+    assert result(world.ok(simple(world, calls.multisig.cancel, CAROL, 3))) == (PendingState.CANCELLED, 0)
 
 
 # --- settings
@@ -317,9 +318,9 @@ def test_the_author_alone_is_not_enough_where_the_account_says_so() -> None:
     )
     world.ok(world.sign(tx.tx, (0, BOB.key)))
     raw = stored(pay(source=address))
-    assert result(world.ok(propose(world, raw, account=address))) == (1, OPEN, 0)
+    assert result(world.ok(propose(world, raw, account=address))) == (1, PendingState.OPEN, 0)
     assert world.failed(simple(world, calls.multisig.execute, ALICE)).code == MultisigError.NOT_READY
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (EXECUTED, 0)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (PendingState.EXECUTED, 0)
 
 
 def test_the_delay_at_the_limit_and_one_below() -> None:
@@ -327,10 +328,10 @@ def test_the_delay_at_the_limit_and_one_below() -> None:
     configure(world, delay=100)
     assert world.ask("multisig", "settings", CLUB.address) == (False, False, 100)
     world.ok(propose(world))
-    assert result(world.ok(approve(world, BOB))) == (OPEN, 0)
+    assert result(world.ok(approve(world, BOB))) == (PendingState.OPEN, 0)
     early = world.failed(simple(world, calls.multisig.execute, CAROL), seconds=99)
     assert early.code == MultisigError.NOT_READY
-    assert result(world.ok(simple(world, calls.multisig.execute, CAROL))) == (EXECUTED, 0)
+    assert result(world.ok(simple(world, calls.multisig.execute, CAROL))) == (PendingState.EXECUTED, 0)
 
 
 def test_an_approval_taken_back_starts_the_delay_again() -> None:
@@ -375,12 +376,12 @@ def test_a_failed_run_leaves_no_trace_and_can_be_tried_again() -> None:
     raw = stored(pay(600), pay(600))
     world.ok(propose(world, raw))
     (receipt,) = world.ok(approve(world, BOB, raw=raw))
-    assert receipt.results == ((OPEN, int(Code.FUNDS)),)
+    assert receipt.results == ((PendingState.OPEN, int(Code.FUNDS)),)
     assert receipt.events[-1].event == 5 and receipt.events[-1].fields == (1, CLUB.address, 51, 1)
     assert not any(e.contract == assets.id for e in receipt.events)
-    assert (balance(world, CLUB.address), state_of(world)) == (1_000, OPEN)
+    assert (balance(world, CLUB.address), state_of(world)) == (1_000, PendingState.OPEN)
     world.ok(world.cash_in(CLUB, 500))
-    assert result(world.ok(simple(world, calls.multisig.execute, CAROL))) == (EXECUTED, 0)
+    assert result(world.ok(simple(world, calls.multisig.execute, CAROL))) == (PendingState.EXECUTED, 0)
     assert balance(world, CLUB.address) == 300
 
 
@@ -419,7 +420,7 @@ def test_nesting_at_the_limit_and_one_beyond(levels: int) -> None:
             e.fields[2] for e in receipt.events if e.event == 5 and e.contract == calls.multisig.id
         ]
     else:
-        assert receipt.results == ((1, EXECUTED, 0),) and paid == 100
+        assert receipt.results == ((1, PendingState.EXECUTED, 0),) and paid == 100
 
 
 def test_a_program_that_approves_itself_runs_once() -> None:
@@ -429,13 +430,13 @@ def test_a_program_that_approves_itself_runs_once() -> None:
     again = calls.multisig.execute(address, pending=1)
     raw = stored(pay(source=address), again, pins=((assets.id, 1), (calls.multisig.id, 1)))
     world.ok(propose(world, raw, account=address))
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, MultisigError.NOT_OPEN)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (PendingState.OPEN, MultisigError.NOT_OPEN)
     assert balance(world, CAROL.address) == 0
 
 
 def test_approvals_at_the_limit_and_one_beyond(monkeypatch: pytest.MonkeyPatch) -> None:
     assert PENDING_APPROVALS_MAX == 2 * POLICY_LEAVES_MAX
-    monkeypatch.setattr(multisig, "PENDING_APPROVALS_MAX", 2)
+    monkeypatch.setattr(methods, "PENDING_APPROVALS_MAX", 2)
     body: Value = (3, ((0, ALICE.key, 1), (0, BOB.key, 1), (0, CAROL.key, 1)))
     address = compute_address(body)
     world = world_of(body)
@@ -502,7 +503,7 @@ def test_a_program_runs_at_most_once_and_never_without_two_signers(
         if spent:
             assert method in (calls.multisig.approve, calls.multisig.execute) and len(signed[number]) >= 2
             assert STRANGER.address not in signed[number]
-    executed = [n for n in range(1, proposed + 1) if state_of(world, n) == EXECUTED]
+    executed = [n for n in range(1, proposed + 1) if state_of(world, n) == PendingState.EXECUTED]
     assert balance(world, CLUB.address) == 1_000 - 100 * len(executed)
 
 
@@ -535,22 +536,32 @@ def spend(*amounts: int) -> bytes:
 
 
 @pytest.mark.parametrize(
-    ("amounts", "state"), [((10,), EXECUTED), ((4, 6), EXECUTED), ((11,), OPEN), ((5, 6), OPEN)]
+    ("amounts", "state"),
+    [
+        ((10,), PendingState.EXECUTED),
+        ((4, 6), PendingState.EXECUTED),
+        ((11,), PendingState.OPEN),
+        ((5, 6), PendingState.OPEN),
+    ],
 )
 def test_a_small_amount_needs_one_signer(amounts: tuple[int, ...], state: int) -> None:
     world = strict_world()
     assert result(world.ok(propose(world, spend(*amounts), account=STRICT))) == (1, state, 0)
-    assert balance(world, STRANGER.address) if state == EXECUTED else state_of(world) == OPEN
+    assert (
+        balance(world, STRANGER.address)
+        if state == PendingState.EXECUTED
+        else state_of(world) == PendingState.OPEN
+    )
 
 
 def test_a_larger_one_needs_two_and_a_day() -> None:
     world = strict_world()
     raw = spend(100)
     world.ok(propose(world, raw, account=STRICT, lasts=3 * DAY))
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, 0)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (PendingState.OPEN, 0)
     world.run(seconds=DAY - 2)
     assert world.failed(simple(world, calls.multisig.execute, ALICE)).code == MultisigError.NOT_READY
-    assert result(world.ok(simple(world, calls.multisig.execute, ALICE))) == (EXECUTED, 0)
+    assert result(world.ok(simple(world, calls.multisig.execute, ALICE))) == (PendingState.EXECUTED, 0)
 
 
 @pytest.mark.parametrize(
@@ -565,8 +576,8 @@ def test_a_larger_one_needs_two_and_a_day() -> None:
 def test_beyond_every_tier_and_with_other_calls_the_own_policy_counts(raw: bytes) -> None:
     world = strict_world()
     world.ok(propose(world, raw, account=STRICT))
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (OPEN, 0)
-    assert result(world.ok(approve(world, CAROL, raw=raw))) == (EXECUTED, 0)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (PendingState.OPEN, 0)
+    assert result(world.ok(approve(world, CAROL, raw=raw))) == (PendingState.EXECUTED, 0)
 
 
 def test_another_rule_voids_what_is_open_and_only_the_own_policy_sets_one() -> None:
@@ -574,11 +585,11 @@ def test_another_rule_voids_what_is_open_and_only_the_own_policy_sets_one() -> N
     raw = spend(100)
     world.ok(propose(world, raw, account=STRICT))
     world.ok(set_rule(world, 2, 100, 0, ANY))
-    assert result(world.ok(approve(world, BOB, raw=raw))) == (VOID, 0)
+    assert result(world.ok(approve(world, BOB, raw=raw))) == (PendingState.VOID, 0)
     rules = world.ask("multisig", "rules", STRICT, *assets.transfer.key)
     assert rules == ((1, 10, 0, ANY), (2, 100, 0, ANY))
     world.ok(set_rule(world, 1, 0, 0, None))
-    assert result(world.ok(propose(world, spend(100), account=STRICT))) == (2, EXECUTED, 0)
+    assert result(world.ok(propose(world, spend(100), account=STRICT))) == (2, PendingState.EXECUTED, 0)
     lone = world.tx(
         calls.multisig.set_rule(STRICT, *assets.transfer.key, tier=1, most=999, delay=0, policy=tagged(ANY))
     )

@@ -6,9 +6,11 @@ import pytest
 
 from protocol.builtins import BUILTINS
 from protocol.codec import Value
-from protocol.contracts import auth, grants, multisig, sched
+from protocol.contracts import auth, grants, sched
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL
 from protocol.contracts.members.records import OFFICES, TIES
+from protocol.contracts.multisig import contract as multisig
+from protocol.contracts.multisig.records import BY_ACCOUNT, PENDINGS
 from protocol.contracts.registry.conduct import CONVICTIONS
 from protocol.contracts.registry.records import PAUSES, READY
 from protocol.contracts.shares.records import CLASSES
@@ -59,7 +61,7 @@ def ask(contract: Contract, name: str, view: View, *arguments: Value) -> tuple[A
         (sched.CONTRACT, "due", sched.JOBS, sched.DUE, b""),
         (grants.CONTRACT, "by_grantor", grants.GRANTS, grants.BY_GRANTOR, OWNER),
         (grants.CONTRACT, "by_grantee", grants.GRANTS, grants.BY_GRANTEE, OWNER),
-        (multisig.CONTRACT, "open", multisig.PENDINGS, multisig.BY_ACCOUNT, OWNER),
+        (multisig.CONTRACT, "open", PENDINGS, BY_ACCOUNT, OWNER),
     ],
 )
 def test_an_index_is_listed_in_pages(

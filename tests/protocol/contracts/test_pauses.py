@@ -3,9 +3,10 @@
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts import multisig, recovery
+from protocol.contracts import recovery
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.members import contract as members
+from protocol.contracts.multisig import contract as multisig
 from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.treasury import contract as treasury

@@ -8,7 +8,7 @@ from protocol import crypto
 from protocol.chain.receipt import Receipt
 from protocol.chain.validators import EngineKind, EpochRecord
 from protocol.codec import Value
-from protocol.contracts import multisig
+from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.contract import CONTRACT
 from protocol.contracts.registry.epochs import compute_ready_digest
@@ -300,7 +300,7 @@ def test_the_delay_of_the_way_back_binds_a_program_that_waited_as_well() -> None
     raw = stored(go_back(not_before=soon), pins=((calls.registry.id, 1),))
     world.ok(propose_program(world, raw))
     (approved,) = world.run(approve(world, BOB, raw=raw)).receipts
-    assert approved.results == ((multisig.OPEN, RegistryError.SEAL_TERMS),), "two blocks too early"
+    assert approved.results == ((PendingState.OPEN, RegistryError.SEAL_TERMS),), "two blocks too early"
     assert world.ask("registry", "pending") is None
 
 

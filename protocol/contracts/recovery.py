@@ -1,18 +1,17 @@
-"""recovery: how an account whose keys are lost comes back to its owner, slowly and in the open.
+"""recovery: a new key policy for an account whose keys are lost, after a public waiting period.
 
 An owner names a guardian: another account, so "three of my five friends" is the key policy of that account.
-Where the owner allows it, and nobody has said otherwise, two members of the board attest instead. Either way
+Unless the owner has ruled it out, two members of the board can attest instead. Either way
 the new key policy waits for seven days, which everybody can see and any key of the old policy can stop; then
-the chain puts it in force. A key policy that changes meanwhile ends the recovery: who can change it has keys.
-
-This file does not know who signs for an account (`auth.py`), nor what a document says.
+the chain puts it in force. A key policy that changes meanwhile ends the recovery, as the owner still has
+keys.
 
 Several guardians form one account with a k-of-n policy, so `multisig` collects their approvals.
 
 *Source*: docs/programs.md#key-policies.
 """
 
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.codec import Value
 from protocol.contracts import auth, policies, sched
@@ -20,21 +19,14 @@ from protocol.contracts.members.records import BOARD
 from protocol.errors import Code, Rejected
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import (
-    GOV,
-    Contract,
-    EventType,
-    Method,
-    Owner,
-    Query,
-    Role,
-    Signed,
-    System,
-)
+from protocol.vm.contract import GOV, Contract, Owner, Role, Signed, System
+from protocol.vm.declare import method, query
 from protocol.vm.errors import ContractError, Retry
+from protocol.vm.events import EventRecord, event, event_types
 from protocol.vm.keys import data_key
-from protocol.vm.kinds import ADDRESS, BOOL, HASH, SECONDS, U32, U48, Field, Fields, Maybe
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.records import Inline, Record, replace
+from protocol.vm.tables import Table
+from protocol.vm.values import Hash, Time, Uint32, Uint48
 from protocol.vm.view import View
 
 ID: Final = ContractId(25)
@@ -72,89 +64,102 @@ class RecoveryError(ContractError):
 
 DELAY_SECONDS: Final = 7 * 86_400
 """From the beginning of a recovery to the new policy; so long any old key can stop it."""
-FINISH_METHOD: Final = 6
 FINISH_GAS: Final = 100_000
 
-GuardianRow: TypeAlias = tuple[int, Address | None, bool]
-RecoveryRow: TypeAlias = tuple[int, Value, int, Address, bool, int, int]
-"""(schema, policy, version of the policy that it replaces, begun by, may finish, ready at, job)"""
 
-_ACCOUNT: Final = Field("account", ADDRESS)
-_GUARDIAN_FIELDS: Final = (
-    Field("guardian", Maybe(ADDRESS), "account that may recover this one; nil: none"),
-    Field("board", BOOL, "two members of the board may, too"),
-)
-_DOCUMENT: Final = Field("document", HASH, "what it rests on")
-_READY: Final = Field("ready_at", SECONDS)
+Evidence: TypeAlias = Annotated[Hash, "what it rests on"]
 
-GUARDIANS: Final[Table[GuardianRow]] = Table(
-    ID,
-    1,
-    "guardian",
-    (data_key("account", 20),),
-    _GUARDIAN_FIELDS,
-    doc="Who may recover an account. No record: the board.",
-)
-RECOVERY_FIELDS: Final = (
-    Field("policy", auth.POLICY, "that will be in force"),
-    Field("policy_version", U32, "that it replaces"),
-    Field("begun_by", ADDRESS),
-    Field("confirmed", BOOL, "by the guardian, or by a second member of the board"),
-    _READY,
-    Field("job", U48, "that finishes it"),
-)
-RECOVERIES: Final[Table[RecoveryRow]] = Table(
-    ID, 2, "recovery", (data_key("account", 20),), RECOVERY_FIELDS, doc="Key policies that wait."
-)
 
-BEGUN: Final = EventType(
-    ID,
-    1,
-    "begun",
-    (_ACCOUNT, Field("begun_by", ADDRESS), _READY, _DOCUMENT),
-    "Somebody recovers an account; any of its old keys can stop it until then.",
-)
-CANCELLED: Final = EventType(
-    ID, 2, "cancelled", (_ACCOUNT, Field("signer", ADDRESS)), "A recovery was stopped by an old key."
-)
-FINISHED: Final = EventType(
-    ID,
-    3,
-    "finished",
-    (_ACCOUNT, Field("recovered", BOOL, "false: nobody confirmed it, or the policy has changed")),
-    "A recovery is over.",
-)
+class Guardians(Record):
+    """Who may recover an account. No record: the board."""
+
+    guardian: Annotated[Address | None, "account that may recover this one; nil: none"] = None
+    board: Annotated[bool, "two members of the board may, too"] = True
+
+
+class Recovery(Record):
+    """Key policies that wait."""
+
+    policy: Annotated[Value, auth.POLICY, "that will be in force"]
+    policy_version: Annotated[Uint32, "that it replaces"]
+    begun_by: Address
+    confirmed: Annotated[bool, "by the guardian, or by a second member of the board"]
+    ready_at: Time
+    job: Annotated[Uint48, "that finishes it"]
+
+
+GUARDIANS: Final = Table(ID, 1, "guardian", (data_key("account", 20),), Guardians)
+RECOVERIES: Final = Table(ID, 2, "recovery", (data_key("account", 20),), Recovery)
+
+
+@event(ID, 1)
+class Begun(EventRecord):
+    """Somebody recovers an account; any of its old keys can stop it until then."""
+
+    account: Address
+    begun_by: Address
+    ready_at: Time
+    document: Evidence
+
+
+@event(ID, 2)
+class Cancelled(EventRecord):
+    """A recovery was stopped by an old key."""
+
+    account: Address
+    signer: Address
+
+
+@event(ID, 3)
+class Finished(EventRecord):
+    """A recovery is over."""
+
+    account: Address
+    recovered: Annotated[bool, "false: nobody confirmed it, or the policy has changed"]
 
 
 # --- methods
 
 
-def _set_guardian(ctx: Context, account: Address, guardian: Address | None, board: bool) -> Value:
+@method(ID, 1, Owner("account"), gas=40)
+def set_guardian(ctx: Context, account: Address, guardians: Inline[Guardians]) -> bool:
+    """Say who may recover this account."""
     if ctx.grant:
         fail(Code.POLICY_UNMET, "recovery.signs_itself", None, account)
+    guardian = guardians.guardian
     if guardian == account:
         fail(RecoveryError.ITSELF, "recovery.guardian", None, account)
     if guardian is not None and not auth.is_open(ctx.view, guardian):
         fail(Code.NO_ACCOUNT, "recovery.guardian", None, guardian)
-    GUARDIANS.put(ctx.view, GUARDIANS.key(account), (SCHEMA, guardian, board))
+    GUARDIANS.put(ctx.view, GUARDIANS.key(account), guardians)
     return True
 
 
-def _start(ctx: Context, guardian: Address, account: Address, policy: Value, document: bytes) -> Value:
-    if ctx.grant or _find_guardian(ctx.view, account)[0] != guardian:
+@method(ID, 2, Owner("guardian"), gas=200)
+def start(
+    ctx: Context,
+    guardian: Address,
+    account: Address,
+    policy: Annotated[Value, auth.POLICY],
+    document: Evidence,
+) -> Time:
+    """Recover an account as its guardian; returns the time from which the new policy counts."""
+    if ctx.grant or _get_guardians(ctx.view, account).guardian != guardian:
         fail(RecoveryError.NOT_GUARDIAN, "recovery.guardian", None, guardian)
-    return _begin(ctx, account, policy, guardian, True, document)
+    return _begin(ctx, account, policy, guardian, document, confirmed=True)
 
 
-def _attest(ctx: Context, account: Address, policy: Value, document: bytes) -> Value:
-    if not _find_guardian(ctx.view, account)[1]:
+@method(ID, 3, Role(BOARD), gas=200)
+def attest(ctx: Context, account: Address, policy: Annotated[Value, auth.POLICY], document: Evidence) -> Time:
+    """Recover an account as the board; a second member confirms. Returns the time of the new policy."""
+    if not _get_guardians(ctx.view, account).board:
         fail(RecoveryError.NOT_GUARDIAN, "recovery.board", None, account)
     assert ctx.actor is not None, "who holds a role is somebody"
-    return _begin(ctx, account, policy, ctx.actor, False, document)
+    return _begin(ctx, account, policy, ctx.actor, document, confirmed=False)
 
 
 def _begin(
-    ctx: Context, account: Address, policy: Value, by: Address, confirmed: bool, document: bytes
+    ctx: Context, account: Address, policy: Value, by: Address, document: bytes, *, confirmed: bool
 ) -> int:
     view, key = ctx.view, RECOVERIES.key(account)
     row = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
@@ -162,62 +167,74 @@ def _begin(
         fail(Code.NO_ACCOUNT, "recovery.account", None, account)
     waiting = RECOVERIES.get(view, key)
     if waiting is not None:
-        fail(RecoveryError.PENDING, "recovery.one_at_a_time", None, waiting[5])
+        fail(RecoveryError.PENDING, "recovery.one_at_a_time", None, waiting.ready_at)
     try:
         policies.read_policy(policy)
     except Rejected as rejected:
         fail(rejected.code, "recovery.policy", None, rejected.detail)
     ready_at = int(ctx.environment.time) + DELAY_SECONDS
-    program = ((), ((ID, FINISH_METHOD, 0, (account,)),))
+    program = ((), (finish.instruction(account),))
     job = sched.schedule(ctx, program, (), ready_at, gas=FINISH_GAS)
-    RECOVERIES.put(view, key, (SCHEMA, policy, row[1], by, confirmed, ready_at, job))
-    ctx.emit(BEGUN, account, by, ready_at, document)
+    RECOVERIES.put(
+        view,
+        key,
+        Recovery(policy, policy_version=row[1], begun_by=by, confirmed=confirmed, ready_at=ready_at, job=job),
+    )
+    ctx.emit(Begun(account, begun_by=by, ready_at=ready_at, document=document))
     return ready_at
 
 
-def _confirm(ctx: Context, account: Address) -> Value:
+@method(ID, 4, Role(BOARD), gas=40)
+def confirm(ctx: Context, account: Address) -> Time:
+    """Confirm what another member of the board attested; returns the time of the new policy."""
     row = _get_recovery(ctx.view, account)
-    if row[4] or ctx.actor in (row[3], account):
+    if row.confirmed or ctx.actor in (row.begun_by, account):
         fail(RecoveryError.SECOND_PERSON, "recovery.second_person", None, ctx.actor)
-    RECOVERIES.put(ctx.view, RECOVERIES.key(account), (*row[:4], True, *row[5:]))
-    return row[5]
+    RECOVERIES.put(ctx.view, RECOVERIES.key(account), replace(row, confirmed=True))
+    return row.ready_at
 
 
-def _cancel(ctx: Context, signer: Address, account: Address) -> Value:
+@method(ID, 5, Owner("signer"), gas=100, pause_seconds_max=0)
+def cancel(
+    ctx: Context,
+    signer: Annotated[Address, "account of any single key of the old policy, or the account itself"],
+    account: Address,
+) -> bool:
+    """Stop a recovery."""
     row = _get_recovery(ctx.view, account)
     if ctx.grant or signer not in _list_old_keys(ctx.view, account):
         fail(RecoveryError.NOT_OLD_KEY, "recovery.old_key", None, signer)
     RECOVERIES.delete(ctx.view, RECOVERIES.key(account))
-    sched.cancel(ctx, row[6])
-    ctx.emit(CANCELLED, account, signer)
+    sched.cancel(ctx, row.job)
+    ctx.emit(Cancelled(account, signer))
     return True
 
 
-def _finish(ctx: Context, account: Address) -> Value:
-    """Put the new policy in force, or end what nobody confirmed; tells which."""
+@method(ID, 6, Signed(), GOV, System("sched:recovery"), gas=100)
+def finish(ctx: Context, account: Address) -> bool:
+    """Put the new policy in force after the delay; false when nobody confirmed it. For anybody."""
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_recovery(view, account)
-    if now < row[5]:
-        fail(RecoveryError.TOO_EARLY, "recovery.delay", row[5], now)
+    if now < row.ready_at:
+        fail(RecoveryError.TOO_EARLY, "recovery.delay", row.ready_at, now)
     kept = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
-    is_recovered = row[4] and kept is not None and kept[1] == row[2]
+    is_recovered = row.confirmed and kept is not None and kept[1] == row.policy_version
     RECOVERIES.delete(view, RECOVERIES.key(account))
     if is_recovered:
-        version = auth.replace_policy(view, account, row[1])
+        version = auth.replace_policy(view, account, row.policy)
         ctx.emit(auth.POLICY_SET, account, version)
-    ctx.emit(FINISHED, account, is_recovered)
+    ctx.emit(Finished(account, is_recovered))
     return is_recovered
 
 
-def _get_recovery(view: View, account: Address) -> RecoveryRow:
+def _get_recovery(view: View, account: Address) -> Recovery:
     return RECOVERIES.need(
         view, RECOVERIES.key(account), RecoveryError.NO_RECOVERY, "recovery.recovery", account
     )
 
 
-def _find_guardian(view: View, account: Address) -> tuple[Address | None, bool]:
-    row = GUARDIANS.get(view, GUARDIANS.key(account))
-    return (None, True) if row is None else row[1:]
+def _get_guardians(view: View, account: Address) -> Guardians:
+    return GUARDIANS.get(view, GUARDIANS.key(account)) or Guardians()
 
 
 def _list_old_keys(view: View, account: Address) -> tuple[Address, ...]:
@@ -230,16 +247,17 @@ def _list_old_keys(view: View, account: Address) -> tuple[Address, ...]:
 # --- queries
 
 
-def _query_guardian(query: QueryContext, account: Address) -> Value:
-    return _find_guardian(query.view, account)
+@query(ID)
+def query_guardian(ctx: QueryContext, account: Address) -> Guardians:
+    """Return who may recover it."""
+    return _get_guardians(ctx.view, account)
 
 
-def _query_recovery(query: QueryContext, account: Address) -> Value:
-    row = RECOVERIES.get(query.view, RECOVERIES.key(account))
-    return None if row is None else row[1:]
+@query(ID)
+def query_recovery(ctx: QueryContext, account: Address) -> Recovery | None:
+    """Return the recovery of an account that waits."""
+    return RECOVERIES.get(ctx.view, RECOVERIES.key(account))
 
-
-_POLICY: Final = Field("policy", auth.POLICY)
 
 CONTRACT: Final = Contract(
     ID,
@@ -248,86 +266,8 @@ CONTRACT: Final = Contract(
     version=1,
     doc="How an account whose keys are lost comes back to its owner.",
     tables=(GUARDIANS, RECOVERIES),
-    methods=(
-        Method(
-            1,
-            "set_guardian",
-            (_ACCOUNT, *_GUARDIAN_FIELDS),
-            BOOL,
-            (Owner("account"),),
-            40,
-            _set_guardian,
-            "Say who may recover this account.",
-        ),
-        Method(
-            2,
-            "start",
-            (Field("guardian", ADDRESS), _ACCOUNT, _POLICY, _DOCUMENT),
-            SECONDS,
-            (Owner("guardian"),),
-            200,
-            _start,
-            "Recover an account as its guardian; returns the time from which the new policy counts.",
-        ),
-        Method(
-            3,
-            "attest",
-            (_ACCOUNT, _POLICY, _DOCUMENT),
-            SECONDS,
-            (Role(BOARD),),
-            200,
-            _attest,
-            "Recover an account as the board; a second member confirms. Returns the time of the new policy.",
-        ),
-        Method(
-            4,
-            "confirm",
-            (_ACCOUNT,),
-            SECONDS,
-            (Role(BOARD),),
-            40,
-            _confirm,
-            "Confirm what another member of the board attested; returns the time of the new policy.",
-        ),
-        Method(
-            5,
-            "cancel",
-            (
-                Field(
-                    "signer", ADDRESS, "account of any single key of the old policy, or the account itself"
-                ),
-                _ACCOUNT,
-            ),
-            BOOL,
-            (Owner("signer"),),
-            100,
-            _cancel,
-            "Stop a recovery.",
-            0,
-        ),
-        Method(
-            FINISH_METHOD,
-            "finish",
-            (_ACCOUNT,),
-            BOOL,
-            (Signed(), GOV, System("sched:recovery")),
-            100,
-            _finish,
-            "Put the new policy in force after the delay; false when nobody confirmed it. For anybody.",
-        ),
-    ),
-    queries=(
-        Query(
-            "guardian", (_ACCOUNT,), Fields(_GUARDIAN_FIELDS), _query_guardian, "Return who may recover it."
-        ),
-        Query(
-            "recovery",
-            (_ACCOUNT,),
-            Maybe(Fields(RECOVERY_FIELDS)),
-            _query_recovery,
-            "Return the recovery of an account that waits.",
-        ),
-    ),
-    events=(BEGUN, CANCELLED, FINISHED),
+    methods=(set_guardian, start, attest, confirm, cancel, finish),
+    queries=(query_guardian, query_recovery),
+    events=event_types(Begun, Cancelled, Finished),
     errors=RecoveryError.types(),
 )

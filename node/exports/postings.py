@@ -14,8 +14,7 @@ from protocol.codec import Reader
 from protocol.contracts.ledger.accounts import (
     ACCOUNT_BYTES,
     REF_BYTES_MAX,
-    SIDE_CREDIT,
-    SIDE_DEBIT,
+    Side,
     compute_balance,
     read_account_key,
 )
@@ -97,7 +96,7 @@ def decode_posting(account: bytes, sequence: int, raw: bytes) -> Posting:
         fields.integer(0, INT64_MAX),
         fields.uint(32),
         fields.data(ACCOUNT_BYTES),
-        fields.integer(SIDE_DEBIT, SIDE_CREDIT) == SIDE_CREDIT,
+        fields.integer(Side.DEBIT, Side.CREDIT) == Side.CREDIT,
         fields.integer(0, AMOUNT_MAX),
         fields.uint(16),
         fields.data_up_to(REF_BYTES_MAX),

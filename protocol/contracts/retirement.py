@@ -24,11 +24,10 @@ def find_holding(view: View, owner: Address) -> Reason | None:
     for count, (_, row) in enumerate(ACCOUNT.scan(view, owner), 1):
         if count > RETIREMENT_ACCOUNTS_MAX:
             return Reason("registry.retired_accounts", RETIREMENT_ACCOUNTS_MAX, count)
-        _, _, debits_pending, debits, credits_pending, credits, _, _ = row
-        if debits_pending or credits_pending:
-            return Reason("registry.retired_pending", 0, debits_pending + credits_pending)
-        if debits != credits:
-            return Reason("registry.retired_balance", 0, credits - debits)
+        if row.debits_pending or row.credits_pending:
+            return Reason("registry.retired_pending", 0, row.debits_pending + row.credits_pending)
+        if row.credit_balance:
+            return Reason("registry.retired_balance", 0, row.credit_balance)
     for _, job in JOBS.scan_index(view, BY_OWNER, owner):
         assert type(job) is int
         found = JOBS.get(view, JOBS.key(job))

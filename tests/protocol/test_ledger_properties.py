@@ -16,6 +16,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, decode
 from protocol.contracts import auth
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.ledger.accounts import HoldState
 from protocol.errors import Rejected
 from protocol.params import AMOUNT_MAX
 from protocol.transition import build_block, execute_block, simulate
@@ -141,7 +142,7 @@ def check_books(world: World) -> None:
         assert columns[0] == columns[2] and columns[1] == columns[3], "debits are not credits"
         assert state[REGISTRY.by_id[assets.id].tables[0].key(asset)][7] == claims.get(asset, 0)
     pending = sum(
-        r[4] for k, r in state.items() if k.startswith(ledger.HOLDS.prefix) and r[6] == ledger.PENDING
+        r[4] for k, r in state.items() if k.startswith(ledger.HOLDS.prefix) and r[6] == HoldState.PENDING
     )
     assert pending == sum(total[0] for total in sums.values())
 

@@ -11,6 +11,7 @@ from protocol import crypto
 from protocol.codec import decode
 from protocol.contracts import auth, grants
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.ledger.accounts import HoldState
 from protocol.params import AMOUNT_MAX, STATE_VALUE_BYTES_MAX
 from protocol.transition import Execution
 from protocol.vm.view import JournalRow, MemoryState
@@ -86,7 +87,7 @@ class Books:
             asset[0] += dp - cp
             asset[1] += d - c
         assert not any(sum(map(abs, asset)) for asset in assets.values()), "debits are not credits"
-        held = sum(row[4] for row in self._holds.values() if row[6] == ledger.PENDING)
+        held = sum(row[4] for row in self._holds.values() if row[6] == HoldState.PENDING)
         assert held == pending, "what is pending is not what is held"
 
 

@@ -33,13 +33,7 @@ from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
-from protocol.contracts.ledger.accounts import (
-    MEMBER_FREE,
-    SIDE_CREDIT,
-    SIDE_DEBIT,
-    account_key,
-    read_account_key,
-)
+from protocol.contracts.ledger.accounts import MEMBER_FREE, Side, account_key, read_account_key
 from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX, MEMO_BYTES_MAX
@@ -291,7 +285,7 @@ def _row_json(posting: Posting, place: Place) -> dict[str, Any]:
         "contraOwner": format_address(owner, place.hrp),
         "contraClass": contra_class,
         "contraSub": sub,
-        "side": SIDE_CREDIT if posting.is_credit else SIDE_DEBIT,
+        "side": Side.CREDIT if posting.is_credit else Side.DEBIT,
         "amount": str(posting.amount),
         "code": posting.code,
         "ref": "0x" + posting.ref.hex(),

@@ -20,7 +20,7 @@ from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     CASHIER_FLOAT,
     MEMBER_FREE,
-    PENDING,
+    HoldState,
     account_key,
     open_account,
     read_account_key,
@@ -131,7 +131,12 @@ def confirm_cash(ctx: Context, number: int) -> Value:
     """Confirm cash in as a second cashier, or cash out as the one who pays; returns the amount."""
     view = ctx.view
     row = get_hold(view, number)
-    if row is None or row[1] != ID or row[6] != PENDING or row[8] not in (CODE_CASH_IN, CODE_CASH_OUT):
+    if (
+        row is None
+        or row[1] != ID
+        or row[6] != HoldState.PENDING
+        or row[8] not in (CODE_CASH_IN, CODE_CASH_OUT)
+    ):
         fail(Code.HOLD_STATE, "assets.cash_hold", None, number)
     _, _, debit, credit, amount, *_ = row
     debtor, debit_class, asset, _ = read_account_key(debit)

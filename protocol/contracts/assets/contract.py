@@ -31,10 +31,10 @@ from protocol.contracts.ledger.accounts import (
     CASHIER_FLOAT,
     COMPLIANCE,
     MEMBER_FREE,
-    AccountRow,
+    Account,
     account_key,
 )
-from protocol.contracts.ledger.contract import STATEMENT_ROW, query_statement
+from protocol.contracts.ledger.queries import query_statement
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX, PAUSE_EXIT_SECONDS_MAX, QUERY_ITEMS_MAX, UINT32_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext
@@ -85,7 +85,7 @@ def _read_balance(view: View, claim: bytes) -> tuple[int, int, int, int]:
     return (0, 0, 0, 0) if row is None else _show_balance(row)
 
 
-def _show_balance(row: AccountRow) -> tuple[int, int, int, int]:
+def _show_balance(row: Account) -> tuple[int, int, int, int]:
     _, _, dp, d, cp, c, _, _ = row
     return (c - d, c - d - dp, dp, cp)
 
@@ -108,7 +108,7 @@ def _query_cashier(query: QueryContext, cashier: Address, asset: int) -> Value:
 def _query_statement(
     query: QueryContext, address: Address, asset: int, before: int | None, limit: int
 ) -> Value:
-    return query_statement(query, (address, MEMBER_FREE, asset, 0), before, limit)
+    return query_statement.run(query, (address, MEMBER_FREE, asset, 0), before, limit)
 
 
 def _query_custodians(query: QueryContext, asset: int) -> Value:
@@ -410,7 +410,7 @@ CONTRACT: Final = Contract(
         Query(
             "statement",
             (_ADDRESS, _ASSET, Field("before", Maybe(U48)), Field("limit", U8)),
-            Many(STATEMENT_ROW, QUERY_ITEMS_MAX),
+            query_statement.result,
             _query_statement,
             "List what was posted to the free balance of an account, newest first.",
         ),

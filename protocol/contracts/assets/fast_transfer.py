@@ -16,10 +16,9 @@ from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     MEMBER_FREE,
     NONNEG_CREDIT,
-    SIDE_CREDIT,
-    SIDE_DEBIT,
     TAILS_KEPT_MAX,
     TOTAL,
+    Side,
     account_key,
 )
 from protocol.contracts.ledger.legs import LEG_GAS
@@ -68,8 +67,8 @@ def transfer_plainly(
         or max(d_cp + d_c, c_cp + c_c, t_d, t_c) > AMOUNT_MAX
     ):
         return None
-    d_raw = encode((time, height, index, credit, SIDE_DEBIT, amount, CODE_TRANSFER, b"", left))
-    c_raw = encode((time, height, index, debit, SIDE_CREDIT, amount, CODE_TRANSFER, b"", owned))
+    d_raw = encode((time, height, index, credit, Side.DEBIT, amount, CODE_TRANSFER, b"", left))
+    c_raw = encode((time, height, index, debit, Side.CREDIT, amount, CODE_TRANSFER, b"", owned))
     d_seq, d_hash = d_seq + 1, sha256(_JOURNAL + d_hash + d_raw).digest()
     c_seq, c_hash = c_seq + 1, sha256(_JOURNAL + c_hash + c_raw).digest()
     view.journal += (JournalRow(debit, d_seq, d_raw), JournalRow(credit, c_seq, c_raw))

@@ -1,29 +1,15 @@
-"""What the ledger keeps: accounts, totals and holds, their names, flags and balances.
-
-Knows no movement (`legs.py`, `holds.py`).
-"""
+"""Records of the ledger: accounts, class totals and holds, with their keys, flags and balances."""
 
 from functools import lru_cache
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.types import Address, ContractId
-from protocol.vm.keys import KeyPart, data_key, uint_key
-from protocol.vm.kinds import (
-    ADDRESS,
-    AMOUNT,
-    ASSET,
-    HASH,
-    SECONDS,
-    U8,
-    U16,
-    U32,
-    U48,
-    Data,
-    Field,
-    Fields,
-)
-from protocol.vm.tables import SCHEMA, Index, Table
-from protocol.vm.view import Row, View
+from protocol.vm.keys import data_key, uint_key
+from protocol.vm.kinds import Choice, Data
+from protocol.vm.records import Record
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import Amount, AssetId, Hash, Time, Uint8, Uint16, Uint32, Uint48
+from protocol.vm.view import View
 
 ID: Final = ContractId(1)
 COMPLIANCE: Final = "compliance"
@@ -54,13 +40,6 @@ CLOSE_DEBIT: Final = 1
 """While the hold is pending, the debited account is closed."""
 CLOSE_CREDIT: Final = 2
 
-PENDING: Final = 0
-CAPTURED: Final = 1
-RELEASED: Final = 2
-EXPIRED: Final = 3
-
-SIDE_DEBIT: Final = 0
-SIDE_CREDIT: Final = 1
 
 CUSTODY: Final = 1010
 CASHIER_FLOAT: Final = 1020
@@ -75,80 +54,130 @@ ACCOUNT_BYTES: Final = 30
 TAILS_KEPT_MAX: Final = 4_096
 """Ends of account keys kept in memory: classes and assets are few."""
 
-AccountRow: TypeAlias = tuple[int, int, int, int, int, int, int, bytes]
-"""(schema, flags, debits pending, debits posted, credits pending, credits posted, sequence, journal hash)"""
-TotalRow: TypeAlias = tuple[int, int, int, int, int]
-"""(schema, debits pending, debits posted, credits pending, credits posted)"""
-TurnsRow: TypeAlias = tuple[int, int, int]
-HoldRow: TypeAlias = tuple[int, int, bytes, bytes, int, int, int, int, int, bytes]
-"""(schema, keeper, debit, credit, amount, closing, state, expires, code, ref)"""
-CounterRow: TypeAlias = tuple[int, int]
+Ref: TypeAlias = Annotated[bytes, Data("ref", 0, REF_BYTES_MAX)]
+AccountKey: TypeAlias = Annotated[bytes, Data("account", ACCOUNT_BYTES, ACCOUNT_BYTES)]
 
-REF: Final = Data("ref", 0, REF_BYTES_MAX)
-COUNTERS: Final = (
-    Field("debits_pending", AMOUNT),
-    Field("debits_posted", AMOUNT),
-    Field("credits_pending", AMOUNT),
-    Field("credits_posted", AMOUNT),
-)
-ACCOUNT_NAME: Final = Fields(
-    (Field("owner", ADDRESS), Field("class", U16), Field("asset", ASSET), Field("sub", U32))
-)
 
-ACCOUNT: Final[Table[AccountRow]] = Table(
+class HoldState(Choice):
+    """Whether and how a hold was resolved."""
+
+    PENDING: Final = 0
+    CAPTURED: Final = 1
+    RELEASED: Final = 2
+    EXPIRED: Final = 3
+
+
+class Side(Choice):
+    """The side of an account that a leg posts to."""
+
+    DEBIT: Final = 0
+    CREDIT: Final = 1
+
+
+class AccountName(Record):
+    """The four parts of the key of an account."""
+
+    owner: Address
+    class_: Uint16
+    asset: AssetId
+    sub: Uint32 = 0
+
+    @property
+    def key(self) -> bytes:
+        """Return its 30 bytes."""
+        return account_key(self.owner, self.class_, self.asset, self.sub)
+
+
+class Account(Record):
+    """A ledger account."""
+
+    flags: Uint8
+    debits_pending: Amount = 0
+    debits_posted: Amount = 0
+    credits_pending: Amount = 0
+    credits_posted: Amount = 0
+    sequence: Annotated[Uint48, "of the newest journal row"] = 0
+    journal_hash: Annotated[Hash, "rolling hash of the journal rows"] = bytes(32)
+
+    @property
+    def debit_balance(self) -> int:
+        """Return posted debits less credits: the balance of an asset or an expense."""
+        return self.debits_posted - self.credits_posted
+
+    @property
+    def credit_balance(self) -> int:
+        """Return posted credits less debits: the balance of a member's money, of equity or of income."""
+        return self.credits_posted - self.debits_posted
+
+    @property
+    def available(self) -> int:
+        """Return the credit balance less what is on hold to be debited."""
+        return self.credit_balance - self.debits_pending
+
+    @property
+    def owed(self) -> int:
+        """Return the debit balance less what is on hold to be credited."""
+        return self.debit_balance - self.credits_pending
+
+
+class Total(Record):
+    """Sums over all accounts of one class, the posted ones modulo 2^63: the trial balance."""
+
+    debits_pending: Amount = 0
+    debits_posted: Amount = 0
+    credits_pending: Amount = 0
+    credits_posted: Amount = 0
+
+
+class Turns(Record):
+    """How often a posted sum has passed 2^63-1 and begun again. No record: never."""
+
+    debits: Uint32 = 0
+    credits: Uint32 = 0
+
+
+class Hold(Record):
+    """Legs that are or were pending."""
+
+    keeper: Annotated[Uint16, "contract that may capture and release it"]
+    debit: AccountKey
+    credit: AccountKey
+    amount: Amount
+    closing: Uint8
+    state: Annotated[Uint8, HoldState]
+    expires: Annotated[Time, "0: never"]
+    code: Uint16
+    ref: Ref
+
+    @property
+    def is_pending(self) -> bool:
+        """Return whether it is not resolved yet."""
+        return self.state == HoldState.PENDING
+
+
+class Counter(Record):
+    """Number of the newest hold."""
+
+    holds: Uint48
+
+
+ACCOUNT: Final = Table(
     ID,
     1,
     "account",
     (data_key("owner", 20), uint_key("class", 16), uint_key("asset", 32), uint_key("sub", 32)),
-    (
-        Field("flags", U8),
-        *COUNTERS,
-        Field("sequence", U48, "of the newest journal row"),
-        Field("journal_hash", HASH, "rolling hash of the journal rows"),
-    ),
-    doc="A ledger account.",
+    Account,
 )
-TOTAL: Final[Table[TotalRow]] = Table(
-    ID,
-    3,
-    "total",
-    (uint_key("asset", 32), uint_key("class", 16)),
-    COUNTERS,
-    doc="Sums over all accounts of one class, the posted ones modulo 2^63: the trial balance.",
+TOTAL: Final = Table(ID, 3, "total", (uint_key("asset", 32), uint_key("class", 16)), Total)
+TURNS: Final = Table(ID, 7, "turns", (uint_key("asset", 32), uint_key("class", 16)), Turns)
+HOLD_DUE: Final = Index(
+    5,
+    "hold_due",
+    (uint_key("expires", 48),),
+    lambda _, hold: (hold.expires,) if hold.is_pending and hold.expires else None,
 )
-TURNS: Final[Table[TurnsRow]] = Table(
-    ID,
-    7,
-    "turns",
-    (uint_key("asset", 32), uint_key("class", 16)),
-    (Field("debits", U32), Field("credits", U32)),
-    doc="How often a posted sum has passed 2^63-1 and begun again. No record: never.",
-)
-HOLD_FIELDS: Final = (
-    Field("keeper", U16, "contract that may capture and release it"),
-    Field("debit", Data("account", ACCOUNT_BYTES, ACCOUNT_BYTES)),
-    Field("credit", Data("account", ACCOUNT_BYTES, ACCOUNT_BYTES)),
-    Field("amount", AMOUNT),
-    Field("closing", U8),
-    Field("state", U8, "0 pending, 1 captured, 2 released, 3 expired"),
-    Field("expires", SECONDS, "0: never"),
-    Field("code", U16),
-    Field("ref", REF),
-)
-
-
-def _select_due(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    state, expires = row[6], row[7]
-    return (expires,) if state == PENDING and type(expires) is int and expires else None
-
-
-HOLD_DUE: Final = Index(5, "hold_due", (uint_key("expires", 48),), _select_due)
-HOLDS: Final[Table[HoldRow]] = Table(
-    ID, 4, "hold", (uint_key("hold", 48),), HOLD_FIELDS, (HOLD_DUE,), doc="Legs that are or were pending."
-)
-COUNTER: Final[Table[CounterRow]] = Table(
-    ID, 6, "counter", (), (Field("holds", U48),), doc="Number of the newest hold."
-)
+HOLDS: Final = Table(ID, 4, "hold", (uint_key("hold", 48),), Hold, (HOLD_DUE,))
+COUNTER: Final = Table(ID, 6, "counter", (), Counter)
 
 
 def account_key(owner: bytes, account_class: int, asset: int, sub: int = 0) -> bytes:
@@ -192,7 +221,7 @@ def is_account_class(account_class: int) -> bool:
     return 1 <= account_class // 1_000 <= 5 or account_class // 1_000 == 9
 
 
-def get_account(view: View, account: bytes) -> AccountRow | None:
+def get_account(view: View, account: bytes) -> Account | None:
     """Return an account's record, or None."""
     return ACCOUNT.get(view, ACCOUNT.prefix + account)
 
@@ -204,5 +233,5 @@ def open_account(view: View, account: bytes, flags: int | None = None) -> bool:
         return False
     if flags is None:
         flags = default_flags(int.from_bytes(account[20:22], "big"))
-    ACCOUNT.put(view, key, (SCHEMA, flags, 0, 0, 0, 0, 0, bytes(32)))
+    ACCOUNT.put(view, key, Account(flags))
     return True

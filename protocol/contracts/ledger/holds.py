@@ -3,24 +3,21 @@
 Only the contract whose code made a hold can resolve it. Posting is `legs.py`.
 """
 
-from typing import Final
+from typing import Annotated
 
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
-    CAPTURED,
     CLOSE_CREDIT,
     CLOSE_DEBIT,
     CLOSED,
     COUNTER,
-    EXPIRED,
     HOLD_DUE,
-    HOLD_FIELDS,
     HOLDS,
     ID,
-    PENDING,
-    RELEASED,
-    AccountRow,
-    HoldRow,
+    Account,
+    AccountKey,
+    Hold,
+    HoldState,
     get_account,
 )
 from protocol.contracts.ledger.legs import (
@@ -36,19 +33,31 @@ from protocol.errors import Code
 from protocol.params import HOLD_SECONDS_MAX, HOLDS_EXPIRED_PER_BLOCK_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, HOLD, U8, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import GOV
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, HoldId, Uint8
 from protocol.vm.view import View
 
-HELD: Final = EventType(ID, 1, "held", (Field("hold", HOLD), *HOLD_FIELDS[1:4]), "A leg is pending.")
-RESOLVED: Final = EventType(
-    ID,
-    2,
-    "resolved",
-    (Field("hold", HOLD), Field("state", U8), Field("amount", AMOUNT)),
-    "A hold was captured (with the amount posted), released or has expired.",
-)
+
+@event(ID, 1)
+class Held(EventRecord):
+    """A leg is pending."""
+
+    hold: HoldId
+    debit: AccountKey
+    credit: AccountKey
+    amount: Amount
+
+
+@event(ID, 2)
+class Resolved(EventRecord):
+    """A hold was captured (with the amount posted), released or has expired."""
+
+    hold: HoldId
+    state: Annotated[Uint8, HoldState]
+    amount: Amount
 
 
 def hold(
@@ -84,65 +93,58 @@ def hold(
     check_credit(cr, amount)
     if ctx.grant or ctx.takes:
         ctx.spend(debit[:20], int.from_bytes(debit[22:26], "big"), amount, credit[:20])
-    _pend(view, debit, dr, amount, 0, CLOSED if closing & CLOSE_DEBIT else 0)
-    _pend(view, credit, cr, 0, amount, CLOSED if closing & CLOSE_CREDIT else 0)
+    _put(view, debit, replace(dr, debits_pending=dr.debits_pending + amount), close=closing & CLOSE_DEBIT)
+    _put(view, credit, replace(cr, credits_pending=cr.credits_pending + amount), close=closing & CLOSE_CREDIT)
     add_totals(view, debit, credit, amount, 0)
-    counter = COUNTER.get(view, COUNTER.prefix)
-    number = 1 if counter is None else counter[1] + 1
-    COUNTER.put(view, COUNTER.prefix, (SCHEMA, number))
+    number = COUNTER.count_up(view, "holds")
     keeper = ctx.contract.id
-    row: HoldRow = (SCHEMA, keeper, debit, credit, amount, closing, PENDING, expires, code, ref)
+    row = Hold(keeper, debit, credit, amount, closing, HoldState.PENDING, expires, code, ref)
     HOLDS.put(view, HOLDS.key(number), row)
-    ctx.emit(HELD, number, debit, credit, amount)
+    ctx.emit(Held(number, debit, credit, amount))
     return number
 
 
-def capture(ctx: Context, number: int, amount: int | None) -> int:
-    """Post a hold, all of it (None) or a part; the rest is released. Returns the amount posted.
+@method(ID, 4, GOV, gas=20)
+def capture(ctx: Context, hold: HoldId, amount: Annotated[Amount | None, "nil: all of it"]) -> Amount:
+    """Post a hold of this contract, or a part of it; returns the amount posted.
 
     Raises:
         CallFailed: HOLD_STATE (unknown, resolved, or another contract's), HOLD_EXPIRED, EXCEEDS_HOLD, CLOSED.
     """
     view, environment = ctx.view, ctx.environment
-    row = _find_pending(ctx, number)
-    _, _, debit, credit, held, _, _, expires, code, ref = row
-    if expires and environment.time >= expires:
-        fail(Code.HOLD_EXPIRED, "ledger.hold_expired", expires, environment.time)
+    row = _find_pending(ctx, hold)
     if amount is None:
-        amount = held
-    if amount > held:
-        fail(Code.EXCEEDS_HOLD, "ledger.exceeds_hold", held, amount)
-    find_pair(view, debit, credit)  # a closed account takes no posting
+        amount = row.amount
+    if amount > row.amount:
+        fail(Code.EXCEEDS_HOLD, "ledger.exceeds_hold", row.amount, amount)
+    find_pair(view, row.debit, row.credit)  # a closed account takes no posting
     _release_pending(view, row)
     # What the hold had reserved is free again, so the leg cannot lack funds; a freeze in between stops it.
-    post(view, environment, debit, credit, amount, code, ref)
-    _resolve(ctx.view, number, row, CAPTURED)
-    ctx.emit(RESOLVED, number, CAPTURED, amount)
+    post(view, environment, row.debit, row.credit, amount, row.code, row.ref)
+    _resolve(ctx.view, hold, row, HoldState.CAPTURED)
+    ctx.emit(Resolved(hold, state=HoldState.CAPTURED, amount=amount))
     return amount
 
 
-def release(ctx: Context, number: int) -> int:
-    """Give a hold back; returns the amount released.
+@method(ID, 5, GOV, gas=20)
+def release(ctx: Context, hold: HoldId) -> Amount:
+    """Give a hold of this contract back; returns its amount.
 
     Raises:
         CallFailed: HOLD_STATE, HOLD_EXPIRED.
     """
-    row = _find_pending(ctx, number)
-    expires = row[7]
-    if expires and ctx.environment.time >= expires:
-        fail(Code.HOLD_EXPIRED, "ledger.hold_expired", expires, ctx.environment.time)
+    row = _find_pending(ctx, hold)
     ctx.view.charge(LEG_GAS)
     _release_pending(ctx.view, row)
-    _resolve(ctx.view, number, row, RELEASED)
-    ctx.emit(RESOLVED, number, RELEASED, 0)
-    return row[4]
+    _resolve(ctx.view, hold, row, HoldState.RELEASED)
+    ctx.emit(Resolved(hold, state=HoldState.RELEASED, amount=0))
+    return row.amount
 
 
 def expire_holds(view: View, time: int) -> int:
     """Give back the holds whose time has come, oldest first, as a block starts; returns how many."""
     due: list[int] = []
     for expires, number in HOLDS.scan_index(view, HOLD_DUE):
-        assert type(expires) is int and type(number) is int
         if expires > time or len(due) == HOLDS_EXPIRED_PER_BLOCK_MAX:
             break
         due.append(number)
@@ -150,50 +152,49 @@ def expire_holds(view: View, time: int) -> int:
         row = HOLDS.get(view, HOLDS.key(number))
         assert row is not None, "the index follows the table"
         _release_pending(view, row)
-        _resolve(view, number, row, EXPIRED)
+        _resolve(view, number, row, HoldState.EXPIRED)
     return len(due)
 
 
-def get_hold(view: View, number: int) -> HoldRow | None:
+def get_hold(view: View, number: int) -> Hold | None:
     """Return a hold's record, or None."""
     return HOLDS.get(view, HOLDS.key(number))
 
 
-def _find_pending(ctx: Context, number: int) -> HoldRow:
+def _find_pending(ctx: Context, number: int) -> Hold:
     row = get_hold(ctx.view, number)
     if row is None:
         fail(Code.HOLD_STATE, "ledger.hold_unknown", None, number)
-    if row[1] != ctx.contract.id:
-        fail(Code.HOLD_STATE, "ledger.hold_keeper", row[1], ctx.contract.id)
-    if row[6] == EXPIRED:
-        fail(Code.HOLD_EXPIRED, "ledger.hold_expired", row[7], ctx.environment.time)
-    if row[6] != PENDING:
-        fail(Code.HOLD_STATE, "ledger.hold_resolved", PENDING, row[6])
+    if row.keeper != ctx.contract.id:
+        fail(Code.HOLD_STATE, "ledger.hold_keeper", row.keeper, ctx.contract.id)
+    if row.state == HoldState.EXPIRED:
+        fail(Code.HOLD_EXPIRED, "ledger.hold_expired", row.expires, ctx.environment.time)
+    if not row.is_pending:
+        fail(Code.HOLD_STATE, "ledger.hold_resolved", HoldState.PENDING, row.state)
+    if row.expires and ctx.environment.time >= row.expires:
+        fail(Code.HOLD_EXPIRED, "ledger.hold_expired", row.expires, ctx.environment.time)
     return row
 
 
-def _pend(view: View, account: bytes, row: AccountRow, debits: int, credits: int, closed: int) -> None:
-    schema, flags, dp, d, cp, c, seq, journal_hash = row
-    new = (schema, flags | closed, dp + debits, d, cp + credits, c, seq, journal_hash)
-    view.put(ACCOUNT.prefix + account, new)
+def _put(view: View, account: bytes, row: Account, *, close: int = 0, reopen: int = 0) -> None:
+    flags = row.flags | CLOSED if close else row.flags & ~CLOSED if reopen else row.flags
+    view.put(ACCOUNT.prefix + account, ACCOUNT.write(replace(row, flags=flags)))
 
 
-def _release_pending(view: View, row: HoldRow) -> None:
-    _, _, debit, credit, amount, closing, _, _, _, _ = row
-    for account, debits, credits, mask in (
-        (debit, amount, 0, closing & CLOSE_DEBIT),
-        (credit, 0, amount, closing & CLOSE_CREDIT),
+def _release_pending(view: View, row: Hold) -> None:
+    for account, debits, credits, reopen in (
+        (row.debit, row.amount, 0, row.closing & CLOSE_DEBIT),
+        (row.credit, 0, row.amount, row.closing & CLOSE_CREDIT),
     ):
-        found = get_account(view, account)
-        assert found is not None, "an account with a hold exists"
-        schema, flags, dp, d, cp, c, seq, journal_hash = found
-        flags = flags & ~CLOSED if mask else flags
-        view.put(
-            ACCOUNT.prefix + account, (schema, flags, dp - debits, d, cp - credits, c, seq, journal_hash)
+        old = get_account(view, account)
+        assert old is not None, "an account with a hold exists"
+        new = replace(
+            old, debits_pending=old.debits_pending - debits, credits_pending=old.credits_pending - credits
         )
+        _put(view, account, new, reopen=reopen)
         view.touched[Address(account[:20])] = None
-    add_totals(view, debit, credit, -amount, 0)
+    add_totals(view, row.debit, row.credit, -row.amount, 0)
 
 
-def _resolve(view: View, number: int, row: HoldRow, state: int) -> None:
-    HOLDS.put(view, HOLDS.key(number), (*row[:6], state, *row[7:]))
+def _resolve(view: View, number: int, row: Hold, state: int) -> None:
+    HOLDS.put(view, HOLDS.key(number), replace(row, state=state))

@@ -1,4 +1,4 @@
-"""What every program must leave true of the accounts and holds that it touched.
+"""Invariants of the accounts and holds that a program has touched.
 
 The rules of `legs.py` and `holds.py` say the same in another way; here they are looked at from outside, after
 a program, so that a mistake in a contract above aborts the program that would use it.
@@ -8,17 +8,12 @@ a program, so that a mistake in a contract above aborts the program that would u
 
 from typing import Any, Final
 
-from protocol.contracts.ledger.accounts import (
-    ACCOUNT,
-    HOLDS,
-    NONNEG_CREDIT,
-    NONNEG_DEBIT,
-    PENDING,
-)
+from protocol.contracts.ledger.accounts import ACCOUNT, HOLDS, NONNEG_CREDIT, NONNEG_DEBIT, Account, HoldState
 from protocol.params import AMOUNT_MAX
 from protocol.vm.contract import Change, Invariant
+from protocol.vm.records import replace
 
-_NOTHING: Final = (1, 0, 0, 0, 0, 0, 0, b"")
+_NOTHING: Final = ACCOUNT.write(Account(flags=0))
 
 
 def are_flags_kept(changes: list[Change]) -> bool:
@@ -61,7 +56,9 @@ def are_journals_gapless(changes: list[Change]) -> bool:
     for _, old, new in changes:
         if old is None or new is None:
             continue
-        if new[6] < old[6] or (new[6] == old[6]) != (new[7] == old[7]):
+        _, _, _, _, _, _, old_sequence, old_hash = old
+        _, _, _, _, _, _, sequence, journal_hash = new
+        if sequence < old_sequence or (sequence == old_sequence) != (journal_hash == old_hash):
             return False
     return True
 
@@ -71,7 +68,11 @@ def are_holds_resolved_once(changes: list[Change]) -> bool:
     for _, old, new in changes:
         if new is None:
             return False
-        if old is not None and old != new and (old[6] != PENDING or old[:6] + old[7:] != new[:6] + new[7:]):
+        if (
+            old is not None
+            and old != new
+            and HOLDS.read(old) != replace(HOLDS.read(new), state=HoldState.PENDING)
+        ):
             return False
     return True
 

@@ -1,10 +1,10 @@
 """Legs: the one way in which posted money moves.
 
-`leg` asks for authority over the debited account; `post` asks nobody and is the kernel's own. Both keep the
+`leg` asks for authority over the debited account; `post`, for the kernel alone, does not. Both keep the
 totals and the journal in step with the accounts. Pending money is `holds.py`.
 """
 
-from typing import Any, Final
+from typing import Final
 
 from protocol import codec, crypto
 from protocol.contracts.ledger.accounts import (
@@ -18,12 +18,12 @@ from protocol.contracts.ledger.accounts import (
     NO_HISTORY,
     NONNEG_CREDIT,
     NONNEG_DEBIT,
-    SIDE_CREDIT,
-    SIDE_DEBIT,
     TOTAL,
     TURNS,
-    AccountRow,
-    TotalRow,
+    Account,
+    Side,
+    Total,
+    Turns,
     compute_balance,
 )
 from protocol.contracts.ledger.months import open_month
@@ -33,7 +33,7 @@ from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm import gas
 from protocol.vm.context import Context, Environment, fail
-from protocol.vm.tables import SCHEMA
+from protocol.vm.records import replace
 from protocol.vm.view import JournalRow, View
 
 # Two accounts, two totals, two journal rows: what every leg costs, counted at once.
@@ -74,7 +74,7 @@ def post(
     ref: bytes = b"",
     at_most: int = 0,
 ) -> int:
-    """Move an amount, asking nobody: for `leg` and for the kernel itself.
+    """Move an amount without a check of authority: for `leg` and for the kernel itself.
 
     Rules, in this order (as TigerBeetle):
         1. both accounts exist, are two, and of one asset. 2. neither is closed. 3. neither is frozen on its
@@ -91,39 +91,22 @@ def post(
         amount = limit_amount(dr, cr, amount, at_most)
     check_debit(dr, amount)
     check_credit(cr, amount)
-    _, d_flags, d_dp, d_d, d_cp, d_c, d_seq, d_hash = dr
-    _, c_flags, c_dp, c_d, c_cp, c_c, c_seq, c_hash = cr
-    d_d += amount
-    c_c += amount
-    if not d_flags & NO_HISTORY:
-        d_seq += 1
-        balance = compute_balance(debit, d_d, d_c)
-        d_hash = _journal(
-            view, environment, debit, d_seq, d_hash, credit, SIDE_DEBIT, amount, code, ref, balance
-        )
-    if not c_flags & NO_HISTORY:
-        c_seq += 1
-        balance = compute_balance(credit, c_d, c_c)
-        c_hash = _journal(
-            view, environment, credit, c_seq, c_hash, debit, SIDE_CREDIT, amount, code, ref, balance
-        )
-    prefix = ACCOUNT.prefix
-    view.put(prefix + debit, (SCHEMA, d_flags, d_dp, d_d, d_cp, d_c, d_seq, d_hash))
-    view.put(prefix + credit, (SCHEMA, c_flags, c_dp, c_d, c_cp, c_c, c_seq, c_hash))
+    _post_side(view, environment, debit, dr, credit, Side.DEBIT, amount, code, ref)
+    _post_side(view, environment, credit, cr, debit, Side.CREDIT, amount, code, ref)
     open_month(view, debit[22:26], environment.day)
     add_totals(view, debit, credit, 0, amount)
     return amount
 
 
-def find_pair(view: View, debit: bytes, credit: bytes) -> tuple[AccountRow, AccountRow]:
+def find_pair(view: View, debit: bytes, credit: bytes) -> tuple[Account, Account]:
     """Return both accounts of a movement, after the checks that ask for no amount.
 
     Raises:
         CallFailed: NO_ACCOUNT, ASSET, SAME_ACCOUNT, CLOSED.
     """
     prefix = ACCOUNT.prefix
-    dr = view.get(prefix + debit)
-    cr = view.get(prefix + credit)
+    dr = ACCOUNT.peek(view, prefix + debit)
+    cr = ACCOUNT.peek(view, prefix + credit)
     if dr is None or cr is None:
         fail(Code.NO_ACCOUNT, "ledger.account", None, debit if dr is None else credit)
     if debit[22:26] != credit[22:26]:
@@ -138,78 +121,74 @@ def find_pair(view: View, debit: bytes, credit: bytes) -> tuple[AccountRow, Acco
     touched = view.touched
     touched[Address(debit[:20])] = None
     touched[Address(credit[:20])] = None
-    d_flags, c_flags = dr[1], cr[1]
-    assert type(d_flags) is int and type(c_flags) is int
-    if (d_flags | c_flags) & CLOSED:
-        fail(Code.CLOSED, "ledger.closed", None, debit if d_flags & CLOSED else credit)
-    return dr, cr  # type: ignore[return-value]
+    if (dr.flags | cr.flags) & CLOSED:
+        fail(Code.CLOSED, "ledger.closed", None, debit if dr.flags & CLOSED else credit)
+    return dr, cr
 
 
-def limit_amount(dr: AccountRow, cr: AccountRow, amount: int, at_most: int) -> int:
+def limit_amount(dr: Account, cr: Account, amount: int, at_most: int) -> int:
     """Lower an amount to what `at_most` names."""
     if at_most & DEBIT_AT_MOST:
-        amount = min(amount, max(0, dr[5] - dr[3] - dr[2]))
+        amount = min(amount, max(0, dr.available))
     if at_most & CREDIT_AT_MOST:
-        amount = min(amount, max(0, cr[3] - cr[5] - cr[4]))
+        amount = min(amount, max(0, cr.owed))
     return amount
 
 
-def check_debit(row: AccountRow, amount: int) -> None:
+def check_debit(row: Account, amount: int) -> None:
     """Check that an account can be debited: FROZEN, FUNDS, OVERFLOW."""
-    _, flags, pending, posted, _, credits, _, _ = row
+    flags, pending, posted = row.flags, row.debits_pending, row.debits_posted
     after = pending + posted + amount
     if flags & (FROZEN_OUT | FROZEN_BY_ORDER | NONNEG_CREDIT):
         if flags & FROZEN_OUT:
             fail(Code.FROZEN, "ledger.frozen_out")
         if flags & FROZEN_BY_ORDER:
             fail(Code.FROZEN, "ledger.frozen_by_order")
-        if flags & NONNEG_CREDIT and after > credits:
-            fail(Code.FUNDS, "ledger.nonneg_credit", credits - pending - posted, amount)
+        if flags & NONNEG_CREDIT and after > row.credits_posted:
+            fail(Code.FUNDS, "ledger.nonneg_credit", row.available, amount)
     if after > AMOUNT_MAX:
         fail(Code.OVERFLOW, "ledger.overflow", AMOUNT_MAX - pending - posted, amount)
 
 
-def check_credit(row: AccountRow, amount: int) -> None:
+def check_credit(row: Account, amount: int) -> None:
     """Check that an account can be credited: FROZEN, EXCEEDS_DEBITS, OVERFLOW."""
-    _, flags, _, debits, pending, posted, _, _ = row
+    flags, pending, posted = row.flags, row.credits_pending, row.credits_posted
     after = pending + posted + amount
     if flags & (FROZEN_IN | NONNEG_DEBIT):
         if flags & FROZEN_IN:
             fail(Code.FROZEN, "ledger.frozen_in")
-        if flags & NONNEG_DEBIT and after > debits:
-            fail(Code.EXCEEDS_DEBITS, "ledger.nonneg_debit", debits - pending - posted, amount)
+        if flags & NONNEG_DEBIT and after > row.debits_posted:
+            fail(Code.EXCEEDS_DEBITS, "ledger.nonneg_debit", row.owed, amount)
     if after > AMOUNT_MAX:
         fail(Code.OVERFLOW, "ledger.overflow", AMOUNT_MAX - pending - posted, amount)
 
 
-def _journal(
+def _post_side(
     view: View,
     environment: Environment,
     account: bytes,
-    sequence: int,
-    journal_hash: bytes,
+    row: Account,
     contra: bytes,
     side: int,
     amount: int,
     code: int,
     ref: bytes,
-    balance: int,
-) -> bytes:
-    raw = codec.encode(
-        (
-            environment.time,
-            environment.height,
-            environment.index,
-            contra,
-            side,
-            amount,
-            code,
-            ref,
-            balance,
-        )
-    )
-    view.journal.append(JournalRow(account, sequence, raw))
-    return crypto.digest(_JOURNAL, journal_hash, raw)
+) -> None:
+    """Post one side of a leg to its account and to the account's journal."""
+    debits, credits = row.debits_posted, row.credits_posted
+    if side == Side.DEBIT:
+        debits += amount
+    else:
+        credits += amount
+    sequence, journal_hash = row.sequence, row.journal_hash
+    if not row.flags & NO_HISTORY:
+        balance = compute_balance(account, debits, credits)
+        time, height, index = environment.time, environment.height, environment.index
+        raw = codec.encode((time, height, index, contra, side, amount, code, ref, balance))
+        sequence, journal_hash = sequence + 1, crypto.digest(_JOURNAL, journal_hash, raw)
+        view.journal.append(JournalRow(account, sequence, raw))
+    new = Account(row.flags, row.debits_pending, debits, row.credits_pending, credits, sequence, journal_hash)
+    view.put(ACCOUNT.prefix + account, ACCOUNT.write(new))
 
 
 def add_totals(view: View, debit: bytes, credit: bytes, pending: int, posted: int) -> None:
@@ -223,30 +202,25 @@ def add_totals(view: View, debit: bytes, credit: bytes, pending: int, posted: in
     """
     prefix, asset = TOTAL.prefix, debit[22:26]
     key = prefix + asset + debit[20:22]
-    row: Any = view.get(key) or _NO_TOTAL
-    schema, dp, d, cp, c = row
-    is_one_class = debit[20:22] == credit[20:22]
-    dp, d = dp + pending, d + posted
-    if d > AMOUNT_MAX:
-        d = _begin_again(view, key, d, 1, 0)
-    if not is_one_class:
-        view.put(key, (schema, dp, d, cp, c))
+    total = TOTAL.peek(view, key) or Total()
+    debits_pending, debits = total.debits_pending + pending, total.debits_posted + posted
+    if debits > AMOUNT_MAX:
+        debits = _begin_again(view, key, debits, debits=1)
+    if debit[20:22] != credit[20:22]:
+        view.put(key, TOTAL.write(replace(total, debits_pending=debits_pending, debits_posted=debits)))
         key = prefix + asset + credit[20:22]
-        row = view.get(key) or _NO_TOTAL
-        schema, dp, d, cp, c = row
-    cp, c = cp + pending, c + posted
-    if c > AMOUNT_MAX:
-        c = _begin_again(view, key, c, 0, 1)
-    if pending > 0 and max(dp, cp) > AMOUNT_MAX:
+        total = TOTAL.peek(view, key) or Total()
+        debits_pending, debits = total.debits_pending, total.debits_posted
+    credits_pending, credits = total.credits_pending + pending, total.credits_posted + posted
+    if credits > AMOUNT_MAX:
+        credits = _begin_again(view, key, credits, credits=1)
+    if pending > 0 and max(debits_pending, credits_pending) > AMOUNT_MAX:
         fail(Code.OVERFLOW, "ledger.total_pending", AMOUNT_MAX)
-    view.put(key, (schema, dp, d, cp, c))
+    view.put(key, TOTAL.write(Total(debits_pending, debits, credits_pending, credits)))
 
 
-def _begin_again(view: View, total_key: bytes, posted: int, debits: int, credits: int) -> int:
+def _begin_again(view: View, total_key: bytes, posted: int, *, debits: int = 0, credits: int = 0) -> int:
     key = TURNS.prefix + total_key[len(TOTAL.prefix) :]
-    schema, debits_turns, credits_turns = TURNS.peek(view, key) or (SCHEMA, 0, 0)
-    view.put(key, (schema, debits_turns + debits, credits_turns + credits))
+    turns = TURNS.peek(view, key) or Turns()
+    view.put(key, TURNS.write(Turns(turns.debits + debits, turns.credits + credits)))
     return posted - (AMOUNT_MAX + 1)
-
-
-_NO_TOTAL: Final[TotalRow] = (SCHEMA, 0, 0, 0, 0)

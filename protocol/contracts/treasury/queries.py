@@ -226,7 +226,7 @@ def query_cash_flow(
     before = month_before(first)
     changes = list_changes(ctx.view, asset, before, last)
     cash = [find_closing(ctx.view, asset, c, before) for c in CASH]
-    opening = sum([debits - credits for debits, credits in cash])
+    opening = sum([closing.debit_balance for closing in cash])
     capital = find_balance(changes, SHARE_CAPITAL)
     results = sum([sum_leading(changes, leading) for leading in (3, 4, 5)]) - capital
     change = -sum([find_balance(changes, account_class) for account_class in CASH])
@@ -251,7 +251,7 @@ def query_actuals(ctx: QueryContext, fund: FundId, after: Annotated[LineId, _AFT
     found = []
     for (line,), row in page:
         cost = get_account(ctx.view, account_key(ADDRESS_OF, COST, asset, line))
-        actual = 0 if cost is None else cost[3] - cost[5]
+        actual = 0 if cost is None else cost.debit_balance
         left = row.amount - row.committed - actual
         found.append(Actual(line, row.name, row.year, row.amount, row.committed, actual, left))
     return tuple(found)

@@ -16,6 +16,7 @@ import pytest
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.ledger.accounts import TOTAL
 from protocol.contracts.ledger.holds import expire_holds
 from protocol.errors import Code
 from protocol.params import AMOUNT_MAX
@@ -79,7 +80,7 @@ class Ledger:
         key = ledger.ACCOUNT.key(owner(step["id"]), ledger.MEMBER_FREE, ASSET, 0)
         row = ledger.ACCOUNT.peek(self.view, key)
         assert row is not None
-        counters = [int(step[f.name]) for f in ledger.COUNTERS]
+        counters = [int(step[f.name]) for f in TOTAL.fields]
         self.view.put(key, (*row[:2], *counters, *row[6:]))
 
     def tick(self, step: dict[str, Any]) -> None:
@@ -89,7 +90,7 @@ class Ledger:
     def lookup_account(self, step: dict[str, Any]) -> None:
         row = ledger.get_account(self.view, ledger.account_key(owner(step["id"]), ledger.MEMBER_FREE, ASSET))
         assert row is not None
-        assert list(row[2:6]) == [int(step[f.name]) for f in ledger.COUNTERS], step
+        assert list(row[2:6]) == [int(step[f.name]) for f in TOTAL.fields], step
         assert bool(row[1] & ledger.CLOSED) == step["closed"], step
 
     def lookup_transfer(self, step: dict[str, Any]) -> None:

@@ -7,8 +7,8 @@ leaf   = [0, public key (33 bytes), weight]
        | [3, threshold, [leaf, ...], weight]      a tree inside
 
 An account's address is the first 20 bytes of the digest of its first policy, and stays when keys change. The
-policy of a single key is `[1, [[0, key, 1]]]`; it is never revealed, since the signature's key gives it. This
-file knows trees only; where policies are kept is `contracts/auth.py`.
+policy of a single key is `[1, [[0, key, 1]]]`; it is never revealed, since the signature's key gives it.
+`auth.py` stores policies.
 
 *Source*: docs/programs.md#transactions, #key-policies.
 """
@@ -24,10 +24,20 @@ from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
 from protocol.params import POLICY_DEPTH_MAX, POLICY_LEAVES_MAX, POLICY_WEIGHT_MAX, ROLE_NAME_BYTES_MAX
 from protocol.types import Address, PublicKey
+from protocol.vm.kinds import Choice
 
 POLICY_BYTES_MAX: Final = POLICY_LEAVES_MAX * (48 + 16 * (POLICY_DEPTH_MAX - 1))
 """Each leaf at most 48 bytes, and inside trees of its own at most 16 for each of them."""
 DERIVED_ADDRESSES_MAX: Final = 65_536
+
+
+class LeafTag(Choice):
+    """The first item of an encoded leaf."""
+
+    KEY: Final = 0
+    ACCOUNT: Final = 1
+    ROLE: Final = 2
+    TREE: Final = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +58,7 @@ class AccountLeaf:
 
 @dataclass(frozen=True, slots=True)
 class RoleLeaf:
-    """Whoever holds a role."""
+    """Any holder of a role."""
 
     name: str
     weight: int
@@ -68,7 +78,7 @@ Leaf: TypeAlias = KeyLeaf | AccountLeaf | RoleLeaf | Policy
 
 def single_key_policy(public_key: PublicKey) -> Value:
     """Return the policy of an account that one key controls."""
-    return (1, ((0, public_key, 1),))
+    return (1, ((LeafTag.KEY, public_key, 1),))
 
 
 def compute_address(policy: Value) -> Address:
@@ -86,8 +96,7 @@ def read_policy(value: Value) -> Policy:
     """Read a policy.
 
     Rules: 1. every threshold is of 1 .. sum of the weights. 2. weights are of 1 .. 1,000. 3. no key, account
-    or
-        role stands twice. 4. at most 32 leaves and 3 levels.
+        or role stands twice. 4. at most 32 leaves and 3 levels.
 
     Raises:
         Rejected: MALFORMED or LIMIT.
@@ -111,18 +120,18 @@ def _read_tree(fields: Reader, weight: int, depth: int, seen: list[bytes | str])
 
 
 def _read_leaf(value: Value, depth: int, seen: list[bytes | str]) -> Leaf:
-    kind = value[0] if type(value) is tuple and value else None
-    fields = Reader(value, "policy leaf", 4 if kind == 3 else 3)
-    match fields.integer(0, 3):
-        case 0:
+    tag = next(iter(value), None) if type(value) is tuple else None
+    fields = Reader(value, "policy leaf", 4 if tag == LeafTag.TREE else 3)
+    match fields.integer(LeafTag.KEY, LeafTag.TREE):
+        case LeafTag.KEY:
             key = PublicKey(fields.data(33))
             seen.append(key)
             leaf: Leaf = KeyLeaf(key, fields.integer(1, POLICY_WEIGHT_MAX))
-        case 1:
+        case LeafTag.ACCOUNT:
             address = Address(fields.data(20))
             seen.append(address)
             leaf = AccountLeaf(address, fields.integer(1, POLICY_WEIGHT_MAX))
-        case 2:
+        case LeafTag.ROLE:
             name = fields.text(ROLE_NAME_BYTES_MAX)
             seen.append(name)
             leaf = RoleLeaf(name, fields.integer(1, POLICY_WEIGHT_MAX))

@@ -222,7 +222,7 @@ def finish(ctx: Context, account: Address) -> bool:
     RECOVERIES.delete(view, RECOVERIES.key(account))
     if is_recovered:
         version = auth.replace_policy(view, account, row.policy)
-        ctx.emit(auth.POLICY_SET, account, version)
+        ctx.emit(auth.PolicySet(account, version))
     ctx.emit(Finished(account, is_recovered))
     return is_recovered
 

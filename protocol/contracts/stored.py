@@ -1,13 +1,12 @@
-"""Stored programs: bytes that wait in the state until somebody or something runs them.
+"""Stored programs: those of jobs, proposals and pending actions, kept in the state until they run.
 
 A program comes as canonical bytes, is typed when it is stored and again when it runs, and lies in pieces,
-because a record is small. This file does not know when a program runs nor with whose authority: jobs and
-pending programs do.
+because a record is small.
 
 *Source*: docs/programs.md#instructions, #limits.
 """
 
-from typing import TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol import codec
 from protocol.errors import Rejected
@@ -16,26 +15,26 @@ from protocol.types import ContractId
 from protocol.vm import gas
 from protocol.vm.context import Context, fail
 from protocol.vm.keys import uint_key
-from protocol.vm.kinds import Data, Field
+from protocol.vm.kinds import Data
 from protocol.vm.program import Template, parse_template
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.records import Record
+from protocol.vm.tables import Table
 from protocol.vm.view import View
 
-ChunkRow: TypeAlias = tuple[int, bytes]
+PROGRAM: Final = Data("program", 1, PROGRAM_STORED_BYTES_MAX)
 
-PROGRAM = Data("program", 1, PROGRAM_STORED_BYTES_MAX)
+ProgramBytes: TypeAlias = Annotated[bytes, PROGRAM]
 
 
-def program_table(contract: ContractId, number: int) -> Table[ChunkRow]:
+class Piece(Record):
+    """Pieces of stored programs, by the number of what they belong to."""
+
+    bytes_: Annotated[bytes, Data("piece", 1, STORED_CHUNK_BYTES_MAX)]
+
+
+def program_table(contract: ContractId, number: int) -> Table[Piece]:
     """Return the table in which a contract keeps its programs."""
-    return Table(
-        contract,
-        number,
-        "program",
-        (uint_key("owner", 48), uint_key("piece", 8)),
-        (Field("bytes", Data("piece", 1, STORED_CHUNK_BYTES_MAX)),),
-        doc="Pieces of stored programs, by the number of what they belong to.",
-    )
+    return Table(contract, number, "program", (uint_key("owner", 48), uint_key("piece", 8)), Piece)
 
 
 def read_template(ctx: Context, raw: bytes, actors: int, *, must_pin: bool = True) -> Template:
@@ -54,27 +53,27 @@ def read_template(ctx: Context, raw: bytes, actors: int, *, must_pin: bool = Tru
         fail(rejected.code, "vm.stored_program", None, rejected.detail[:64])
 
 
-def save_program(view: View, table: Table[ChunkRow], owner: int, raw: bytes) -> None:
+def save_program(view: View, table: Table[Piece], owner: int, raw: bytes) -> None:
     """Keep a program."""
     for piece, at in enumerate(range(0, len(raw), STORED_CHUNK_BYTES_MAX)):
         chunk = raw[at : at + STORED_CHUNK_BYTES_MAX]
-        table.put(view, table.key(owner, piece), (SCHEMA, chunk))
+        table.put(view, table.key(owner, piece), Piece(chunk))
 
 
-def load_program(view: View, table: Table[ChunkRow], owner: int) -> bytes:
+def load_program(view: View, table: Table[Piece], owner: int) -> bytes:
     """Return a program that is kept; empty when there is none."""
     pieces: list[bytes] = []
     while len(pieces) * STORED_CHUNK_BYTES_MAX < PROGRAM_STORED_BYTES_MAX:
         row = table.get(view, table.key(owner, len(pieces)))
         if row is None:
             break
-        pieces.append(row[1])
-        if len(row[1]) < STORED_CHUNK_BYTES_MAX:
+        pieces.append(row.bytes_)
+        if len(row.bytes_) < STORED_CHUNK_BYTES_MAX:
             break
     return b"".join(pieces)
 
 
-def delete_program(view: View, table: Table[ChunkRow], owner: int) -> None:
+def delete_program(view: View, table: Table[Piece], owner: int) -> None:
     """Forget a program."""
     for piece in range(-(-PROGRAM_STORED_BYTES_MAX // STORED_CHUNK_BYTES_MAX)):
         key = table.key(owner, piece)

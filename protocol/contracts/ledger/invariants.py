@@ -13,7 +13,7 @@ from protocol.params import AMOUNT_MAX
 from protocol.vm.contract import Change, Invariant
 from protocol.vm.records import replace
 
-_NOTHING: Final = ACCOUNT.write(Account(flags=0))
+_NOTHING: Final[Any] = ACCOUNT.write(Account(flags=0))
 
 
 def are_flags_kept(changes: list[Change]) -> bool:

@@ -255,7 +255,7 @@ def set_rule(
         except Rejected as rejected:
             fail(rejected.code, "multisig.policy", None, rejected.detail)
         RULES.put(view, key, Rule(most, delay, policy))
-    ctx.emit(auth.POLICY_SET, account, auth.replace_policy(view, account, kept[1]))
+    ctx.emit(auth.PolicySet(account, auth.replace_policy(view, account, kept[1])))
     return True
 
 

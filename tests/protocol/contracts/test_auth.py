@@ -245,7 +245,7 @@ def test_every_actor_of_a_transaction_exists_so_set_policy_finds_its_account() -
     environment = Environment(Seconds(0), 0, Height(1), 0, bytes(32), ())
     context = Context(View(MemoryState()), REGISTRY, environment, auth.CONTRACT, ALICE.address)
     with pytest.raises(CallFailed) as failure:
-        auth._rotate(context, ALICE.address, ALICE.key)
+        auth.rotate(context, ALICE.address, ALICE.key)
     assert failure.value.code == Code.NO_ACCOUNT
 
 

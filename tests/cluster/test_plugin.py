@@ -16,6 +16,7 @@ from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound, coopd, own_port, wait_until
+from tests.node.plugins.test_rosca import rosca
 
 pytestmark = pytest.mark.cluster
 
@@ -42,9 +43,8 @@ def plugin_net(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Loca
         LocalNet.open(home).stop()
 
 
-def call(net: LocalNet, who: int, method: int, *arguments: Value) -> dict[str, Any]:
+def call(net: LocalNet, who: int, program: Value) -> dict[str, Any]:
     key, genesis = load_key(who), net.genesis
-    program: Value = (ROSCA, method, 0, arguments)
     tx = build_transaction(genesis, address_of_key(key.public_key), (program,), 200_000)
     client = RpcClient(net.node("n1").url)
     receipt: dict[str, Any] = send(client, sign_transaction(genesis, tx, key))
@@ -94,10 +94,12 @@ def test_add_use_upgrade_and_take_out(plugin_net: LocalNet) -> None:
     wait_until(lambda: net.node("n4").status(0.5) is None, "the node without the plugin stops")
     said = (Path(net.node("n4").home) / "node.log").read_text()
     assert "upgrade.missing" in said and "package coop-rosca 2.0.0" in said
-    assert call(net, 0, 1, CURRENCY_NUMBER, 100, 2, 1)["ok"]
-    assert call(net, 0, 2, members[0], 1)["ok"]
+    assert call(net, 0, rosca.open(CURRENCY_NUMBER, amount=100, seats=2, days=1))["ok"]
+    assert call(net, 0, rosca.join(members[0], circle=1))["ok"]
     activate(net, 2)
-    assert call(net, 0, 5, members[0], 1)["ok"], "a seat of version 1 is given back by version 2"
+    assert call(net, 0, rosca.leave(members[0], circle=1))["ok"], (
+        "a seat of version 1 is given back by version 2"
+    )
     activate(net, 0)
     assert decided(net) == [("upgradeDecided", ROSCA, version) for version in (1, 2, 0)]
     wait_until(lambda: net.node("n3").status(0.5) is not None, "the others go on")

@@ -42,6 +42,8 @@ from tests.protocol.ledger_world import (
     program,
 )
 
+NO_SUCH_METHOD = (99, 1)
+
 
 @pytest.fixture
 def world() -> World:
@@ -81,7 +83,7 @@ def test_founding_runs_with_the_authority_of_gov() -> None:
     "bad, code",
     [
         ((), Code.MALFORMED),
-        (program((99, 1, NONE, ())), Code.UNKNOWN_METHOD),
+        (program((*NO_SUCH_METHOD, NONE, ())), Code.UNKNOWN_METHOD),
         (program(assets.create("coop", name="", decimals=2, kind=2, cap=5)), 1602),
         (create_asset("COOP"), 1601),
     ],
@@ -195,7 +197,7 @@ def test_the_same_transaction_twice_in_a_block_makes_it_invalid(world: World) ->
 
 
 def test_ill_typed_program(world: World) -> None:
-    assert refused(world, world.tx((assets.id, 7, 0, ()))).code == Code.TYPE
+    assert refused(world, world.tx((*assets.transfer.key, 0, ()))).code == Code.TYPE
     assert refused(world, world.tx(raw_program=7)).code == Code.MALFORMED
 
 

@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -21,7 +22,7 @@ from protocol.plugin import v1
 from protocol.transition import Execution
 from protocol.vm.contract import RETIRED, Contract, Registry
 from tests.protocol import calls
-from tests.protocol.calls import auth
+from tests.protocol.calls import Calls, auth
 from tests.protocol.contracts.coop_world import check_books
 from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE, Person, World, founding, person, program
 
@@ -31,16 +32,27 @@ NORTH = person("node")
 UNPAID, TOO_EARLY, FULL, SEATED, PAID = 104_807, 104_808, 104_802, 104_803, 104_806
 
 
-@pytest.fixture
-def versions(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Contract, Contract]]:
-    monkeypatch.syspath_prepend(str(SAMPLE))
-    first, second = load(find_project(SAMPLE))
-    known = Registry(BUILTINS, REGISTRY.has_role, REGISTRY.grants, REGISTRY.paused_until, (), find_holding)
-    known.install((first, second))
-    monkeypatch.setattr(transition, "REGISTRY", known)
-    yield first, second
+@contextmanager
+def load_sample() -> Iterator[tuple[Contract, ...]]:
+    """Load the versions of the sample plugin, and forget its modules afterwards."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(str(SAMPLE))
+        yield load(find_project(SAMPLE))
     for name in [name for name in sys.modules if name.partition(".")[0] == "coop_rosca"]:
         del sys.modules[name]
+
+
+with load_sample() as (_, _newest):
+    rosca = Calls(_newest)
+
+
+@pytest.fixture
+def versions(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Contract, Contract]]:
+    known = Registry(BUILTINS, REGISTRY.has_role, REGISTRY.grants, REGISTRY.paused_until, (), find_holding)
+    monkeypatch.setattr(transition, "REGISTRY", known)
+    with load_sample() as (first, second):
+        known.install((first, second))
+        yield first, second
 
 
 class Chain(World):
@@ -60,13 +72,13 @@ class Chain(World):
         (receipt,) = self.run(self.tx(call, actors=(who,)), seconds=seconds).receipts
         return receipt
 
-    def do(self, who: Person, method: int, *arguments: Value) -> Value:
-        receipt = self.one(who, (ROSCA, method, 0, arguments))
+    def do(self, who: Person, call: Value) -> Value:
+        receipt = self.one(who, call)
         assert receipt.is_ok, receipt
         return receipt.results[0]
 
-    def code(self, who: Person, method: int, *arguments: Value) -> int:
-        return self.one(who, (ROSCA, method, 0, arguments)).code
+    def code(self, who: Person, call: Value) -> int:
+        return self.one(who, call).code
 
     def activate(self, contract: Contract) -> None:
         print_ = contract.compute_fingerprint()
@@ -90,16 +102,16 @@ def test_add_use_upgrade_take_out_and_replay(versions: tuple[Contract, Contract]
     chain = Chain()
     chain.ok(chain.cash_in(ALICE, 1_000), chain.cash_in(BOB, 1_000))
     chain.activate(first)
-    assert chain.do(ALICE, 1, COOP, 100, 2, 7) == 1
-    assert chain.do(ALICE, 2, ALICE.address, 1) == 1
-    assert chain.code(ALICE, 2, ALICE.address, 1) == SEATED
-    assert chain.do(BOB, 2, BOB.address, 1) == 2
-    assert chain.code(NORTH, 2, NORTH.address, 1) == FULL
-    assert chain.do(ALICE, 3, ALICE.address, 1) == 1
-    assert chain.code(ALICE, 3, ALICE.address, 1) == PAID
+    assert chain.do(ALICE, rosca.open(COOP, amount=100, seats=2, days=7)) == 1
+    assert chain.do(ALICE, rosca.join(ALICE, circle=1)) == 1
+    assert chain.code(ALICE, rosca.join(ALICE, circle=1)) == SEATED
+    assert chain.do(BOB, rosca.join(BOB, circle=1)) == 2
+    assert chain.code(NORTH, rosca.join(NORTH, circle=1)) == FULL
+    assert chain.do(ALICE, rosca.pay(ALICE, circle=1)) == 1
+    assert chain.code(ALICE, rosca.pay(ALICE, circle=1)) == PAID
     assert chain.retire() == RegistryError.STILL_HOLDS, "a pot and a job wait"
-    assert chain.code(BOB, 4, 1) == TOO_EARLY
-    assert chain.do(BOB, 3, BOB.address, 1) == 1
+    assert chain.code(BOB, rosca.pay_out(circle=1)) == TOO_EARLY
+    assert chain.do(BOB, rosca.pay(BOB, circle=1)) == 1
     assert (chain.free(ALICE), chain.free(BOB)) == (900, 900)
     done = chain.run(seconds=7 * DAY)
     assert [receipt.code for receipt in done.job_receipts] == [Code.OK], "the chain pays by itself"
@@ -108,7 +120,7 @@ def test_add_use_upgrade_take_out_and_replay(versions: tuple[Contract, Contract]
 
     chain.activate(second)
     assert chain.ask("rosca", "seats", 1) == ((1, ALICE.address, 1, 1, 0), (2, BOB.address, 1, 0, 0))
-    assert chain.do(ALICE, 3, ALICE.address, 1) == 2 and chain.do(BOB, 3, BOB.address, 1) == 2
+    assert chain.do(ALICE, rosca.pay(ALICE, circle=1)) == 2 and chain.do(BOB, rosca.pay(BOB, circle=1)) == 2
     done = chain.run(seconds=7 * DAY)
     assert [receipt.code for receipt in done.job_receipts] == [Code.OK], (
         "the job of version 1 runs by version 2"
@@ -116,14 +128,17 @@ def test_add_use_upgrade_take_out_and_replay(versions: tuple[Contract, Contract]
     assert (chain.free(ALICE), chain.free(BOB)) == (1_000, 1_000), "everybody got one pot"
     assert chain.ask("rosca", "seats", 1) == ((1, ALICE.address, 2, 1, 0), (2, BOB.address, 2, 1, 200))
     assert chain.ask("rosca", "of", BOB.address) == (1,)
-    assert chain.do(ALICE, 1, COOP, 5, 2, 1) == 2 and chain.do(BOB, 2, BOB.address, 2) == 1
-    assert chain.do(BOB, 5, BOB.address, 2) is True and chain.ask("rosca", "seats", 2) == ()
+    assert (
+        chain.do(ALICE, rosca.open(COOP, amount=5, seats=2, days=1)) == 2
+        and chain.do(BOB, rosca.join(BOB, circle=2)) == 1
+    )
+    assert chain.do(BOB, rosca.leave(BOB, circle=2)) is True and chain.ask("rosca", "seats", 2) == ()
 
     assert chain.retire() == Code.OK
     for _ in range(UPGRADE_DELAY_BLOCKS):
         chain.run()
     with pytest.raises(Rejected):
-        chain.do(ALICE, 1, COOP, 5, 2, 1)
+        chain.do(ALICE, rosca.open(COOP, amount=5, seats=2, days=1))
     assert chain.ask("rosca", "of", BOB.address) == (1,), "what it kept can be read"
     check_books(chain)
     replayed = Chain()
@@ -156,7 +171,7 @@ def wrong_contract() -> tuple[Contract, int]:
         return ctx.leg(ALICE.address, COOP, 1)
 
     def climb(ctx: v1.Ctx) -> Value:
-        return ctx.call(51, 1)
+        return ctx.call(*calls.docs.register.key)
 
     def trespass(ctx: v1.Ctx) -> Value:
         other = v1.Records(2_001, 1, "count", (), (v1.Field("count", v1.U8),), "Of another.")

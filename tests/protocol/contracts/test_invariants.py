@@ -27,7 +27,7 @@ from protocol.types import Address, ContractId
 from protocol.vm.context import Context
 from protocol.vm.contract import Contract, Method, Registry, Signed
 from protocol.vm.kinds import ADDRESS, AMOUNT, BOOL, Field
-from tests.protocol.calls import assets
+from tests.protocol.calls import Calls, assets
 from tests.protocol.ledger_world import ALICE, BOB, COOP, World
 
 THIEF = ContractId(901)
@@ -59,15 +59,15 @@ THIEVES = Contract(
 )
 
 
-@pytest.mark.parametrize("method, rule", [(1, "ledger.balance"), (2, "ledger.flags")])
+@pytest.mark.parametrize("method, rule", [("print", "ledger.balance"), ("erase", "ledger.flags")])
 def test_a_contract_with_a_mistake_loses_its_program(
-    monkeypatch: pytest.MonkeyPatch, method: int, rule: str
+    monkeypatch: pytest.MonkeyPatch, method: str, rule: str
 ) -> None:
     monkeypatch.setattr(transition, "REGISTRY", Registry((*BUILTINS, THIEVES), REGISTRY.has_role))
     world = World()
     world.ok(world.cash_in(ALICE, 1_000))
     pay = assets.transfer(ALICE, BOB, COOP, amount=5, memo=None)
-    receipt = world.failed(world.tx(pay, (THIEF, method, 0, (ALICE.address, 7))))
+    receipt = world.failed(world.tx(pay, getattr(Calls(THIEVES), method)(ALICE, 7)))
     assert (receipt.code, receipt.failed_instruction, receipt.events) == (Code.INVARIANT, None, ())
     assert receipt.reason is not None and receipt.reason.rule == rule
     assert world.ask("assets", "balance", ALICE.address, COOP) == (1_000, 1_000, 0, 0)

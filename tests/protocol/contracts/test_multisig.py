@@ -237,8 +237,8 @@ def test_programs_that_are_refused_at_once() -> None:
     world = club_world()
     for raw, code in (
         (stored(pay(), pins=()), Code.VERSION_PIN),
-        (stored((assets.id, 7, 0, ())), Code.TYPE),
-        (stored((assets.id, 7, 1, ())), Code.TYPE),
+        (stored((*assets.transfer.key, 0, ())), Code.TYPE),
+        (stored((*assets.transfer.key, 1, ())), Code.TYPE),
         (stored(pay((2, 0))), MultisigError.TERMS),  # type: ignore[arg-type]
         (b"\xc1", Code.MALFORMED),
     ):

@@ -22,10 +22,10 @@ from protocol.vm.contract import RETIRED, Contract, Method, Query, Registry, Sig
 from protocol.vm.kinds import U63, Field
 from protocol.vm.tables import Table
 from protocol.vm.view import View
-from tests.protocol.calls import auth
+from tests.protocol import calls
+from tests.protocol.calls import Calls, auth
 from tests.protocol.ledger_world import ALICE, COOP, NONE, Person, World, founding, person, program
 
-NUMBER = 4
 JAR = ContractId(PLUGIN_ID_MIN)
 NORTH = person("node")
 COUNTS: Table[tuple[int, int]] = Table(JAR, 1, "count", (), (Field("count", U63),), doc="The count.")
@@ -45,6 +45,9 @@ def _jar(version: int, code: bytes = b"one") -> Contract:
     methods = (Method(1, "count", (), U63, (Signed(),), 10, count, "Count."),)
     queries = (Query("show", (), U63, show, "Show."),)
     return Contract(JAR, "jar", 4, version, "Counts.", (COUNTS,), methods, queries, code_hash=code)
+
+
+jar = Calls(_jar(1))
 
 
 @pytest.fixture
@@ -73,12 +76,17 @@ def _one(world: World, call: Value, who: Person = ALICE) -> Receipt:
 
 
 def _decide(world: World, version: int, print_: bytes = bytes(32), contract: int = JAR) -> Receipt:
-    return _one(world, (NUMBER, 7, 0, (contract, version, print_, "jar 1.0" if version else "", 0)))
+    return _one(
+        world,
+        calls.registry.upgrade(
+            contract, version, print_, package="jar 1.0" if version else "", first_height=0
+        ),
+    )
 
 
 def _say(world: World, jar: Contract) -> Receipt:
     said = (NORTH.address, NORTH.key, JAR, jar.version, jar.compute_fingerprint())
-    return _one(world, (NUMBER, 9, 0, said), NORTH)
+    return _one(world, calls.registry.installed(*said), NORTH)
 
 
 def _bring(world: World, jar: Contract) -> None:
@@ -105,14 +113,14 @@ def _move(world: World, amount: int) -> None:
 
 
 def test_added_used_taken_out_and_read(world: World, install: Callable[..., None]) -> None:
-    assert _one(world, (JAR, 1, 0, ())).results == (1,)
+    assert _one(world, jar.count()).results == (1,)
     assert find_package(world.state, JAR) == "jar 1.0" and find_package(world.state, 16) == ""
     assert _decide(world, RETIRED).is_ok
-    assert _one(world, (JAR, 1, 0, ())).results == (2,), "it works until it is out"
+    assert _one(world, jar.count()).results == (2,), "it works until it is out"
     _wait(world)
     assert world.ask("registry", "versions") == ((JAR, RETIRED),)
     with pytest.raises(Rejected) as refused:
-        _one(world, (JAR, 1, 0, ()))
+        _one(world, jar.count())
     assert refused.value.code == Code.UNKNOWN_METHOD
     assert world.ask("jar", "show") == 2, "its records can be read"
     assert _decide(world, RETIRED).code == RegistryError.NOT_A_PLUGIN
@@ -124,14 +132,14 @@ def test_added_used_taken_out_and_read(world: World, install: Callable[..., None
 
 
 def test_it_may_come_back_as_it_was_or_newer(world: World) -> None:
-    _one(world, (JAR, 1, 0, ()))
+    _one(world, jar.count())
     _bring(world, _jar(2))
     _decide(world, RETIRED)
     _wait(world)
     assert _decide(world, 1, _jar(1).compute_fingerprint()).code == RegistryError.SAME_VERSION
     assert _decide(world, 2, _jar(2, b"other").compute_fingerprint()).code == RegistryError.SAME_VERSION
     _bring(world, _jar(2))
-    assert _one(world, (JAR, 1, 0, ())).results == (3,), "on the records of before"
+    assert _one(world, jar.count()).results == (3,), "on the records of before"
 
 
 def test_money_must_be_out_before(world: World) -> None:
@@ -162,7 +170,7 @@ def test_more_accounts_than_are_looked_at(world: World, monkeypatch: pytest.Monk
         open_account(view, account_key(_jar(1).address, MEMBER_FREE, COOP, sub))
         world.state.apply(view.collect_writes())
         assert _decide(world, RETIRED).code == code
-        _one(world, (NUMBER, 8, 0, (JAR,)))
+        _one(world, calls.registry.cancel_upgrade(JAR))
 
 
 @pytest.mark.parametrize("contract", [16, PLUGIN_ID_MIN - 1, PLUGIN_ID_MIN + 1])

@@ -36,7 +36,7 @@ from protocol.vm.contract import Contract, Method, Registry, Signed, System
 from protocol.vm.kinds import U8, U32, Field
 from protocol.vm.program import literal
 from tests.protocol import calls
-from tests.protocol.calls import assets, grants
+from tests.protocol.calls import Calls, assets, grants
 from tests.protocol.ledger_world import (
     ALICE,
     BOB,
@@ -449,7 +449,7 @@ ROBOT = ContractId(900)
 
 def _arm(ctx: Context, count: int) -> Value:
     """Schedule so many jobs, each of which arms the robot again."""
-    instructions = ((ROBOT, 2, 0, (1,)),)
+    instructions = (robot.rearm(count=1),)
     for _ in range(count):
         sched.schedule(ctx, ((), instructions), (), ctx.environment.time + 10, gas=50_000)
     return count
@@ -461,11 +461,11 @@ def _stop(ctx: Context, number: int) -> Value:
 
 
 def _stop_later(ctx: Context, number: int) -> Value:
-    return _later(ctx, (ROBOT, 4, 0, (number,)))
+    return _later(ctx, robot.stop(number))
 
 
 def _daily(ctx: Context) -> int:
-    return sched.schedule(ctx, ((), ((ROBOT, 8, 0, ()),)), (), START + DAY, (DAYS, 1))
+    return sched.schedule(ctx, ((), (robot.tick(),)), (), START + DAY, (DAYS, 1))
 
 
 def _later(ctx: Context, call: Value) -> int:
@@ -493,13 +493,14 @@ ROBOT_CONTRACT = Contract(
             U32,
             (Signed(),),
             1,
-            lambda ctx: _later(ctx, (ROBOT, 3, 0, ())),
+            lambda ctx: _later(ctx, robot.rearm_twice()),
             "",
         ),
         Method(7, "daily", (), U32, (Signed(),), 1, _daily, ""),
         Method(8, "tick", (), U8, (OF_ROBOT,), 1, lambda _: 1, ""),
     ),
 )
+robot = Calls(ROBOT_CONTRACT)
 
 
 @pytest.fixture
@@ -511,20 +512,20 @@ def robots(monkeypatch: pytest.MonkeyPatch) -> World:
 
 def test_a_contracts_job_has_the_contracts_authority_and_may_go_on(robots: World) -> None:
     world = robots
-    world.ok(world.tx((ROBOT, 1, 0, (1,))))
+    world.ok(world.tx(robot.arm(count=1)))
     for _ in range(3):
         due = next_due_time(world.state)
         assert due is not None
         run = only(at(world, due))
         assert run.is_ok and next_due_time(world.state) == due + 10
-    assert world.failed(world.tx((ROBOT, 2, 0, (1,)))).code == Code.ROLE
+    assert world.failed(world.tx(robot.rearm(count=1))).code == Code.ROLE
 
 
 def test_a_contracts_recurring_job_follows_its_upgrade_and_a_members_stays_pinned(
     robots: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = robots
-    world.ok(world.tx((ROBOT, 7, 0, ())))
+    world.ok(world.tx(robot.daily()))
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + DAY, unit=DAYS)))
     assert [run.code for run in at(world, START + DAY).job_receipts] == [Code.OK, Code.OK]
     newer = [replace(one, version=2) if one.id == assets.id else one for one in BUILTINS]
@@ -538,19 +539,19 @@ def test_a_contracts_recurring_job_follows_its_upgrade_and_a_members_stays_pinne
 
 def test_a_run_schedules_one_job_and_not_two(robots: World) -> None:
     world = robots
-    world.ok(world.tx((ROBOT, 1, 0, (2,))))  # a transaction may
+    world.ok(world.tx(robot.arm(count=2)))  # a transaction may
     at(world, world.time + 9)
-    world.ok(world.tx((ROBOT, 6, 0, ())))
+    world.ok(world.tx(robot.twice_later()))
     runs = at(world, world.time + 4).job_receipts
     assert runs[-1].code == SchedError.ONE_A_RUN
 
 
 def test_a_job_may_take_back_another_that_is_due_and_itself(robots: World) -> None:
     world = robots
-    world.ok(world.tx((ROBOT, 5, 0, (2,)), (ROBOT, 5, 0, (2,))))
+    world.ok(world.tx(robot.stop_later(count=2), robot.stop_later(count=2)))
     runs = at(world, world.time + 4).job_receipts
     assert [r.is_ok for r in runs] == [True] and next_due_time(world.state) is None
-    world.ok(world.tx((ROBOT, 5, 0, (3,))))
+    world.ok(world.tx(robot.stop_later(count=3)))
     run = only(at(world, world.time + 4))
     assert run.is_ok and [e.event for e in run.events] == [sched.CANCELLED.id]
 

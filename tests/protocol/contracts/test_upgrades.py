@@ -25,10 +25,10 @@ from protocol.vm.context import Context, QueryContext
 from protocol.vm.contract import Contract, Method, Query, Registry, Signed
 from protocol.vm.kinds import U63, Field
 from protocol.vm.tables import Table
-from tests.protocol.calls import auth
+from tests.protocol import calls
+from tests.protocol.calls import Calls, auth
 from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, person, program
 
-NUMBER = 4
 COUNTER = ContractId(1_000)
 NORTH = person("node")
 COUNTS: Table[tuple[int, int]] = Table(COUNTER, 1, "count", (), (Field("count", U63),), doc="The count.")
@@ -53,7 +53,7 @@ def _counter(version: int, step: int) -> Contract:
 
 
 FIRST, SECOND = _counter(1, 1), _counter(2, 10)
-COUNT, RECOUNT = (COUNTER, 1, 0, ()), (COUNTER, 2, 0, ())
+COUNT, RECOUNT = Calls(SECOND).count(), Calls(SECOND).recount()
 
 
 @pytest.fixture
@@ -77,12 +77,18 @@ def _one(world: World, call: Value, who: Person = ALICE) -> Receipt:
 def _upgrade(
     world: World, version: int = 2, first: int = 0, contract: int = COUNTER, by: Person = ALICE
 ) -> Receipt:
-    return _one(world, (NUMBER, 7, 0, (contract, version, SECOND.compute_fingerprint(), "", first)), by)
+    return _one(
+        world,
+        calls.registry.upgrade(
+            contract, version, SECOND.compute_fingerprint(), package="", first_height=first
+        ),
+        by,
+    )
 
 
 def _installed(world: World, who: Person = NORTH, version: int = 2, print_: bytes | None = None) -> Receipt:
     digest = SECOND.compute_fingerprint() if print_ is None else print_
-    return _one(world, (NUMBER, 9, 0, (who.address, who.key, COUNTER, version, digest)), who)
+    return _one(world, calls.registry.installed(who, who.key, COUNTER, version, digest), who)
 
 
 def test_a_block_runs_the_version_of_its_height(world: World) -> None:
@@ -112,9 +118,15 @@ def test_replay_from_genesis_gives_the_same(world: World) -> None:
         found.append(world.run(*transactions))
 
     run(world.tx(COUNT))
-    run(world.tx((NUMBER, 7, 0, (COUNTER, 2, SECOND.compute_fingerprint(), "", 0))))
+    run(
+        world.tx(
+            calls.registry.upgrade(
+                COUNTER, version=2, fingerprint=SECOND.compute_fingerprint(), package="", first_height=0
+            )
+        )
+    )
     said = (NORTH.address, NORTH.key, COUNTER, 2, SECOND.compute_fingerprint())
-    run(world.tx((NUMBER, 9, 0, said), actors=(NORTH,)))
+    run(world.tx(calls.registry.installed(*said), actors=(NORTH,)))
     for _ in range(4):
         run(world.tx(COUNT))
     again = World(world.genesis.programs)
@@ -181,16 +193,16 @@ def test_its_height_can_be_chosen(world: World, ahead: int, code: int) -> None:
 def test_what_is_refused(world: World) -> None:
     assert _upgrade(world, by=BOB).code == Code.ROLE
     assert _upgrade(world, version=1).code == RegistryError.SAME_VERSION
-    assert _one(world, (NUMBER, 8, 0, (COUNTER,))).code == RegistryError.NO_UPGRADE
+    assert _one(world, calls.registry.cancel_upgrade(COUNTER)).code == RegistryError.NO_UPGRADE
     assert _installed(world).code == RegistryError.NO_UPGRADE
     assert _upgrade(world).is_ok
     assert _upgrade(world).code == RegistryError.UPGRADE_PENDING
     assert _installed(world, who=BOB).code == RegistryError.NO_VALIDATOR
     assert _installed(world, version=3).code == RegistryError.NO_UPGRADE
     assert _installed(world, print_=bytes(32)).code == RegistryError.NO_UPGRADE
-    other = (NUMBER, 9, 0, (ALICE.address, NORTH.key, COUNTER, 2, bytes(32)))
+    other = calls.registry.installed(ALICE, NORTH.key, COUNTER, version=2, fingerprint=bytes(32))
     assert _one(world, other).code == RegistryError.OTHER_KEY
-    assert _one(world, (NUMBER, 8, 0, (COUNTER,))).is_ok
+    assert _one(world, calls.registry.cancel_upgrade(COUNTER)).is_ok
     assert world.ask("registry", "upgrades") == ()
 
 

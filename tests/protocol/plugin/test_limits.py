@@ -14,6 +14,7 @@ from protocol.plugin import v1
 from protocol.plugin.schema import LAYER_MAX, NAME_CHARS_MAX, NUMBER_MAX, TABLE_NUMBER_MAX
 from protocol.types import ContractId
 from protocol.vm.contract import Registry
+from tests.protocol.calls import Calls
 from tests.protocol.ledger_world import ALICE, BOB, COOP, World, founding
 
 USED: dict[str, Any] = {"number": 2_000, "name": "probe", "version": 1, "layer": PLUGIN_LAYER_MIN}
@@ -73,7 +74,7 @@ def probe() -> v1.Contract:
 
     def send(ctx: v1.Ctx, owner: v1.Address, at_most: int, amount: int) -> bool:
         token = ctx.take(owner, COOP, at_most)
-        ctx.call(2_001, 1, owner, amount, takes=(token,))
+        ctx.call(*Calls(keeper()).collect.key, owner, amount, takes=(token,))
         return True
 
     owner, amount = v1.Field("owner", v1.ADDRESS), v1.Field("amount", v1.POSITIVE)
@@ -113,8 +114,11 @@ def world(monkeypatch: pytest.MonkeyPatch) -> World:
     return world
 
 
-def code(world: World, method: int, *arguments: Value) -> int:
-    return world.run(world.tx((2_000, method, 0, arguments))).receipts[0].code
+probes = Calls(probe())
+
+
+def code(world: World, call: Value) -> int:
+    return world.run(world.tx(call)).receipts[0].code
 
 
 def free(world: World, who: Any = ALICE) -> Value:
@@ -122,28 +126,33 @@ def free(world: World, who: Any = ALICE) -> Value:
 
 
 def test_a_page_of_records_at_the_limit_and_one_beyond(world: World) -> None:
-    assert code(world, 1, PLUGIN_SCAN_MAX) == Code.OK
-    assert code(world, 1, PLUGIN_SCAN_MAX + 1) == code(world, 1, 0) == Code.LIMIT
+    assert code(world, probes.scan(PLUGIN_SCAN_MAX)) == Code.OK
+    assert (
+        code(world, probes.scan(limit=PLUGIN_SCAN_MAX + 1)) == code(world, probes.scan(limit=0)) == Code.LIMIT
+    )
 
 
 def test_a_hold_is_captured_in_part_or_released_once(world: World) -> None:
     before = free(world)
-    assert code(world, 2, ALICE.address, 1_001) == Code.FUNDS
-    assert code(world, 2, BOB.address, 1) == Code.POLICY_UNMET
-    (receipt,) = world.ok(world.tx((2_000, 2, 0, (ALICE.address, 1_000))))
+    assert code(world, probes.hold(ALICE, amount=1_001)) == Code.FUNDS
+    assert code(world, probes.hold(BOB, amount=1)) == Code.POLICY_UNMET
+    (receipt,) = world.ok(world.tx(probes.hold(ALICE, amount=1_000)))
     first = receipt.results[0]
-    assert code(world, 3, first, 1_001) == Code.EXCEEDS_HOLD
-    (receipt,) = world.ok(world.tx((2_000, 3, 0, (first, 400))))
-    assert receipt.results == (400,) and code(world, 4, first) == Code.HOLD_STATE
+    assert code(world, probes.capture(first, amount=1_001)) == Code.EXCEEDS_HOLD
+    (receipt,) = world.ok(world.tx(probes.capture(first, amount=400)))
+    assert receipt.results == (400,) and code(world, probes.release(first)) == Code.HOLD_STATE
     assert free(world) != before and free(world).posted == 600
-    (receipt,) = world.ok(world.tx((2_000, 2, 0, (ALICE.address, 600))))
+    (receipt,) = world.ok(world.tx(probes.hold(ALICE, amount=600)))
     second = receipt.results[0]
-    assert code(world, 4, second) == Code.OK and code(world, 3, second, 1) == Code.HOLD_STATE
+    assert (
+        code(world, probes.release(second)) == Code.OK
+        and code(world, probes.capture(second, amount=1)) == Code.HOLD_STATE
+    )
     assert free(world).posted == 600
 
 
 def test_a_token_gives_so_much_and_no_more(world: World) -> None:
-    assert code(world, 5, ALICE.address, 300, 301) == Code.GRANT_EXCEEDED
-    assert code(world, 5, BOB.address, 300, 300) == Code.POLICY_UNMET
-    assert code(world, 5, ALICE.address, 300, 300) == Code.OK
+    assert code(world, probes.send(ALICE, at_most=300, amount=301)) == Code.GRANT_EXCEEDED
+    assert code(world, probes.send(BOB, at_most=300, amount=300)) == Code.POLICY_UNMET
+    assert code(world, probes.send(ALICE, at_most=300, amount=300)) == Code.OK
     assert (free(world).posted, free(world, BOB).posted) == (700, 1_000)

@@ -22,6 +22,7 @@ from protocol.vm.execute import REASON_CHARS_MAX, Outcome, run_program
 from protocol.vm.kinds import ADDRESS, U8, Anything, Field
 from protocol.vm.program import NO_ACTOR, parse_program
 from protocol.vm.view import MemoryState, View
+from tests.protocol.calls import Calls, result_of
 from tests.protocol.vm.toy import (
     ACTOR,
     CELLS,
@@ -33,9 +34,11 @@ from tests.protocol.vm.toy import (
     TOY,
     context,
     environment,
+    floor,
+    toy,
 )
 
-PUT = (TOY, 1, 0, (1, 5))
+PUT = toy.put(n=1, value=5)
 
 
 def run(*instructions: Value, view: View | None = None, system: str | None = None) -> Outcome:
@@ -44,7 +47,9 @@ def run(*instructions: Value, view: View | None = None, system: str | None = Non
 
 
 def test_results_in_order_and_piped() -> None:
-    outcome = run(PUT, (TOY, 1, 0, (2, (1, 0))), (TOY, 4, 0, (9, ACTOR)), (TOY, 1, 0, ((1, 2, 0), 8)))
+    outcome = run(
+        PUT, toy.put(n=2, value=result_of(0)), toy.pair(n=9, who=ACTOR), toy.put(n=(1, 2, 0), value=8)
+    )
     assert outcome.code == Code.OK and outcome.results == (5, 5, (9, ACTOR), 8)
 
 
@@ -55,13 +60,15 @@ def test_environment() -> None:
 
 def test_lists_with_references_inside() -> None:
     pair = (0, (1, 0, 0), (3, "actor", 1))
-    call = (TOY, 3, 0, (1, True, "t", b"", None, (0, 3, (1, 0, 0)), pair, (0, 4)))
-    outcome = run((TOY, 4, 0, (7, ACTOR)), call)
+    call = toy.take(
+        small=1, flag=True, text="t", data=b"", maybe=None, many=(0, 3, (1, 0, 0)), pair=pair, any=(0, 4)
+    )
+    outcome = run(toy.pair(n=7, who=ACTOR), call)
     assert outcome.results[1] == (1, True, "t", b"", None, (3, 7), (7, OTHER), (4,))
 
 
 def test_list_where_nil_is_allowed_too() -> None:
-    assert run((TOY, 11, 0, ((0, 1, 2),)), (TOY, 11, 0, (None,))).results == ((1, 2), None)
+    assert run(toy.maybe_many(many=(0, 1, 2)), toy.maybe_many(many=None)).results == ((1, 2), None)
 
 
 @pytest.mark.parametrize(
@@ -96,7 +103,7 @@ def test_assertion_over_a_result_says_what_it_saw() -> None:
     assert (outcome.code, outcome.failed_instruction) == (9_001, 1)
     assert outcome.reason is not None
     assert (outcome.reason.rule, outcome.reason.limit, outcome.reason.actual) == ("assert.ge", 6, 5)
-    outcome = run((TOY, 9, 0, (None,)), (0, 0, 1, (1, 0), None, 1))
+    outcome = run(toy.nil(maybe=None), (0, 0, 1, (1, 0), None, 1))
     assert outcome.reason is not None and outcome.reason.actual is None
 
 
@@ -116,9 +123,9 @@ def test_reasons_stay_short(value: Value, said: Value) -> None:
 
 def test_abort_leaves_no_trace_but_gas() -> None:
     view = View(MemoryState())
-    run((TOY, 1, 0, (1, 4)), view=view)
+    run(toy.put(n=1, value=4), view=view)
     before = view.collect_writes()
-    outcome = run(PUT, (TOY, 1, 0, (2, 5)), (0, 0, 0, 1, 2, 0), view=view)
+    outcome = run(PUT, toy.put(n=2, value=5), (0, 0, 0, 1, 2, 0), view=view)
     assert outcome.failed_instruction == 2 and outcome.results == ()
     assert view.collect_writes() == before and len(view.events) == 1
     assert CELLS.peek(view, CELLS.key(2)) is None
@@ -147,18 +154,18 @@ def test_envelope_gas() -> None:
 @pytest.mark.parametrize(
     "call, code, system",
     [
-        ((TOY, 5, 0, (1, ACTOR)), Code.OK, None),
-        ((TOY, 5, 1, (1, ACTOR)), Code.POLICY_UNMET, None),
-        ((TOY, 5, NO_ACTOR, (1, ACTOR)), Code.POLICY_UNMET, None),
-        ((TOY, 5, NO_ACTOR, (1, ACTOR)), Code.POLICY_UNMET, "gov"),
-        ((TOY, 6, 1, ()), Code.OK, None),
-        ((TOY, 6, 0, ()), Code.ROLE, None),
-        ((TOY, 6, NO_ACTOR, ()), Code.ROLE, None),
-        ((TOY, 7, NO_ACTOR, ()), Code.OK, "gov"),
-        ((TOY, 7, 0, ()), Code.ROLE, None),
-        ((TOY, 7, 0, ()), Code.ROLE, "sched"),
-        ((TOY, 10, 0, ()), Code.OK, None),
-        ((TOY, 10, NO_ACTOR, ()), Code.ROLE, None),
+        (toy.owned(n=1, who=ACTOR), Code.OK, None),
+        (toy.owned(n=1, who=ACTOR, actor=1), Code.POLICY_UNMET, None),
+        (toy.owned(n=1, who=ACTOR, actor=NO_ACTOR), Code.POLICY_UNMET, None),
+        (toy.owned(n=1, who=ACTOR, actor=NO_ACTOR), Code.POLICY_UNMET, "gov"),
+        (toy.ruled(actor=1), Code.OK, None),
+        (toy.ruled(), Code.ROLE, None),
+        (toy.ruled(actor=NO_ACTOR), Code.ROLE, None),
+        (toy.founded(), Code.OK, "gov"),
+        (toy.founded(actor=0), Code.ROLE, None),
+        (toy.founded(actor=0), Code.ROLE, "sched"),
+        (toy.signed(), Code.OK, None),
+        (toy.signed(actor=NO_ACTOR), Code.ROLE, None),
     ],
 )
 def test_capabilities(call: Value, code: Code, system: str | None) -> None:
@@ -169,22 +176,22 @@ def test_capabilities(call: Value, code: Code, system: str | None) -> None:
 
 
 def test_call_depth_at_the_limit_and_one_beyond() -> None:
-    top = TOWER[-1]
-    assert run((top.id, 1, 0, (CALL_DEPTH_MAX - 1,))).results == (CALL_DEPTH_MAX - 1,)
-    outcome = run((top.id, 1, 0, (CALL_DEPTH_MAX,)))
+    top = Calls(TOWER[-1])
+    assert run(top.dive(levels=CALL_DEPTH_MAX - 1)).results == (CALL_DEPTH_MAX - 1,)
+    outcome = run(top.dive(CALL_DEPTH_MAX))
     assert outcome.code == Code.LIMIT and outcome.reason is not None
     assert (outcome.reason.limit, outcome.reason.actual) == (CALL_DEPTH_MAX, CALL_DEPTH_MAX + 1)
 
 
 def test_nested_call_acts_as_the_contract_and_not_as_the_user() -> None:
-    (direct,) = run((TOWER[1].id, 2, 0, ())).results
+    (direct,) = run(floor.who()).results
     assert direct == (ACTOR, True, True)
-    (nested,) = run((TOWER[1].id, 3, 0, ())).results
+    (nested,) = run(floor.ask()).results
     assert nested == (TOWER[1].address, False, True)
 
 
 def test_gov_may_debit_anybody() -> None:
-    assert run((TOWER[1].id, 2, NO_ACTOR, ()), system="gov").results == ((None, True, True),)
+    assert run(floor.who(actor=NO_ACTOR), system="gov").results == ((None, True, True),)
 
 
 def test_a_token_lets_a_lower_contract_take_so_much_and_no_more() -> None:
@@ -219,7 +226,7 @@ def test_a_token_reaches_the_call_and_counts_against_the_grant_behind_it() -> No
             spent.append((grant, amount, in_call))
 
     def reach(ctx: Context) -> Value:
-        return ctx.call(200, 1, takes=(ctx.take(ACTOR, 1, 50),))
+        return ctx.call(*Calls(lower).m.key, takes=(ctx.take(ACTOR, 1, 50),))
 
     def debit(ctx: Context) -> Value:
         ctx.spend(ACTOR, 1, 20, OTHER)
@@ -233,7 +240,7 @@ def test_a_token_reaches_the_call_and_counts_against_the_grant_behind_it() -> No
     top = Method(1, "m", owner, U8, (Owner("owner"),), 1, lambda ctx, owner: reach(ctx), "")
     upper = Contract(ContractId(201), "up", 1, 1, "", methods=(top,))
     registry = Registry((lower, upper), lambda *_: False, Grants())
-    program = parse_program(((), ((201, 1, (1, 9), (ACTOR,)),)), registry, 2)
+    program = parse_program(((), (Calls(upper).m(ACTOR, actor=(1, 9)),)), registry, 2)
     assert run_program(View(MemoryState()), registry, environment(), program).code == Code.OK
     assert spent == [(9, 20, 20), (9, 30, 50)]
 
@@ -256,28 +263,28 @@ def test_a_grant_gives_no_role_of_its_grantor() -> None:
         ((0, 9), OTHER, Code.OK),
         ((0, 9), ACTOR, Code.POLICY_UNMET),
     ):
-        program = parse_program(((), ((200, 1, actor, (whose,)),)), registry, 2)
+        program = parse_program(((), (Calls(*registry.contracts).m(whose, actor=actor),)), registry, 2)
         assert run_program(View(MemoryState()), registry, environment(), program).code == code
 
 
 def test_without_a_contract_that_keeps_grants_there_are_none() -> None:
-    outcome = run((TOY, 5, (1, 4), (1, ACTOR)))
+    outcome = run(toy.owned(n=1, who=ACTOR, actor=(1, 4)))
     assert outcome.code == Code.GRANT_EXCEEDED
 
 
 def test_calls_go_down_only() -> None:
     with pytest.raises(AssertionError):
-        run((TOWER[1].id, 4, 0, ()))
+        run(floor.up())
 
 
 def test_nested_arguments_are_typed() -> None:
-    assert run((TOWER[1].id, 5, 0, ())).code == Code.TYPE
-    assert run((TOWER[1].id, 6, 0, ())).code == Code.TYPE
+    assert run(floor.wrong()).code == Code.TYPE
+    assert run(floor.short()).code == Code.TYPE
 
 
 def test_result_that_breaks_the_schema_is_our_bug() -> None:
     with pytest.raises(AssertionError):
-        run((TOY, 8, 0, ()))
+        run(toy.liar())
 
 
 def test_missing_role_inside_a_call() -> None:

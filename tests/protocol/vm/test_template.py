@@ -18,10 +18,10 @@ from protocol.vm.execute import Outcome, run_stored
 from protocol.vm.kinds import U8, U63
 from protocol.vm.program import Template, parse_template
 from protocol.vm.view import MemoryState, View
-from tests.protocol.vm.toy import ACTOR, CONTRACT, OTHER, REGISTRY, TOY, context, environment
+from tests.protocol.vm.toy import ACTOR, CONTRACT, OTHER, REGISTRY, TOY, context, environment, toy
 
 PINS: Value = ((TOY, 3),)
-PUT: Value = (TOY, 1, 0, ((2, 0), (2, 1)))
+PUT: Value = toy.put(n=(2, 0), value=(2, 1))
 
 
 def template(*instructions: Value, pins: Value = PINS) -> Template:
@@ -45,14 +45,16 @@ def test_parameters_have_the_kinds_of_where_they_stand() -> None:
 
 
 def test_one_parameter_in_two_places_has_the_narrower_kind() -> None:
-    for call in ((TOY, 1, 0, ((2, 0), (2, 0))), (TOY, 1, 0, (1, (2, 0)))):
-        narrowed = template(call, (TOY, 1, 0, ((2, 0), 1)))
+    for call in (toy.put(n=(2, 0), value=(2, 0)), toy.put(n=1, value=(2, 0))):
+        narrowed = template(call, toy.put(n=(2, 0), value=1))
         assert narrowed.parameters == (U8,)
-    assert refused((TOY, 4, 0, ((2, 0), (2, 0)))) == Code.TYPE
+    assert refused(toy.pair(n=(2, 0), who=(2, 0))) == Code.TYPE
 
 
 def test_parameters_in_lists_and_assertions() -> None:
-    call = (TOY, 3, 0, (1, True, "t", b"", None, (0, (2, 0)), (0, (2, 1), OTHER), 7))
+    call = toy.take(
+        small=1, flag=True, text="t", data=b"", maybe=None, many=(0, (2, 0)), pair=(0, (2, 1), OTHER), any=7
+    )
     outcome = run((PINS, (call, (0, 0, 2, (2, 0), (2, 1), 5))), 3, 4)
     assert outcome.code == Code.OK
     assert outcome.results[0] == (1, True, "t", b"", None, (3,), (4, OTHER), 7)
@@ -69,19 +71,19 @@ def test_values_that_do_not_fit(values: tuple[Value, ...]) -> None:
 
 
 def test_numbers_at_the_limit_and_one_beyond() -> None:
-    many = [(TOY, 1, 0, (1, (2, n))) for n in range(PROGRAM_PARAMETERS_MAX + 1)]
+    many = [toy.put(n=1, value=(2, n)) for n in range(PROGRAM_PARAMETERS_MAX + 1)]
     assert len(template(*many[:-1]).parameters) == PROGRAM_PARAMETERS_MAX
     assert refused(*many) == Code.LIMIT
-    assert refused((TOY, 1, 0, (1, (2, 1)))) == Code.MALFORMED
+    assert refused(toy.put(n=1, value=(2, 1))) == Code.MALFORMED
 
 
 @pytest.mark.parametrize("parameter", [(2,), (2, -1), (2, "0"), (2, 0, 0)])
 def test_what_is_no_parameter(parameter: Value) -> None:
-    assert refused((TOY, 1, 0, (1, parameter))) == Code.MALFORMED
+    assert refused(toy.put(n=1, value=parameter)) == Code.MALFORMED
 
 
 def test_instructions_at_the_limit_and_one_beyond() -> None:
-    call = (TOY, 1, 0, (1, 1))
+    call = toy.put(n=1, value=1)
     template(*[call] * PROGRAM_STORED_INSTRUCTIONS_MAX)
     assert refused(*[call] * (PROGRAM_STORED_INSTRUCTIONS_MAX + 1)) == Code.LIMIT
 

@@ -39,6 +39,7 @@ from protocol.vm.kinds import (
 )
 from protocol.vm.tables import Table
 from protocol.vm.view import View
+from tests.protocol.calls import Calls
 
 TOY = ContractId(90)
 ACTOR, OTHER = Address(b"a" * 20), Address(b"b" * 20)
@@ -63,7 +64,7 @@ def _dive(ctx: Context, levels: int) -> Value:
     """Call down the tower as often as asked, then answer the depth."""
     if levels == 0:
         return ctx.depth
-    return ctx.call(int(ctx.contract.id) - 1, 1, levels - 1)
+    return ctx.call(ctx.contract.id - 1, floor.dive.id, levels - 1)
 
 
 def _liar(ctx: Context) -> Value:
@@ -139,14 +140,18 @@ TOWER = tuple(
         methods=(
             method(1, "dive", (Field("levels", U8),), U8, _dive),
             method(2, "who", (), Anything("who", 64), _who),
-            method(3, "ask", (), Anything("who", 64), lambda ctx: ctx.call(int(ctx.contract.id) - 1, 2)),
-            method(4, "up", (), U8, lambda ctx: ctx.call(int(ctx.contract.id) + 1, 1, 0)),
-            method(5, "wrong", (), U8, lambda ctx: ctx.call(int(ctx.contract.id) - 1, 1, 256)),
-            method(6, "short", (), U8, lambda ctx: ctx.call(int(ctx.contract.id) - 1, 1)),
+            method(
+                3, "ask", (), Anything("who", 64), lambda ctx: ctx.call(ctx.contract.id - 1, floor.who.id)
+            ),
+            method(4, "up", (), U8, lambda ctx: ctx.call(ctx.contract.id + 1, floor.dive.id, 0)),
+            method(5, "wrong", (), U8, lambda ctx: ctx.call(ctx.contract.id - 1, floor.dive.id, 256)),
+            method(6, "short", (), U8, lambda ctx: ctx.call(ctx.contract.id - 1, floor.dive.id)),
         ),
     )
     for level in range(CALL_DEPTH_MAX + 2)
 )
+
+toy, floor = Calls(CONTRACT), Calls(TOWER[1])
 
 REGISTRY = Registry(
     (CONTRACT, *TOWER), lambda _view, address, role, _waited: (address, role) == (OTHER, "king")

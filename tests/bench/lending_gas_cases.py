@@ -3,13 +3,12 @@
 Alice has applied twice, Bob is approved, Carol pays a loan with an instalment a day and has paid ahead once.
 """
 
-from dataclasses import replace
-
 from protocol.codec import Value
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.collection import charge_off
 from protocol.contracts.security import api
 from protocol.contracts.security.records import get_case, put_case
+from protocol.vm.records import replace
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
 from tests.bench.gas_cases import Case, by, gov

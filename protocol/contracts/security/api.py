@@ -1,11 +1,9 @@
-"""The doors of security for lending, in the order of a loan's life. Nobody else knocks here.
+"""Functions of `security` that `lending` calls, in the order of a loan's life.
 
 `register` with the application; `cover` and `guarantors` for the decision; `bind` on disbursement, or `drop`
-when there will be none; `shrink` after each repayment; `mark_late` by ageing; `auction`, `collect` and `call`
-to enforce; `pay_back` when a loss is recovered; `release` when the loan is over.
+when there will be none; `shrink` after each repayment; `mark_late` by the daily job; `auction`, `collect` and
+`call` to enforce; `pay_back` when a loss is recovered; `release` when the loan is over.
 """
-
-from dataclasses import replace
 
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import get_member
@@ -37,6 +35,7 @@ from protocol.contracts.security.records import (
 )
 from protocol.money import Rounding, check_amount, mul_div
 from protocol.vm.context import Context, fail
+from protocol.vm.records import replace
 from protocol.vm.view import View
 
 
@@ -54,7 +53,7 @@ def register(
     count = len(list_cases(ctx.view, borrower))
     if count >= LOANS_MAX:
         fail(SecurityError.TOO_MANY, "security.loans", LOANS_MAX, count + 1)
-    put_case(ctx.view, loan, Case(borrower, asset, guarantors_max, False, 0, 0, False, 0, 0, 0, kinds))
+    put_case(ctx.view, loan, Case(borrower, asset, guarantors_max, kinds=kinds))
 
 
 def cover(ctx: Context, loan: int) -> int:
@@ -105,7 +104,7 @@ def shrink(ctx: Context, loan: int, principal_out: int, principal: int) -> int:
 
 
 def mark_late(ctx: Context, loan: int, is_late: bool) -> None:
-    """Say that a loan is overdue by more than 30 days, or not any more: its borrower stands for nobody."""
+    """Note whether a loan is overdue by more than 30 days; if so, its borrower may give no guarantee."""
     case = get_case(ctx.view, loan)
     if case.is_late != is_late:
         put_case(ctx.view, loan, replace(case, is_late=is_late))

@@ -4,30 +4,34 @@ An asset lies in class 2040 of this contract under the number of the loan. What 
 is; the chain keeps the commitment to its papers. Who values it holds the role `valuer`.
 """
 
-from dataclasses import replace
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts.assets.records import get_moving
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import find_by_account
+from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.events import Margin, Pledged, Valued
 from protocol.contracts.security.records import (
-    ACTIVE,
     COLLATERAL,
     COLLATERAL_MAX,
     ID,
     KINDS,
-    LOAN,
+    LIMITS,
     MARGIN_DAYS,
     PAPER,
-    PIECE,
-    PLEDGED,
     VALUATION_DAYS,
     VALUATIONS_MAX,
+    VALUER,
     Case,
     Collateral,
+    CollateralKind,
+    CollateralState,
+    Limits,
+    LoanId,
+    PieceId,
+    Valuation,
     escrow_key,
     get_case,
     get_collateral,
@@ -40,109 +44,126 @@ from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, is_within_ratio, mul_div
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, U32, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import Owner, Role
+from protocol.vm.declare import method
+from protocol.vm.records import Inline, replace
+from protocol.vm.values import Amount, AssetId, Hash, Positive
 from protocol.vm.view import View
 
 CODE_PLEDGE: Final = 3316
 CODE_GIVE_BACK: Final = 3318
 
-_OF_PIECE: Final = (Field("loan", LOAN), Field("piece", PIECE))
-PLEDGE: Final = EventType(
-    ID, 5, "pledged", (*_OF_PIECE, Field("amount", AMOUNT, "kept now")), "Something stands for a loan."
-)
-VALUED: Final = EventType(
-    ID, 6, "valued", (*_OF_PIECE, Field("value", AMOUNT, "without haircut")), "Collateral was valued."
-)
-MARGIN: Final = EventType(
-    ID,
-    7,
-    "margin",
-    (Field("loan", LOAN), Field("missing", AMOUNT), Field("until_day", U32, "0: the cover is there again")),
-    "What stands for a loan is worth too little, or enough again.",
-)
-
 
 # --- methods
 
 
-def set_kind(ctx: Context, asset: int, haircut_bp: int, margin_bp: int) -> Value:
-    """Take an asset, or what is on paper, as collateral from now on; what is pledged keeps its haircut."""
-    KINDS.put(ctx.view, KINDS.key(asset), (SCHEMA, haircut_bp, margin_bp))
+@method(ID, 1, *DECIDERS, gas=20)
+def set_limits(ctx: Context, limits: Inline[Limits]) -> bool:
+    """Set what members can promise, and how collateral is sold."""
+    if limits.floor_bp > limits.start_bp:
+        fail(SecurityError.TERMS, "security.floor_bp", limits.start_bp, limits.floor_bp)
+    LIMITS.put(ctx.view, LIMITS.key(), limits)
     return True
 
 
-def pledge(ctx: Context, owner: Address, loan: int, asset: int, amount: int) -> Value:
-    """Let an asset stand for a loan; returns the number of the piece."""
+@method(ID, 2, *DECIDERS, gas=20)
+def set_kind(
+    ctx: Context, asset: Annotated[AssetId, "0: what is on paper"], kind: Inline[CollateralKind]
+) -> bool:
+    """Take an asset as collateral, with its haircut and its margin.
+
+    What is pledged already keeps its haircut.
+    """
+    KINDS.put(ctx.view, KINDS.key(asset), kind)
+    return True
+
+
+@method(ID, 7, Owner("owner"), gas=120)
+def pledge(ctx: Context, owner: Address, loan: LoanId, asset: AssetId, amount: Positive) -> PieceId:
+    """Let an asset stand for one's loan; returns the number of the piece."""
     if asset == PAPER:
         fail(SecurityError.TERMS, "security.asset_named", 1, PAPER)
     get_moving(ctx.view, asset)
     number = _add(ctx, owner, loan, asset, amount, b"")
     _keep(ctx, owner, loan, asset, amount)
-    ctx.emit(PLEDGE, loan, number, amount)
+    ctx.emit(Pledged(loan, number, amount))
     _settle_margin(ctx, loan)
     return number
 
 
-def pledge_document(ctx: Context, owner: Address, loan: int, document: bytes) -> Value:
-    """Let something stand for a loan that is known by its papers; returns the number of the piece."""
+@method(ID, 8, Owner("owner"), gas=60)
+def pledge_document(ctx: Context, owner: Address, loan: LoanId, document: Hash) -> PieceId:
+    """Let something documented stand for one's loan; returns the number of the piece."""
     number = _add(ctx, owner, loan, PAPER, 1, document)
-    ctx.emit(PLEDGE, loan, number, 1)
+    ctx.emit(Pledged(loan, number, amount=1))
     return number
 
 
-def top_up(ctx: Context, owner: Address, loan: int, number: int, amount: int) -> Value:
-    """Add to what is pledged; returns what is kept. What was valued counts for as much more."""
-    piece = _find_own(ctx, owner, loan, number)
-    if piece.asset == PAPER:
+@method(ID, 9, Owner("owner"), gas=120, pause_seconds_max=0)
+def top_up(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: Positive) -> Amount:
+    """Add to what is pledged; returns what is kept.
+
+    Its valuations grow in proportion.
+    """
+    record = _find_own(ctx, owner, loan, piece)
+    if record.asset == PAPER:
         fail(SecurityError.TERMS, "security.asset_named", 1, PAPER)
-    _keep(ctx, owner, loan, piece.asset, amount)
-    put_collateral(ctx.view, loan, number, _resize(piece, check_amount(piece.amount + amount)))
-    ctx.emit(PLEDGE, loan, number, piece.amount + amount)
+    _keep(ctx, owner, loan, record.asset, amount)
+    put_collateral(ctx.view, loan, piece, _resize(record, check_amount(record.amount + amount)))
+    ctx.emit(Pledged(loan, piece, record.amount + amount))
     _settle_margin(ctx, loan)
-    return piece.amount + amount
+    return record.amount + amount
 
 
-def take_back(ctx: Context, owner: Address, loan: int, number: int, amount: int) -> Value:
-    """Take back a part of what is pledged, or all of it; returns what is kept.
+@method(ID, 10, Owner("owner"), gas=120)
+def take_back(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: Positive) -> Amount:
+    """Take back what the loan does not need; returns what is kept.
 
     Rules: 1. what the loan needs stays, once it is disbursed. 2. nothing while something is for sale.
     """
     view = ctx.view
-    piece = _find_own(ctx, owner, loan, number)
+    record = _find_own(ctx, owner, loan, piece)
     case = get_case(view, loan)
-    if amount > piece.amount:
-        fail(SecurityError.COVER, "security.kept", piece.amount, amount)
-    left = piece.amount - amount
+    if amount > record.amount:
+        fail(SecurityError.COVER, "security.kept", record.amount, amount)
+    left = record.amount - amount
     if left:
-        put_collateral(view, loan, number, _resize(piece, left))
+        put_collateral(view, loan, piece, _resize(record, left))
     else:
-        COLLATERAL.delete(view, COLLATERAL.key(loan, number))
+        COLLATERAL.delete(view, COLLATERAL.key(loan, piece))
     cover = compute_cover(view, loan, case, ctx.environment.day)
     if case.is_bound and cover < case.required:
         fail(SecurityError.COVER, "security.cover", case.required, cover)
-    if piece.asset != PAPER:
-        give(ctx, loan, piece.asset, piece.owner, amount)
-    ctx.emit(PLEDGE, loan, number, left)
+    if record.asset != PAPER:
+        give(ctx, loan, record.asset, record.owner, amount)
+    ctx.emit(Pledged(loan, piece, amount=left))
     return left
 
 
-def value(ctx: Context, loan: int, number: int, worth: int, document: bytes) -> Value:
-    """Say what a piece is worth in the asset of the loan, in place of what one said before; returns what it
-    counts for."""
+@method(ID, 11, Role(VALUER), gas=60)
+def value(
+    ctx: Context,
+    loan: LoanId,
+    piece: PieceId,
+    value: Annotated[Amount, "in the asset of the loan"],
+    document: Hash,
+) -> Amount:
+    """Say what a piece is worth; returns what it counts for.
+
+    It replaces the valuer's earlier valuation.
+    """
     view, today = ctx.view, ctx.environment.day
-    valuer, piece = ctx.actor, get_collateral(view, loan, number)
+    valuer, record = ctx.actor, get_collateral(view, loan, piece)
     assert valuer is not None, "somebody holds the role"
-    if valuer == piece.owner:
+    if valuer == record.owner:
         fail(SecurityError.TERMS, "security.valuer", None, valuer)
-    others = [known for known in piece.valuations if known[0] != valuer]
-    kept = (*others[-(VALUATIONS_MAX - 1) :], (valuer, worth, today, document))
-    piece = replace(piece, valuations=kept)
-    put_collateral(view, loan, number, piece)
-    ctx.emit(VALUED, loan, number, worth)
+    others = [known for known in record.valuations if known.valuer != valuer]
+    kept = (*others[-(VALUATIONS_MAX - 1) :], Valuation(valuer, value, today, document))
+    record = replace(record, valuations=kept)
+    put_collateral(view, loan, piece, record)
+    ctx.emit(Valued(loan, piece, value))
     _settle_margin(ctx, loan)
-    return count_for(piece, get_case(view, loan), today)
+    return count_for(record, get_case(view, loan), today)
 
 
 # --- what it counts for
@@ -153,7 +174,7 @@ def find_value(piece: Collateral, case: Case, today: int) -> int:
     its amount."""
     if piece.asset == case.asset:
         return piece.amount
-    said = [worth for _, worth, day, _ in piece.valuations if today - day <= VALUATION_DAYS]
+    said = [known.value for known in piece.valuations if today - known.day <= VALUATION_DAYS]
     return min(said, default=0)
 
 
@@ -164,7 +185,7 @@ def count_for(piece: Collateral, case: Case, today: int) -> int:
 
 def compute_cover(view: View, loan: int, case: Case, today: int) -> int:
     """Compute what stands for a loan in its asset: what guarantors hold, and what collateral counts for."""
-    held = sum([g.held for _, g in list_guarantees(view, loan) if g.state == ACTIVE or not case.is_bound])
+    held = sum([g.held for _, g in list_guarantees(view, loan) if g.is_active or not case.is_bound])
     return held + sum([count_for(piece, case, today) for _, piece in list_collateral(view, loan)])
 
 
@@ -178,16 +199,16 @@ def _settle_margin(ctx: Context, loan: int) -> None:
     if not case.is_bound:
         return
     cover = compute_cover(view, loan, case, today)
-    rows = [KINDS.get(view, KINDS.key(piece.asset)) for _, piece in list_collateral(view, loan)]
-    margin = max([row[2] for row in rows if row is not None], default=0)
+    kinds = [KINDS.get(view, KINDS.key(piece.asset)) for _, piece in list_collateral(view, loan)]
+    margin = max([kind.margin_bp for kind in kinds if kind is not None], default=0)
     if cover < case.required and not is_within_ratio(margin, WHOLE_BP, cover, case.required):
         if not case.margin_day:
             case = replace(case, margin_day=today + MARGIN_DAYS)
             put_case(view, loan, case)
-            ctx.emit(MARGIN, loan, case.required - cover, case.margin_day)
+            ctx.emit(Margin(loan, missing=case.required - cover, until_day=case.margin_day))
     elif case.margin_day:
         put_case(view, loan, replace(case, margin_day=0))
-        ctx.emit(MARGIN, loan, 0, 0)
+        ctx.emit(Margin(loan, missing=0, until_day=0))
 
 
 # --- moving it
@@ -205,7 +226,7 @@ def _add(ctx: Context, owner: Address, loan: int, asset: int, amount: int, docum
     free = [number for number in range(1, COLLATERAL_MAX + 1) if number not in used]
     if not free:
         fail(SecurityError.TOO_MANY, "security.pieces", COLLATERAL_MAX, COLLATERAL_MAX + 1)
-    piece = Collateral(owner, asset, amount, document, kind[1], (), PLEDGED, 0, 0, 0, 0, 0)
+    piece = Collateral(owner, asset, amount, document, kind.haircut_bp)
     put_collateral(view, loan, free[0], piece)
     return free[0]
 
@@ -214,20 +235,18 @@ def _find_own(ctx: Context, owner: Address, loan: int, number: int) -> Collatera
     piece = get_collateral(ctx.view, loan, number)
     if piece.owner != owner:
         fail(SecurityError.NO_COLLATERAL, "security.owner", None, number)
-    if piece.state != PLEDGED or get_case(ctx.view, loan).owed:
-        fail(SecurityError.STATE, "security.pledged", PLEDGED, piece.state)
+    if piece.state != CollateralState.PLEDGED or get_case(ctx.view, loan).owed:
+        fail(SecurityError.STATE, "security.pledged", CollateralState.PLEDGED, piece.state)
     return piece
 
 
 def _resize(piece: Collateral, amount: int) -> Collateral:
     """Return a piece of another size, which is worth as much for each unit."""
-    valuations = tuple(
-        [
-            (valuer, check_amount(mul_div(worth, amount, piece.amount, Rounding.FLOOR)), day, document)
-            for valuer, worth, day, document in piece.valuations
-        ]
-    )
-    return replace(piece, amount=amount, valuations=valuations)
+    valuations = [
+        replace(known, value=check_amount(mul_div(known.value, amount, piece.amount, Rounding.FLOOR)))
+        for known in piece.valuations
+    ]
+    return replace(piece, amount=amount, valuations=tuple(valuations))
 
 
 def _keep(ctx: Context, owner: Address, loan: int, asset: int, amount: int) -> None:

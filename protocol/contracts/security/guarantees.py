@@ -4,14 +4,12 @@ A promise is locked in the guarantor's savings as it is made, so nothing has to 
 called. The books keep what is promised as a memorandum, Dr 9010, Cr 9011.
 """
 
-from dataclasses import replace
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import (
-    MEMBER,
+    MemberId,
     MemberStatus,
     find_by_account,
     get_by_account,
@@ -20,21 +18,21 @@ from protocol.contracts.members.records import (
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import lock, seize, unlock
-from protocol.contracts.savings.records import get_product, get_savings, sum_savings
+from protocol.contracts.savings.records import AccountId, get_product, get_savings, sum_savings
 from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.events import Called, Holds, Replaced, Stood
 from protocol.contracts.security.records import (
-    ACTIVE,
     ADDRESS_OF,
     GUARANTEE,
     GUARANTEES,
     GUARANTEES_CONTRA,
     GUARANTEES_MAX,
     ID,
-    LOAN,
-    OFFERED,
     SUB_MAX,
     Case,
     Guarantee,
+    GuaranteeState,
+    LoanId,
     get_case,
     get_guarantee,
     get_limits,
@@ -47,8 +45,10 @@ from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, mul_div, split_by_weight
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import AMOUNT, Field
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, Positive
 from protocol.vm.view import View
 
 CODE_PROMISE: Final = 3310
@@ -56,34 +56,19 @@ CODE_PROMISE_OVER: Final = 3312
 CODE_CALL: Final = 3314
 CODE_PAY_BACK: Final = 3326
 
-_OF_GUARANTEE: Final = (Field("loan", LOAN), Field("guarantor", MEMBER))
-STOOD: Final = EventType(
-    ID, 1, "stood", (*_OF_GUARANTEE, Field("amount", AMOUNT)), "A member offers to stand for a loan."
-)
-HOLDS: Final = EventType(
-    ID,
-    2,
-    "holds",
-    (*_OF_GUARANTEE, Field("held", AMOUNT, "0: the guarantee is over")),
-    "A guarantee holds less, or nothing any more.",
-)
-CALLED: Final = EventType(
-    ID, 3, "called", (*_OF_GUARANTEE, Field("amount", AMOUNT)), "A guarantor has paid for a loan."
-)
-REPLACED: Final = EventType(
-    ID, 4, "replaced", (*_OF_GUARANTEE, Field("by", MEMBER)), "Another member stands for a loan instead."
-)
-
 
 # --- methods
 
 
-def offer_guarantee(ctx: Context, owner: Address, loan: int, account: int, amount: int) -> Value:
-    """Offer to stand for another's loan with a part of one's savings; returns what is offered.
+@method(ID, 3, Owner("owner"), gas=200)
+def offer_guarantee(
+    ctx: Context, owner: Address, loan: LoanId, account: AccountId, amount: Positive
+) -> Amount:
+    """Offer to stand for a loan with a part of one's savings; returns the amount.
 
     Rules: 1. an active member, not the borrower, once for a loan. 2. as many as the loan takes, and as the
         co-op lets a member give. 3. all that a member promises is at most its part of what he saves. 4. no
-        loan of his own is long overdue. 5. nobody closes a ring.
+        loan of his own is long overdue. 5. it closes no ring.
     """
     view = ctx.view
     case = get_case(view, loan)
@@ -104,20 +89,25 @@ def offer_guarantee(ctx: Context, owner: Address, loan: int, account: int, amoun
     _check_sum(view, guarantor, case.asset, amount)
     check_ring(view, guarantor, case.borrower)
     lock(ctx, account, amount)
-    put_guarantee(view, loan, guarantor, Guarantee(case.borrower, account, amount, amount, 0, OFFERED))
+    put_guarantee(view, loan, guarantor, Guarantee(case.borrower, account, amount, held=amount))
     bind(view, guarantor, ID)
-    ctx.emit(STOOD, loan, guarantor, amount)
+    ctx.emit(Stood(loan, guarantor, amount))
     return amount
 
 
-def withdraw_guarantee(ctx: Context, owner: Address, loan: int) -> Value:
-    """Take an offer back before the loan is disbursed, or one that was not needed; returns what is free."""
+@method(ID, 4, Owner("owner"), gas=60, pause_seconds_max=0)
+def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
+    """Take an offer back before the loan is disbursed; returns what is free.
+
+    An offer made later, which was not needed, can be taken back as well.
+    """
     guarantor, _ = get_by_account(ctx.view, owner)
     return _end_offer(ctx, loan, guarantor)
 
 
-def decline_guarantee(ctx: Context, owner: Address, loan: int, guarantor: int) -> Value:
-    """Do without an offer, as the borrower; returns what is free again."""
+@method(ID, 5, Owner("owner"), gas=60)
+def decline_guarantee(ctx: Context, owner: Address, loan: LoanId, guarantor: MemberId) -> Amount:
+    """Do without an offer, as the borrower; returns what is free."""
     case = get_case(ctx.view, loan)
     if find_by_account(ctx.view, owner) != case.borrower:
         fail(SecurityError.STANDING, "security.borrower", case.borrower, owner)
@@ -126,13 +116,16 @@ def decline_guarantee(ctx: Context, owner: Address, loan: int, guarantor: int) -
 
 def _end_offer(ctx: Context, loan: int, guarantor: int) -> int:
     guarantee = get_guarantee(ctx.view, loan, guarantor)
-    if guarantee.state != OFFERED:
-        fail(SecurityError.STATE, "security.offered", OFFERED, guarantee.state)
+    if guarantee.state != GuaranteeState.OFFERED:
+        fail(SecurityError.STATE, "security.offered", GuaranteeState.OFFERED, guarantee.state)
     end_guarantee(ctx, loan, guarantor, guarantee)
     return guarantee.held
 
 
-def substitute(ctx: Context, owner: Address, loan: int, by: int) -> Value:
+@method(ID, 6, Owner("owner"), gas=120)
+def substitute(
+    ctx: Context, owner: Address, loan: LoanId, by: Annotated[MemberId, "who has offered as much"]
+) -> Amount:
     """Let another member stand in one's place; returns what he holds.
 
     Rules: 1. he has offered at least as much, which is his consent. 2. what he offered beyond it is free.
@@ -141,8 +134,8 @@ def substitute(ctx: Context, owner: Address, loan: int, by: int) -> Value:
     case = get_case(view, loan)
     guarantor, _ = get_by_account(view, owner)
     old, new = get_guarantee(view, loan, guarantor), get_guarantee(view, loan, by)
-    if old.state != ACTIVE or new.state != OFFERED:
-        fail(SecurityError.STATE, "security.substitute", OFFERED, new.state)
+    if not old.is_active or new.state != GuaranteeState.OFFERED:
+        fail(SecurityError.STATE, "security.substitute", GuaranteeState.OFFERED, new.state)
     if new.held < old.held:
         fail(SecurityError.TOO_MUCH, "security.substitute", old.held, new.held)
     _check_own_loans(view, by)
@@ -150,7 +143,7 @@ def substitute(ctx: Context, owner: Address, loan: int, by: int) -> Value:
     put_guarantee(view, loan, by, replace(old, account=new.account, called=0))
     _note(ctx, case, loan, old.held)
     end_guarantee(ctx, loan, guarantor, old)
-    ctx.emit(REPLACED, loan, guarantor, by)
+    ctx.emit(Replaced(loan, guarantor, by))
     return old.held
 
 
@@ -213,13 +206,13 @@ def check_ring(view: View, guarantor: int, borrower: int) -> None:
         fail(SecurityError.RING, "security.ring", limit, length)
 
 
-# --- doors
+# --- for `api.py`
 
 
 def begin(ctx: Context, loan: int, case: Case) -> None:
     """Let the offers for a loan count from now on."""
     for guarantor, guarantee in list_guarantees(ctx.view, loan):
-        put_guarantee(ctx.view, loan, guarantor, replace(guarantee, state=ACTIVE))
+        put_guarantee(ctx.view, loan, guarantor, replace(guarantee, state=GuaranteeState.ACTIVE))
         _note(ctx, case, loan, guarantee.held)
 
 
@@ -228,7 +221,7 @@ def shrink_guarantees(ctx: Context, loan: int, case: Case, out: int, whole: int,
 
     Rules: 1. no more than the loan can spare; if that is less, each frees his part of it.
     """
-    active = [(n, g) for n, g in list_guarantees(ctx.view, loan) if g.state == ACTIVE]
+    active = [(n, g) for n, g in list_guarantees(ctx.view, loan) if g.is_active]
     needed = [mul_div(g.amount, out, whole, Rounding.CEIL) for _, g in active]
     more = tuple([max(g.held - left, 0) for (_, g), left in zip(active, needed, strict=True)])
     freed = min(sum(more), spare)
@@ -239,16 +232,16 @@ def shrink_guarantees(ctx: Context, loan: int, case: Case, out: int, whole: int,
             unlock(ctx, guarantee.account, part)
             _note(ctx, case, loan, -part)
             put_guarantee(ctx.view, loan, guarantor, replace(guarantee, held=guarantee.held - part))
-            ctx.emit(HOLDS, loan, guarantor, guarantee.held - part)
+            ctx.emit(Holds(loan, guarantor, guarantee.held - part))
     return freed
 
 
 def call_guarantees(ctx: Context, loan: int, amount: int, target: bytes) -> int:
     """Let the guarantors of a loan pay an amount, each by what he holds; returns what was paid.
 
-    Rules: 1. by largest remainder, ties to the smaller number. 2. nobody pays more than he holds.
+    Rules: 1. by largest remainder, ties to the smaller number. 2. each pays at most what he holds.
     """
-    active = [(n, g) for n, g in list_guarantees(ctx.view, loan) if g.state == ACTIVE and g.held]
+    active = [(n, g) for n, g in list_guarantees(ctx.view, loan) if g.is_active and g.held]
     amount = min(amount, sum([g.held for _, g in active]))
     if not amount:
         return 0
@@ -260,14 +253,14 @@ def call_guarantees(ctx: Context, loan: int, amount: int, target: bytes) -> int:
         _note(ctx, get_case(ctx.view, loan), loan, -part)
         paid = replace(guarantee, held=guarantee.held - part, called=guarantee.called + part)
         put_guarantee(ctx.view, loan, guarantor, paid)
-        ctx.emit(CALLED, loan, guarantor, part)
+        ctx.emit(Called(loan, guarantor, amount=part))
     return amount
 
 
 def pay_back_guarantors(ctx: Context, loan: int, case: Case, source: bytes, amount: int) -> int:
     """Give guarantors back what they have paid, each his part of what is left of it; returns the sum.
 
-    Rules: 1. by largest remainder, ties to the smaller number. 2. nobody gets more than he has paid.
+    Rules: 1. by largest remainder, ties to the smaller number. 2. each gets at most what he has paid.
     """
     called = [(n, g) for n, g in list_guarantees(ctx.view, loan) if g.called]
     amount = min(amount, sum([g.called for _, g in called]))
@@ -287,11 +280,11 @@ def end_guarantee(ctx: Context, loan: int, guarantor: int, guarantee: Guarantee)
     """Free what a guarantee holds, and forget it."""
     view = ctx.view
     unlock(ctx, guarantee.account, guarantee.held)
-    if guarantee.state == ACTIVE:
+    if guarantee.is_active:
         _note(ctx, get_case(view, loan), loan, -guarantee.held)
     GUARANTEE.delete(view, GUARANTEE.key(loan, guarantor))
     unbind(view, guarantor, ID)
-    ctx.emit(HOLDS, loan, guarantor, 0)
+    ctx.emit(Holds(loan, guarantor, held=0))
 
 
 def _note(ctx: Context, case: Case, loan: int, more: int) -> None:

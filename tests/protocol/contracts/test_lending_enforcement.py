@@ -13,7 +13,7 @@ from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings import records as s
 from protocol.contracts.security import api
 from protocol.contracts.security import records as r
-from protocol.contracts.security.records import GUARANTEES_MAX, PAPER, VALUER
+from protocol.contracts.security.records import GUARANTEES_MAX, PAPER, VALUER, CollateralState
 from protocol.finance.schedule import ROWS_MAX
 from protocol.types import Height
 from protocol.vm.context import Context, Environment
@@ -314,7 +314,7 @@ def test_a_loan_whose_margin_call_is_not_met_is_called_in_and_its_collateral_sol
     owed = bank.now(loan).payoff
     assert bank.do(OFFICER, lending.call_in(loan)) == (owed,)
     assert pick(bank.now(loan), "due", "payoff") == (owed, owed) and bank.rows_of(loan)[0].due_day == bank.day
-    assert r.get_collateral(View(bank.state), loan, 1).state == r.FOR_SALE
+    assert r.get_collateral(View(bank.state), loan, 1).state == CollateralState.FOR_SALE
     check_lending(bank)
     assert bank.code(OFFICER, lending.call_in(loan)) == 0, "nothing more becomes due by it"
     assert bank.now(loan).due == owed

@@ -21,7 +21,11 @@ from protocol.contracts.security import api
 from protocol.contracts.security import records as r
 from protocol.contracts.security.contract import CONTRACT
 from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.queries import query_limits
+from protocol.contracts.security.records import GuaranteeState
 from protocol.errors import CallFailed, Code
+from protocol.vm.records import replace, to_value
+from protocol.vm.tables import Table
 from protocol.vm.view import View
 from tests.protocol.calls import assets, auth, members, savings, security
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
@@ -51,6 +55,10 @@ def offer(who: Person, account: int, amount: int, loan: int = LOAN) -> Value:
 
 def worth(loan: int, piece: int, value: int) -> Value:
     return security.value(loan, piece, value, HASH)
+
+
+def set_limits(**changes: int) -> Value:
+    return security.set_limits(*to_value(r.Limits(**changes)))
 
 
 class Vault(Coop):
@@ -182,7 +190,7 @@ def test_a_loan_that_is_bound_takes_no_more_than_the_most() -> None:
     vault.bind()
     view = View(vault.state)
     for number in range(100, 100 + r.GUARANTEES_MAX - 1):
-        r.put_guarantee(view, LOAN, number, r.Guarantee(1, 1, 0, 0, 0, r.OFFERED))
+        r.put_guarantee(view, LOAN, number, r.Guarantee(borrower=1, account=1, amount=0, held=0))
     vault.state.apply(view.collect_writes())
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
     assert vault.code(CAROL, offer(CAROL, vault.savings[CAROL], 1)) == SecurityError.TOO_MANY
@@ -190,17 +198,7 @@ def test_a_loan_that_is_bound_takes_no_more_than_the_most() -> None:
 
 def test_as_many_guarantees_as_a_member_may_give_and_no_more_than_he_saves() -> None:
     vault = Vault()
-    vault.gov(
-        security.set_limits(
-            guarantees_max=2,
-            factor_bp=5_000,
-            ring_length=3,
-            start_bp=12_000,
-            floor_bp=6_000,
-            step_seconds=3_600,
-            steps=48,
-        )
-    )
+    vault.gov(set_limits(guarantees_max=2, factor_bp=5_000))
     vault.ask_loan(8, CAROL)
     vault.ask_loan(9, DAN)
     assert vault.code(BOB, offer(BOB, vault.savings[BOB], 501)) == SecurityError.TOO_MUCH
@@ -248,17 +246,7 @@ def test_rings_of_two_and_three_are_refused_whichever_way_they_turn() -> None:
 
 def test_a_coop_may_allow_rings_and_can_tell_them() -> None:
     vault = Vault()
-    vault.gov(
-        security.set_limits(
-            guarantees_max=5,
-            factor_bp=10_000,
-            ring_length=2,
-            start_bp=12_000,
-            floor_bp=6_000,
-            step_seconds=3_600,
-            steps=48,
-        )
-    )
+    vault.gov(set_limits(ring_length=2))
     vault.ask_loan(8, BOB)
     vault.do(BOB, offer(BOB, vault.savings[BOB], 10))
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 10, 8))
@@ -299,7 +287,7 @@ def test_guarantors_pay_in_parts_by_largest_remainder() -> None:
         assert api.call(ctx, LOAN, 200, PAID_TO) == 200
     assert [vault.locked(who) for who in (BOB, CAROL, DAN, EVE)] == [33, 34, 34, 500]
     balances = [vault.ask("savings", "account", vault.savings[who]) for who in (BOB, CAROL, DAN)]
-    assert [row.base for row in balances if isinstance(row, tuple)] == [933, 934, 933]
+    assert [row.base for row in balances] == [933, 934, 933]
     assert (vault.paid(), vault.memorandum()) == (200, 101)
     with vault.door() as ctx:
         assert api.call(ctx, LOAN, 500, PAID_TO) == 101
@@ -377,14 +365,14 @@ def test_paper_counts_for_the_least_that_was_said_within_a_year() -> None:
     vault.run(seconds=DAY)
     assert vault.cover() == 400
     rows = vault.ask("security", "collateral", LOAN)
-    assert isinstance(rows, tuple) and isinstance(rows[0], tuple) and rows[0].price is None
+    assert rows[0].price is None
     assert vault.do(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=1)) == (0,)
 
 
 def test_a_valuer_does_not_value_his_own_and_pieces_are_few() -> None:
     vault = Vault()
     view = View(vault.state)
-    r.put_collateral(view, LOAN, 1, r.Collateral(VALUER1.address, 0, 1, HASH, 0, (), 1, 0, 0, 0, 0, 0))
+    r.put_collateral(view, LOAN, 1, r.Collateral(VALUER1.address, r.PAPER, 1, HASH, haircut_bp=0))
     vault.state.apply(view.collect_writes())
     assert vault.code(VALUER1, worth(LOAN, 1, 5)) == SecurityError.TERMS
     for number in range(2, r.COLLATERAL_MAX + 1):
@@ -395,15 +383,20 @@ def test_a_valuer_does_not_value_his_own_and_pieces_are_few() -> None:
 def test_so_many_valuations_are_kept_and_the_oldest_gives_way() -> None:
     vault = Vault()
     view = View(vault.state)
-    known = tuple((person(f"valuer of old {n}").address, 900 + n, 20_454, HASH) for n in range(2))
-    r.put_collateral(view, LOAN, 1, r.Collateral(ALICE.address, 0, 1, HASH, 0, known, 1, 0, 0, 0, 0, 0))
+    known = tuple(
+        r.Valuation(person(f"valuer of old {n}").address, value=900 + n, day=20_454, document=HASH)
+        for n in range(2)
+    )
+    r.put_collateral(
+        view, LOAN, 1, r.Collateral(ALICE.address, r.PAPER, 1, HASH, haircut_bp=0, valuations=known)
+    )
     vault.state.apply(view.collect_writes())
     assert len(known) == r.VALUATIONS_MAX - 1
-    names = [row[0] for row in known]
+    names = [row.valuer for row in known]
     for valuer in (VALUER1, VALUER2):
         vault.do(valuer, worth(LOAN, 1, 500))
         names = [*names, valuer.address][-r.VALUATIONS_MAX :]
-        assert [row[0] for row in r.get_collateral(View(vault.state), LOAN, 1).valuations] == names
+        assert [row.valuer for row in r.get_collateral(View(vault.state), LOAN, 1).valuations] == names
 
 
 def test_the_accounts_of_a_loan_are_named_by_the_last_four_bytes_of_its_number() -> None:
@@ -462,17 +455,7 @@ def sell(vault: Vault, amount: int) -> int:
 
 def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
     vault = Vault()
-    vault.gov(
-        security.set_limits(
-            guarantees_max=5,
-            factor_bp=10_000,
-            ring_length=3,
-            start_bp=12_000,
-            floor_bp=6_000,
-            step_seconds=3_600,
-            steps=4,
-        )
-    )
+    vault.gov(set_limits(steps=4))
     vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100))
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     vault.bind()
@@ -495,17 +478,7 @@ def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
 
 def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
     vault = Vault()
-    vault.gov(
-        security.set_limits(
-            guarantees_max=5,
-            factor_bp=10_000,
-            ring_length=3,
-            start_bp=12_000,
-            floor_bp=6_000,
-            step_seconds=3_600,
-            steps=4,
-        )
-    )
+    vault.gov(set_limits(steps=4))
     vault.do(
         ALICE, security.pledge(ALICE, LOAN, GOLD, amount=100), security.pledge_document(ALICE, LOAN, HASH)
     )
@@ -543,43 +516,33 @@ def test_the_loans_own_asset_needs_no_auction() -> None:
 
 def test_a_floor_is_below_the_start() -> None:
     vault = Vault()
-    outcome = vault.gov_outcome(
-        security.set_limits(
-            guarantees_max=5,
-            factor_bp=10_000,
-            ring_length=3,
-            start_bp=5_999,
-            floor_bp=6_000,
-            step_seconds=3_600,
-            steps=4,
-        )
-    )
+    outcome = vault.gov_outcome(set_limits(start_bp=5_999, steps=4))
     assert outcome.code == SecurityError.TERMS
-    vault.gov(
-        security.set_limits(
-            guarantees_max=5,
-            factor_bp=10_000,
-            ring_length=3,
-            start_bp=6_000,
-            floor_bp=6_000,
-            step_seconds=3_600,
-            steps=4,
-        )
+    vault.gov(set_limits(start_bp=6_000, steps=4))
+    assert vault.read(query_limits.question()) == r.Limits(
+        guarantees_max=5,
+        factor_bp=10_000,
+        ring_length=3,
+        start_bp=6_000,
+        floor_bp=6_000,
+        step_seconds=3_600,
+        steps=4,
     )
-    assert vault.ask("security", "limits") == (5, 10_000, 3, 6_000, 6_000, 3_600, 4)
 
 
 def test_invariants_see_what_no_program_may_leave() -> None:
     promise, sound = (invariant.holds for invariant in CONTRACT.invariants)
 
-    def change(new: Any, old: Any = None) -> list[Any]:
-        return [(b"", old, new)]
+    def change(table: Table[Any], new: Any, old: Any = None) -> list[Any]:
+        return [(b"", old and table.write(old), new and table.write(new))]
 
-    kept = (1, 1, 1, 100, 60, 40, 2)
-    assert promise(change(kept)) and promise(change(None, kept))
-    assert not promise(change((1, 1, 1, 100, 61, 40, 2)))
-    assert not promise(change((1, 1, 1, 101, 60, 40, 2), kept))
-    case = (1, 1, 1, 5, True, 10, 10, False, 0, 5, 5)
-    assert sound(change(case)) and sound(change(None, case))
-    assert not sound(change((1, 1, 1, 5, True, 11, 10, False, 0, 5, 5)))
-    assert not sound(change((1, 1, 1, 5, True, 10, 10, False, 0, 5, 6)))
+    kept = r.Guarantee(borrower=1, account=1, amount=100, held=60, called=40, state=GuaranteeState.ACTIVE)
+    assert promise(change(r.GUARANTEE, kept)) and promise(change(r.GUARANTEE, None, kept))
+    assert not promise(change(r.GUARANTEE, replace(kept, held=61)))
+    assert not promise(change(r.GUARANTEE, replace(kept, amount=101), kept))
+    case = r.Case(
+        1, COOP, guarantors_max=5, is_bound=True, required=10, required_first=10, owed=5, proceeds=5
+    )
+    assert sound(change(r.CASES, case)) and sound(change(r.CASES, None, case))
+    assert not sound(change(r.CASES, replace(case, required=11)))
+    assert not sound(change(r.CASES, replace(case, proceeds=6)))

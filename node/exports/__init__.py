@@ -1,1 +1,1 @@
-"""Statements and exports: what the journal says, as people and programs read it."""
+"""Account statements and exports of the journal."""

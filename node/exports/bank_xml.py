@@ -1,4 +1,4 @@
-"""What the two forms of banks, camt.053 and OFX, share: currencies of ISO 4217, identities, and XML.
+"""Parts that camt.053 and OFX share: currencies of ISO 4217, identifiers, and XML.
 
 Rules:
     1. What XML 1.0 cannot hold becomes U+FFFD; texts are cut to the length of their type.

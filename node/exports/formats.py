@@ -1,4 +1,4 @@
-"""The forms in which the statement of one account is written, by name."""
+"""The export formats of an account statement, by name."""
 
 from collections.abc import Callable
 from typing import Final

@@ -1,4 +1,4 @@
-"""What an export is made of: accounts, assets, days, and the postings between them.
+"""The data model of an export: accounts, assets, days, and postings.
 
 An export names its accounts by address, class and sub, dates by the co-op's calendar, and amounts in whole
 units of the asset with its decimals. It does not know where postings come from.

@@ -1,4 +1,4 @@
-"""What only its receipt says of a posting: the memo of a payment, and that a payment on a loan was reversed.
+"""Add details from receipts to postings: a payment's memo, and the reversal of a loan payment.
 
 It does not know where receipts come from, nor whether they are proven.
 """

@@ -1,4 +1,4 @@
-"""What a movement was and with whom, in words of both languages, told from its code and its two accounts.
+"""Descriptions of postings in both languages, made from their code and their two accounts.
 
 Codes and classes stand here as numbers, as they do in the books of every version; a test holds that each code
 of a contract has its words.

@@ -1,4 +1,4 @@
-"""Who may call the gateway: a pure decision from a request's head, taken before its body is read.
+"""Access control: decide from a request's head, without its body, whether it may call the gateway.
 
 Rules:
     1. The Host must be a name of this gateway: a page that was made to resolve to this address is refused.

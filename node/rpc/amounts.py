@@ -1,4 +1,4 @@
-"""Amounts as people read them, without a fraction on the way; `typed_input.py` reads them back."""
+"""Format amounts with integer arithmetic; `typed_input.py` parses them."""
 
 
 def format_amount(minor: int, decimals: int, currency: str = "") -> str:

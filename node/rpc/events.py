@@ -1,4 +1,4 @@
-"""Topics: what can be followed, block by block, from any cursor, without a gap.
+"""Topics of subscriptions: their events block by block, from any cursor, without a gap.
 
 A cursor is `height.index` of the last event that was received; reading goes on behind it, in order. Nothing
 is queued: a follower that is slow reads later from the store, so no event is ever dropped. Subscriptions and

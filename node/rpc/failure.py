@@ -1,4 +1,4 @@
-"""What a method raises when it refuses: a slug of the catalogue with its numbers; its form on the wire."""
+"""RPC errors: a slug of the catalogue with its parameters, and its JSON form."""
 
 from collections.abc import Callable
 from typing import Any, Final

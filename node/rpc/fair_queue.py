@@ -1,4 +1,4 @@
-"""Whose turn it is in the gateway's one loop: fair queueing by the work that was done.
+"""Fair queueing of callers in the gateway's event loop, by the work done for each.
 
 Shares form a tree: the gateway, its callers, their connections, and on each the bodies and subscriptions.
 

@@ -1,4 +1,4 @@
-"""How blocks, transactions and receipts look in JSON: the result types of the methods.
+"""JSON forms of blocks, transactions and receipts: the result types of the methods.
 
 Decodes what members signed into names: contract, method and event names come from the registry of the chain.
 What a registry does not know is shown as plain values, never refused.

@@ -1,4 +1,4 @@
-"""Bounds on connections that uvicorn does not have: their number, their buffers, time and bytes of a head.
+"""Connection limits that uvicorn lacks: their number, their buffers, time and bytes of a request head.
 
 A client that opens connections and says nothing, or says it a byte at a time, holds a place for a few seconds
 only, and no longer than others need it. What comes after the head is bounded by `server.py`.

@@ -1,4 +1,4 @@
-"""What /metrics shows: the gateway's own counts, and the daemon's numbers as it last told them.
+"""The /metrics page: the gateway's own counters, and the daemon's latest samples.
 
 *Source*: Prometheus text format, written by prometheus_client.
 """

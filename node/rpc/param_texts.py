@@ -1,4 +1,4 @@
-"""What params mean, for the OpenRPC document: a name means the same in all methods, but for those listed."""
+"""Descriptions of params for the OpenRPC document: one for each name, with exceptions by method."""
 
 from typing import Final
 

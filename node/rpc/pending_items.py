@@ -1,4 +1,4 @@
-"""What waits for the desk and has no index in the state. A gateway keeps it in memory, and finds it again."""
+"""In-memory lists of work that waits for officers and has no index in the state."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,4 +1,4 @@
-"""Something scarce that callers share: connections, requests, bytes of memory.
+"""Quotas on resources that callers share: connections, requests, bytes of memory.
 
 One caller may use all of it. When it runs out, the caller who holds most gives way: with his largest holding,
 of equal ones the oldest. So no quota has to be guessed, and many members behind one address are not refused

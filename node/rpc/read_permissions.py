@@ -1,4 +1,4 @@
-"""What a caller may read: every method is public, shared in the co-op, of own rows, or for trusted callers.
+"""Read permissions: every method is public, shared in the co-op, of own rows, or for trusted callers.
 
 A method that is not named here is for trusted callers alone, so a new one tells nobody anything until it is
 named. Where the members decided that their books are public (`books_public`, a parameter of the registry),

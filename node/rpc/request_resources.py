@@ -1,4 +1,4 @@
-"""A caller's stay at the gateway: the place, the memory and the turns that it uses, and its early end.
+"""Resources of one request: its slot, its memory, its turns in the loop, and its cancellation.
 
 A visit is one request, WebSocket or stream of events. A work is one body or subscription of a visit.
 """

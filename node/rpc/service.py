@@ -1,4 +1,4 @@
-"""What every method of the gateway works with: the store, the chain's fixed facts, the daemon, the news.
+"""The context of RPC methods: the store, constants of the chain, the daemon, notice of new blocks.
 
 A body is answered at one height: `Call.height` is the head when the body arrived, and all reads of a batch
 use it. No read transaction is held while anything is awaited; what was committed since is left out by height.

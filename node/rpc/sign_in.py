@@ -1,4 +1,4 @@
-"""A member's proof of who calls: a short record, signed with a key of the account.
+"""Sign-in: a short record, signed with a key of the account, that authenticates a member.
 
 proof = [[genesis hash, host name, address, public key, expiry in seconds], signature]
 

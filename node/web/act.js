@@ -1,4 +1,4 @@
-// From a wish to a receipt: try it, show the slip, sign, send. The slip is made of the bytes that are signed.
+// Send a transaction: simulate, confirm, sign, submit. The confirmation is made of the bytes that are signed.
 // A transaction is kept before it is sent, and nothing else is signed until its outcome is known.
 import { formatAddress } from './address.js';
 import { decodeBody, encodeBody, readText, sentence, signedContent } from './calls.js';

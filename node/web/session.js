@@ -1,4 +1,4 @@
-// Meeting the node, signing in, and leaving.
+// The session: connect to the node, sign in, sign out.
 import { formatAddress, parseAddress } from './address.js';
 import { base64url, encode, hex, random, unhex } from './codec.js';
 import { sign, touch, vault } from './keys.js';

@@ -1,4 +1,4 @@
-"""What happened and why, in one answer: `audit_explain` of a transaction or of the run of a job.
+"""`audit_explain`: the calls, authority and postings of a transaction or of the run of a job.
 
 It puts together what is stored: the signed program with the names of its calls, who signed, what each call
 needed and by which authority it ran, what failed by which rule at which limit, the movements of money with

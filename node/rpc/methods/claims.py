@@ -1,4 +1,4 @@
-"""claim_*: a half-signed claim travels from a member's phone to the desk. The chain judges it again."""
+"""`claim_*`: relay a half-signed claim from a member's phone to the desk. The chain checks it again."""
 
 from typing import Annotated, Any, Final
 

@@ -1,4 +1,4 @@
-"""Evidence: which validators are convicted on this chain, and the door by which anybody shows a new proof.
+"""RPC methods for evidence of double signing: list the convicted validators, submit new evidence.
 
 What convicts is judged by the daemon (`protocol/chain/conviction.py`) before it waits for a block. What is on
 the chain is asked of the contract `registry`, so a reader may prove it as any other state.

@@ -1,4 +1,4 @@
-"""What members decide, for people and programs: proposals, who may vote, ballots, and tallies with proof.
+"""RPC methods for governance: proposals, eligibility, ballots, and tallies with proof.
 
 The plain records are there as `voting_*`; these methods put together what a page of decisions shows, say why
 somebody has no vote, and prove a tally to one who knows genesis. How votes are counted is `contracts/voting`.

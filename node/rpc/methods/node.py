@@ -1,4 +1,4 @@
-"""About this node: what it is, how it is, whom it is connected to, what it allows."""
+"""RPC methods about this node: its identity, status, peers and limits."""
 
 from typing import Any
 

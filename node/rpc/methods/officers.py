@@ -1,4 +1,4 @@
-"""desk_*, and cash that waits: what an officer may see of other members is what waits for that office."""
+"""RPC methods for officers: pending work and cash. Of other members they see only that work."""
 
 import asyncio
 from collections import Counter

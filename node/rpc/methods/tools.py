@@ -1,4 +1,4 @@
-"""Small questions that need no chain: addresses, payment requests, amounts."""
+"""RPC methods that need no chain: addresses, payment requests, amounts."""
 
 from typing import Annotated, Any
 

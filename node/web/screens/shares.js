@@ -1,4 +1,4 @@
-// My part of the co-op.
+// A member's shares.
 import { act } from '../act.js';
 import { askButton, numberField, signButton } from '../controls.js';
 import { h } from '../dom.js';

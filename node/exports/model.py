@@ -1,7 +1,7 @@
 """The data model of an export: accounts, assets, days, and postings.
 
 An export names its accounts by address, class and sub, dates by the co-op's calendar, and amounts in whole
-units of the asset with its decimals. It does not know where postings come from.
+units of the asset with its decimals.
 """
 
 import datetime

@@ -1,8 +1,7 @@
 """Journal rows as postings, and the check that they are the whole journal of an account.
 
 An account's record carries a rolling hash over its rows and their number (D22). So one state proof of that
-record authenticates a whole statement, whoever hands the rows over: `check_statement`. It does not know where
-rows or proofs come from.
+record authenticates a whole statement, whoever hands the rows over: `check_statement`.
 """
 
 from collections.abc import Sequence

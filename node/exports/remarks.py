@@ -1,7 +1,4 @@
-"""Add details from receipts to postings: a payment's memo, and the reversal of a loan payment.
-
-It does not know where receipts come from, nor whether they are proven.
-"""
+"""Add details from receipts to postings: a payment's memo, and the reversal of a loan payment."""
 
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator

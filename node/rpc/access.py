@@ -116,8 +116,8 @@ METRICS_CLOSED: Final = Denied(
 
 
 @dataclass(frozen=True, slots=True)
-class Door:
-    """What the operator has set.
+class AccessPolicy:
+    """Who may call the gateway, as the operator has set it.
 
     Args:
         names: host names of the gateway, in lower case, without port.
@@ -135,7 +135,7 @@ class Door:
 
 
 def judge(
-    door: Door,
+    policy: AccessPolicy,
     headers: Mapping[str, str],
     shown: str | None,
     client_host: str,
@@ -151,23 +151,23 @@ def judge(
         needs_json: whether it must be a body of application/json.
     """
     host = headers.get("host", "")
-    if name_of(host) not in door.names:
+    if name_of(host) not in policy.names:
         return OTHER_NAME
     origin = headers.get("origin")
-    if origin is not None and not _is_own_origin(origin, host, door):
+    if origin is not None and not _is_own_origin(origin, host, policy):
         return _OTHER_ORIGIN
     if needs_json and headers.get("content-type", "").partition(";")[0].strip().lower() not in JSON_TYPES:
         return _NO_JSON
     is_near = _is_loopback(client_host) and not any(name in headers for name in _PROXY_HEADERS)
     if shown is None:
-        if is_near and door.trusts_machine:
+        if is_near and policy.trusts_machine:
             return Trust.TRUSTED
-        return Trust.ANONYMOUS if is_near or door.is_open else _NOT_OPEN
+        return Trust.ANONYMOUS if is_near or policy.is_open else _NOT_OPEN
     scheme, _, token = shown.partition(" ")
     if scheme.lower() == SCHEME:
         # Also on the node's own machine: who signs in asks to be seen as that member.
-        return Trust.MEMBER if is_near or door.is_open else _NOT_OPEN
-    wanted = door.token
+        return Trust.MEMBER if is_near or policy.is_open else _NOT_OPEN
+    wanted = policy.token
     if wanted and scheme.lower() == "bearer" and hmac.compare_digest(token.encode(), wanted.encode()):
         return Trust.TRUSTED
     return _WRONG_TOKEN
@@ -215,8 +215,8 @@ def read_origin(text: str) -> str:
     return f"{scheme or 'https'}://{host}"
 
 
-def _is_own_origin(origin: str, host: str, door: Door) -> bool:
-    if origin in door.origins:
+def _is_own_origin(origin: str, host: str, policy: AccessPolicy) -> bool:
+    if origin in policy.origins:
         return True
     scheme, separator, rest = origin.partition("://")
     return bool(separator) and scheme in ("http", "https") and rest.lower() == host.lower()

@@ -2,7 +2,7 @@
 
 A cursor is `height.index` of the last event that was received; reading goes on behind it, in order. Nothing
 is queued: a follower that is slow reads later from the store, so no event is ever dropped. Subscriptions and
-polling use the same reading. It does not know WebSocket or SSE (`subscriptions.py`).
+polling use the same reading.
 
 Topics: `blocks` (filter `ids`: with ids of transactions and jobs), `txs` (jobs too; filter `address`,
 `contract`), `account:<address>`, `evidence` (who was convicted, and of what), `migration` (changes of epoch

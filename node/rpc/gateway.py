@@ -28,7 +28,7 @@ from node.messages.vocabulary import choose_vocabulary
 from node.plugins.loading import install_plugins
 from node.process.garbage_collection import calm_collector
 from node.process.settings_reload import check_certificate
-from node.rpc.access import LOCAL_NAMES, Door, name_of, read_origin
+from node.rpc.access import LOCAL_NAMES, AccessPolicy, name_of, read_origin
 from node.rpc.dispatch import TRUSTED_LIMITS
 from node.rpc.http_protocol import CONNECTIONS_MAX, BoundedHttp, BoundedSocket
 from node.rpc.methods.table import build_methods
@@ -52,13 +52,13 @@ def run_gateway(config: Config) -> None:
         OperationError: gateway.no_token, store.*.
     """
     set_up(config.log_level, config.log_format)
-    door = open_door(config)
+    policy = load_access_policy(config)
     allow_open_files()
     install_plugins(config.plugins)
     store = wait_for_store(config.store_path)
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
-            trusting = replace(door, trusts_machine=store.genesis().is_dev)
+            trusting = replace(policy, trusts_machine=store.genesis().is_dev)
             runner.run(_serve(config, trusting, store))
     finally:
         store.close()
@@ -72,7 +72,7 @@ def allow_open_files() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
 
-def open_door(config: Config) -> Door:
+def load_access_policy(config: Config) -> AccessPolicy:
     """Return who may call, from the settings and the token file.
 
     Raises:
@@ -101,7 +101,7 @@ def open_door(config: Config) -> Door:
     origins = [read_origin(text) for text in config.gateway_origins]
     names = {read_origin(text).partition("://")[2] for text in config.gateway_names}
     names = {name_of(name) for name in names} | LOCAL_NAMES | {config.gateway_host.lower()}
-    return Door(frozenset(names), frozenset(origins), token, config.gateway_open)
+    return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open)
 
 
 def wait_for_store(path: Path) -> Store:
@@ -120,7 +120,7 @@ def wait_for_store(path: Path) -> Store:
         time.sleep(0.05)
 
 
-async def _serve(config: Config, door: Door, store: Store) -> None:
+async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     log = get_logger("gateway")
     choose_vocabulary(config.chinese_words)
     news = News()
@@ -130,7 +130,7 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
     def on_bug(method: str, bug: BaseException) -> None:
         log.error("method_failed", method=method, exc_info=bug)
 
-    web = Web(service, build_methods(REGISTRY), door, Exposition(), on_bug)
+    web = Web(service, build_methods(REGISTRY), policy, Exposition(), on_bug)
     server = uvicorn.Server(configure_server(web.app(), config.gateway_host, config.gateway_port))
     beside = [asyncio.create_task(daemon.run())]
     if config.metrics_port:
@@ -147,7 +147,7 @@ async def _serve(config: Config, door: Door, store: Store) -> None:
         metrics_port=config.metrics_port,
         page=f"http://localhost:{config.gateway_port}/" if config.gateway_page else None,
         # What programs of this machine need, unless the chain is one of development.
-        token_file=None if door.trusts_machine else str(config.token_path),
+        token_file=None if policy.trusts_machine else str(config.token_path),
         pid=os.getpid(),
     )
     calm_collector()

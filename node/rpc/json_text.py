@@ -1,7 +1,7 @@
 """Strict JSON: one text, one value, nothing that two parsers could read differently.
 
 Refused beyond what RFC 8259 refuses: duplicate names, numbers that no 64-bit reader keeps, NaN and
-infinities, lone surrogates, other encodings than UTF-8, nesting deeper than the limit. Knows no JSON-RPC.
+infinities, lone surrogates, other encodings than UTF-8, nesting deeper than the limit.
 
 *Source*: docs/internals/network-and-storage.md#gateway.
 """

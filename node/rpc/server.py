@@ -31,9 +31,9 @@ from node.log import get_logger
 from node.rpc.access import (
     METRICS_CLOSED,
     OTHER_NAME,
+    AccessPolicy,
     Caller,
     Denied,
-    Door,
     Trust,
     find_address,
     judge,
@@ -101,13 +101,13 @@ class Web:
         self,
         service: Service,
         methods: tuple[Method[Any], ...],
-        door: Door,
+        policy: AccessPolicy,
         exposition: Exposition,
         on_bug: Any,
     ) -> None:
         self._service = service
         self._methods = methods
-        self._door = door
+        self._policy = policy
         self._pages = Pages(service.site)
         self._numbers = exposition
         self._dispatcher: Dispatcher[Call] = Dispatcher(methods, self._count_call, on_bug)
@@ -149,7 +149,7 @@ class Web:
             middleware=[
                 Middleware(
                     CORSMiddleware,
-                    allow_origins=sorted(self._door.origins),
+                    allow_origins=sorted(self._policy.origins),
                     allow_methods=("GET", "POST"),
                     allow_headers=("Authorization", "Last-Event-ID"),
                     allow_private_network=True,
@@ -223,7 +223,7 @@ class Web:
 
     async def _page(self, request: Request) -> Response:
         """Serve the page also where calls are refused: it then says which setting opens the gateway."""
-        if name_of(request.headers.get("host", "")) not in self._door.names:
+        if name_of(request.headers.get("host", "")) not in self._policy.names:
             return _denied(OTHER_NAME, _language_of(request))
         return await asyncio.to_thread(self._pages.answer, request)
 
@@ -370,7 +370,7 @@ class Web:
 
     def _count_call(self, method: str, code: int) -> None:
         self._numbers.count_call(method, code)
-        if code == NOT_YOURS.number and not self._door.is_open:
+        if code == NOT_YOURS.number and not self._policy.is_open:
             self._tell_of_token(method, NOT_YOURS.en.fix)
 
     def _tell_of_token(self, asked: str, do: str) -> None:
@@ -400,7 +400,7 @@ class Web:
             headers["host"] = ""  # two names are none (RFC 9112, 3.2)
         client = connection.client
         trust = judge(
-            self._door, headers, shown, "" if client is None else client.host, needs_json=needs_json
+            self._policy, headers, shown, "" if client is None else client.host, needs_json=needs_json
         )
         if isinstance(trust, Denied):
             return _denied(trust, _language_of(connection))

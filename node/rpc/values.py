@@ -1,7 +1,7 @@
 """Canonical values as JSON and back, guided by the kinds of a contract's schema.
 
 Amounts are decimal strings of minor units, addresses bech32m text, bytes 0x-hex, records objects; other whole
-numbers are JSON numbers below 2^53 and strings above. It knows kinds, not contracts.
+numbers are JSON numbers below 2^53 and strings above.
 """
 
 import re

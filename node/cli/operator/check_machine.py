@@ -265,9 +265,9 @@ def check_chain(config: Config) -> Iterator[Finding]:
 def check_gateway(config: Config) -> Iterator[Finding]:
     """Look whether the gateway has the token that it needs."""
     if config.gateway_with_node:
-        from node.rpc.gateway import open_door
+        from node.rpc.gateway import load_access_policy
 
-        open_door(config)
+        load_access_policy(config)
         yield fine(
             "gateway",
             Bilingual("The gateway's token can be read by its owner alone.", "网关令牌只有所有者可以读取。"),

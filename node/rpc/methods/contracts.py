@@ -1,6 +1,6 @@
 """Queries of the contracts, one method each, derived from their schemas: `assets_asset` ...
 
-Nothing here knows a contract: a query that is added to one appears in JSON-RPC by itself.
+A query that is added to a contract appears in JSON-RPC by itself.
 """
 
 from collections.abc import Awaitable, Callable

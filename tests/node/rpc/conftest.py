@@ -26,7 +26,7 @@ from node.ipc.messages import (
     Status,
     Verdict,
 )
-from node.rpc.access import LOCAL_NAMES, Door
+from node.rpc.access import LOCAL_NAMES, AccessPolicy
 from node.rpc.methods.table import build_methods
 from node.rpc.metrics_page import Exposition
 from node.rpc.page_files import Site
@@ -169,9 +169,9 @@ def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: boo
     daemon = FakeDaemon(chain)
     service = Service(chain.store, facts_of(chain.genesis, REGISTRY), daemon, News(), Site())  # type: ignore[arg-type]
     daemon.service = service
-    door = Door(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
+    policy = AccessPolicy(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
     bugs: list[BaseException] = []
-    web = Web(service, build_methods(REGISTRY), door, Exposition(), lambda name, bug: bugs.append(bug))
+    web = Web(service, build_methods(REGISTRY), policy, Exposition(), lambda name, bug: bugs.append(bug))
     yield Caller(web, chain, daemon, service)
     chain.store.close()
     assert not bugs, bugs

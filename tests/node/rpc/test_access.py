@@ -6,18 +6,18 @@ from dataclasses import replace
 import pytest
 
 from node.messages.translation import translate
-from node.rpc.access import LOCAL_NAMES, Denied, Door, Trust, judge
+from node.rpc.access import LOCAL_NAMES, AccessPolicy, Denied, Trust, judge
 
 TOKEN = "s3cret-token"
-CLOSED = Door(LOCAL_NAMES | {"coop.example"}, frozenset({"https://app.example"}), TOKEN)
+CLOSED = AccessPolicy(LOCAL_NAMES | {"coop.example"}, frozenset({"https://app.example"}), TOKEN)
 DEV = replace(CLOSED, trusts_machine=True)
-OPEN = Door(CLOSED.names, CLOSED.origins, TOKEN, is_open=True)
-NO_TOKEN = Door(CLOSED.names, CLOSED.origins, None)
+OPEN = AccessPolicy(CLOSED.names, CLOSED.origins, TOKEN, is_open=True)
+NO_TOKEN = AccessPolicy(CLOSED.names, CLOSED.origins, None)
 JSON = {"content-type": "application/json"}
 HERE, ELSEWHERE = "127.0.0.1", "192.0.2.7"
 
 TABLE = [
-    # door, headers beside JSON, client, verdict
+    # policy, headers beside JSON, client, verdict
     (DEV, {"host": "localhost:9500"}, HERE, Trust.TRUSTED),
     (DEV, {"host": "127.0.0.1"}, HERE, Trust.TRUSTED),
     (DEV, {"host": "[::1]:9500"}, "::1", Trust.TRUSTED),
@@ -65,9 +65,9 @@ TABLE = [
 ]
 
 
-@pytest.mark.parametrize(("door", "headers", "client", "verdict"), TABLE)
-def test_the_table(door: Door, headers: dict[str, str], client: str, verdict: Trust | int) -> None:
-    found = judge(door, {**JSON, **headers}, headers.get("authorization"), client, needs_json=True)
+@pytest.mark.parametrize(("policy", "headers", "client", "verdict"), TABLE)
+def test_the_table(policy: AccessPolicy, headers: dict[str, str], client: str, verdict: Trust | int) -> None:
+    found = judge(policy, {**JSON, **headers}, headers.get("authorization"), client, needs_json=True)
     assert (found.status if isinstance(found, Denied) else found) == verdict
     if isinstance(found, Denied):
         assert all(re.search(r"[\u4e00-\u9fff]", translate(text, "zh")) for text in (found.why, found.do))

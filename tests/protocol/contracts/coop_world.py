@@ -97,8 +97,8 @@ class Coop(World):
         return found
 
     @contextmanager
-    def door(self) -> Iterator[Context]:
-        """Knock at the doors of contracts as one above them does, between two blocks."""
+    def context(self) -> Iterator[Context]:
+        """Give a context for calling the API of contracts as a higher one does, between two blocks."""
         day = compute_day(self.time, self.genesis.utc_offset_seconds)
         environment = Environment(self.time, day, Height(self.height + 1), 0, bytes(32), ())
         ctx = Context(View(self.state), self.running, environment, REGISTRY.by_name["docs"], None)

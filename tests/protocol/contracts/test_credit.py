@@ -58,12 +58,12 @@ class Bureau(Coop):
         score, parts, as_of = found
         assert type(score) is int and isinstance(parts, tuple) and as_of == int(self.time) // DAY
         assert score == sum([int(str(part)) for part in parts])
-        with self.door() as ctx:
+        with self.context() as ctx:
             assert api.score(ctx, self.numbers[who]).score == score
         return score, tuple([int(str(part)) for part in parts])
 
     def pays(self, who: Person, days_late: int, principal: int = 1_000, term: int = 360) -> None:
-        with self.door() as ctx:
+        with self.context() as ctx:
             due = ctx.environment.day - days_late
             api.note_row(ctx, self.numbers[who], due, principal, days_late, term, False)
 
@@ -237,7 +237,7 @@ def test_a_mark_is_kept_as_long_as_it_counts_and_forgotten_a_month_later() -> No
 def test_short_loans_and_fresh_money_count_nothing() -> None:
     bureau = Bureau()
     bureau.pays(ALICE, 0, term=r.TERM_DAYS_MIN - 1)
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.note_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
         api.undo_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
     assert bureau.score(ALICE)[0] == 400
@@ -253,7 +253,7 @@ def test_a_reversed_payment_is_as_if_it_had_not_been() -> None:
     bureau.pays(ALICE, 40, 777)
     assert bureau.score(ALICE) != before
     bureau.run(seconds=DAY - 1)
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.undo_row(ctx, bureau.numbers[ALICE], due, 777, 40, 360, False)
     assert bureau.score(ALICE) == before
 
@@ -261,7 +261,7 @@ def test_a_reversed_payment_is_as_if_it_had_not_been() -> None:
 def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
     bureau = Bureau()
     number, today = bureau.numbers[ALICE], int(bureau.time) // DAY
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 800, 360, 200, today)
     seen = []
     for _ in range(4):
@@ -269,7 +269,7 @@ def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
         bureau.run(seconds=60 * DAY)
     assert seen == sorted(seen, reverse=True) and seen[0] > 140 > seen[-1]
     waiting = bureau.score(ALICE)[1][0]
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_row(ctx, number, today, 200, ctx.environment.day - today, 360, False)
     assert bureau.score(ALICE)[1][0] == waiting
@@ -279,13 +279,13 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
     bureau = Bureau()
     number = bureau.numbers[ALICE]
     bureau.do(ALICE, savings.open(ALICE, product=1, amount=500))
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 100, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
     assert bureau.score(ALICE)[1][2] == 120  # 500 by 1,000
     rows = bureau.ask("credit", "explain", number)
     assert isinstance(rows, tuple) and rows[5] == (6, 41, 50, 820, 1_000, 0, 450, 1)
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 0, 360)
     assert bureau.score(ALICE)[1][2] == 150
@@ -294,7 +294,7 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
 
 def test_so_many_loans_are_looked_at() -> None:
     bureau = Bureau()
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         for loan in range(1, r.LOANS_MAX + 1):
             api.note_loan(ctx, bureau.numbers[BOB], loan, COOP, 10, 10, 360)
         api.note_loan(ctx, bureau.numbers[BOB], 1, COOP, 10, 9, 360)
@@ -305,7 +305,7 @@ def test_so_many_loans_are_looked_at() -> None:
 
 def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
     bureau = Bureau()
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         api.note_guarantee(ctx, bureau.numbers[ALICE], True, False)
         api.note_guarantee(ctx, bureau.numbers[ALICE], False, True)
         for _ in range(3):
@@ -401,6 +401,6 @@ def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     bureau.gov(credit.set_table(COOP, literal(bands), starter=1_501))
     assert bureau.ask("credit", "bands", COOP) == (bands, 1_501)
     assert bureau.ask("credit", "offer", number, COOP) == (1_501, 30_000, 5)
-    with bureau.door() as ctx:
+    with bureau.context() as ctx:
         assert api.limit(ctx, number, COOP, 9_999, 1_400, 9_999) == api.Offer(1_400, 5, score)
     assert bureau.ask("credit", "bands", 2) == (r.DEFAULT_BANDS, 0)

@@ -7,6 +7,7 @@ from protocol.contracts.credit.records import ASSESSOR, DEFAULT_BANDS
 from protocol.contracts.security import api
 from protocol.contracts.security.records import PAPER, VALUER
 from protocol.vm.program import literal
+from protocol.vm.records import to_value
 from tests.bench.gas_cases import Case, by, gov
 from tests.protocol.calls import credit, members, savings, security
 from tests.protocol.contracts.coop_world import BOARD2, HASH
@@ -71,7 +72,7 @@ def found_credit(hall: Assembly) -> None:
 
 def credit_cases(hall: Assembly) -> list[Case]:
     return [
-        gov(credit.set_table(COOP, literal(DEFAULT_BANDS), starter=100)),
+        gov(credit.set_table(COOP, literal(tuple(map(to_value, DEFAULT_BANDS))), starter=100)),
         by(BOARD2, credit.attest(hall.numbers[ALICE], kind=1, until_day=1 << 31, document=HASH)),
         by(ALICE, credit.dispute(ALICE, part=1, document=HASH)),
         by(BOARD2, credit.answer(dispute=1, document=HASH, relief=50, days=100)),

@@ -12,12 +12,10 @@ from node.rpc.methods.param_types import AddressParam, At, Params
 from node.rpc.service import Call
 from protocol.contracts.credit.api import collect_facts
 from protocol.contracts.credit.parts import compute_parts, compute_score, count_facts
+from protocol.contracts.credit.records import ScorePart
 from protocol.money import compute_day
 from protocol.types import Seconds
 from protocol.vm.view import View
-
-PARTS = ("punctuality", "regularity", "depth", "tenure", "guarantees", "use", "attestations")
-"""Names of the parts, in the order of their numbers."""
 
 
 class CreditParams(Params):
@@ -62,7 +60,7 @@ async def get_credit(call: Call, params: CreditParams) -> MemberCredit:
     parts = compute_parts(facts)
     shown = [
         CreditPart(name, part.points, part.most, part.value, part.evidence, part.relief, *counts)
-        for name, part, counts in zip(PARTS, parts, count_facts(facts), strict=True)
+        for name, part, counts in zip(ScorePart.words().values(), parts, count_facts(facts), strict=True)
     ]
     return MemberCredit(height, member, compute_score(parts), today, shown)
 

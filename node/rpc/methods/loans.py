@@ -240,8 +240,8 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
 
 def _find_rates(view: View, product: Product) -> tuple[int, int]:
     """Return the lowest and the highest rate at which a product lends, by whatever score."""
-    bands, _ = get_table(view, product.asset)
-    additions = [addon for _, _, addon in bands] if product.by_score else [0]
+    bands = get_table(view, product.asset).bands
+    additions = [band.addon_ppm for band in bands] if product.by_score else [0]
     low, high = (min(product.rate_ppm + addon, RATE_MAX_PPM) for addon in (min(additions), max(additions)))
     return low, high
 

@@ -1,4 +1,4 @@
-"""The doors of credit for lending: what it is told after each event of a loan, and what it can ask.
+"""Functions of `credit` that `lending` calls: notes after each event of a loan, the score and the limit.
 
 Once for each event: `note_loan` with the loan as it stands, `note_row` for what was due and is now paid in
 full (or was charged off), `note_guarantee` as a loan ends or is 90 days late. `score` and `limit` answer.
@@ -9,12 +9,11 @@ from dataclasses import dataclass
 from protocol.contracts.credit.errors import CreditError
 from protocol.contracts.credit.parts import (
     Facts,
-    Mark,
     Part,
     compute_limit,
+    compute_mark,
     compute_parts,
     compute_score,
-    compute_weight,
     find_band,
 )
 from protocol.contracts.credit.records import (
@@ -24,19 +23,19 @@ from protocol.contracts.credit.records import (
     LOANS_MAX,
     MARK_MONTHS_MAX,
     MARKS,
-    PART_POINTS,
     RELIEF,
     STOOD,
     TABLE,
     TERM_DAYS_MIN,
-    Band,
-    pack_weight,
-    read_weight,
+    BandTable,
+    Mark,
+    OpenLoan,
+    Outcomes,
+    ScorePart,
 )
 from protocol.contracts.members.records import find_member
 from protocol.contracts.savings.records import count_deposit_months, count_months, list_saved, sum_savings
 from protocol.vm.context import Context, fail
-from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
 
 
@@ -58,7 +57,7 @@ class Offer:
     score: int
 
 
-# --- what is told
+# --- notes
 
 
 def note_loan(
@@ -87,7 +86,7 @@ def note_loan(
         count = sum([1 for _ in LOANS.scan(ctx.view, member)])
         if count >= LOANS_MAX:
             fail(CreditError.TOO_MANY, "credit.loans", LOANS_MAX, count + 1)
-    LOANS.put(ctx.view, key, (SCHEMA, asset, lent, owed, overdue, due_day, term_days))
+    LOANS.put(ctx.view, key, OpenLoan(asset, lent, owed, overdue, due_day, term_days))
 
 
 def note_row(
@@ -121,12 +120,10 @@ def _add_mark(
     view: View, member: int, due_day: int, principal: int, days_late: int, term_days: int, sign: int
 ) -> None:
     key = MARKS.key(member, count_months(due_day))
-    _, weight, points, rows = MARKS.get(view, key) or (SCHEMA, pack_weight(0), pack_weight(0), 0)
-    more, points_more = compute_weight(principal, days_late, term_days)
-    weight = pack_weight(read_weight(weight) + sign * more)
-    points = pack_weight(read_weight(points) + sign * points_more)
-    if rows + sign:
-        MARKS.put(view, key, (SCHEMA, weight, points, rows + sign))
+    old, more = MARKS.get(view, key) or Mark(), compute_mark(principal, days_late, term_days)
+    new = Mark(old.weight + sign * more.weight, old.points + sign * more.points, old.rows + sign)
+    if new.rows:
+        MARKS.put(view, key, new)
     else:
         MARKS.delete(view, key)
 
@@ -135,22 +132,21 @@ def note_guarantee(ctx: Context, guarantor: int, is_good: bool, in_ring: bool) -
     """Note that a loan for which a member stood has ended well, or is 90 days late; half of it in a ring."""
     month = count_months(ctx.environment.day)
     key = STOOD.key(guarantor, month)
-    _, good, bad = STOOD.get(ctx.view, key) or (SCHEMA, 0, 0)
+    old = STOOD.get(ctx.view, key) or Outcomes()
     halves = 1 if in_ring else 2
-    STOOD.put(ctx.view, key, (SCHEMA, good + halves * is_good, bad + halves * (not is_good)))
+    STOOD.put(ctx.view, key, Outcomes(old.good + halves * is_good, old.bad + halves * (not is_good)))
 
 
 def _forget(view: View, member: int, month: int) -> None:
     """Forget a month that counts nothing any more, if there is one."""
     for key, _ in MARKS.scan(view, member):
-        first = MARKS.parts(key)[1]
-        assert type(first) is int
+        _, first = MARKS.parts(key)
         if month - first >= MARK_MONTHS_MAX:
             MARKS.delete(view, key)
         return
 
 
-# --- what is asked
+# --- score and limit
 
 
 def score(ctx: Context, member: int) -> Score:
@@ -164,11 +160,11 @@ def limit(
     """Return how much can be lent to a member in an asset, and what is added to the rate."""
     view, today = ctx.view, ctx.environment.day
     found = compute_for(view, member, today).score
-    bands, starter = get_table(view, asset)
-    band = find_band(bands, found)
+    table = get_table(view, asset)
+    band = find_band(table.bands, found)
     saved = sum_savings(view, member, asset)
-    amount = compute_limit(band, found, saved, starter, product_max, debt_service_max, exposure_max)
-    return Offer(amount, band[2], found)
+    amount = compute_limit(band, found, saved, table.starter, product_max, debt_service_max, exposure_max)
+    return Offer(amount, band.addon_ppm, found)
 
 
 def compute_for(view: View, member: int, today: int) -> Score:
@@ -177,10 +173,9 @@ def compute_for(view: View, member: int, today: int) -> Score:
     return Score(compute_score(parts), parts, today)
 
 
-def get_table(view: View, asset: int) -> tuple[tuple[Band, ...], int]:
-    """Return (bands, starter) of an asset."""
-    row = TABLE.get(view, TABLE.key(asset))
-    return (DEFAULT_BANDS, 0) if row is None else row[1:]
+def get_table(view: View, asset: int) -> BandTable:
+    """Return what a score is worth in an asset."""
+    return TABLE.get(view, TABLE.key(asset)) or BandTable(DEFAULT_BANDS, starter=0)
 
 
 def collect_facts(view: View, member: int, today: int) -> Facts:
@@ -192,19 +187,18 @@ def collect_facts(view: View, member: int, today: int) -> Facts:
     saved = list_saved(view, member)
     owed: dict[int, int] = {}
     in_use = 0
-    for _, (_, asset, lent, out, overdue, due_day, term_days) in LOANS.scan(view, member):
-        owed[asset] = owed.get(asset, 0) + out
-        in_use = max(in_use, -(-out * 1_000 // max(lent, 1)))
-        if overdue and term_days >= TERM_DAYS_MIN:
-            weight, points = compute_weight(overdue, max(today - due_day, 0), term_days)
-            marks.append(Mark(max(month - count_months(due_day), 0), weight, points, 1))
+    for _, loan in LOANS.scan(view, member):
+        owed[loan.asset] = owed.get(loan.asset, 0) + loan.owed
+        in_use = max(in_use, -(-loan.owed * 1_000 // max(loan.lent, 1)))
+        if loan.overdue and loan.term_days >= TERM_DAYS_MIN:
+            mark = compute_mark(loan.overdue, max(today - loan.due_day, 0), loan.term_days)
+            marks.append((max(month - count_months(loan.due_day), 0), mark))
     savings = dict(saved)
     ratios = [savings.get(asset, 0) * 1_000 // amount for asset, amount in owed.items()]
     stood = []
-    for key, row in STOOD.scan(view, member):
-        noted = STOOD.parts(key)[1]
-        assert type(noted) is int
-        stood.append((month - noted, row[1], row[2]))
+    for key, outcomes in STOOD.scan(view, member):
+        _, noted = STOOD.parts(key)
+        stood.append((month - noted, outcomes))
     return Facts(
         marks=tuple(marks),
         deposits=count_deposit_months(view, member, today),
@@ -214,20 +208,19 @@ def collect_facts(view: View, member: int, today: int) -> Facts:
         saved_for_debt=min(ratios, default=0),
         in_use=in_use,
         stood=tuple(stood),
-        attested=sum([1 for _, row in ATTESTED.scan(view, member) if row[2] >= today]),
+        attested=sum([1 for _, row in ATTESTED.scan(view, member) if row.until_day >= today]),
         relief=_list_relief(view, member, today),
     )
 
 
-def _list_marks(view: View, member: int, month: int) -> list[Mark]:
-    found: list[Mark] = []
-    for key, (_, weight, points, rows) in MARKS.scan(view, member):
-        due = MARKS.parts(key)[1]
-        assert type(due) is int
-        found.append(Mark(max(month - due, 0), read_weight(weight), read_weight(points), rows))
+def _list_marks(view: View, member: int, month: int) -> list[tuple[int, Mark]]:
+    found = []
+    for key, mark in MARKS.scan(view, member):
+        _, due = MARKS.parts(key)
+        found.append((max(month - due, 0), mark))
     return found
 
 
 def _list_relief(view: View, member: int, today: int) -> tuple[int, ...]:
-    rows = [RELIEF.get(view, RELIEF.key(member, part)) for part in range(1, len(PART_POINTS) + 1)]
-    return tuple([row[1] if row is not None and row[2] >= today else 0 for row in rows])
+    rows = [RELIEF.get(view, RELIEF.key(member, part)) for part in ScorePart.words()]
+    return tuple([row.points if row is not None and row.until_day >= today else 0 for row in rows])

@@ -1,118 +1,126 @@
-"""What members and assessors do: attest, dispute, answer. Nobody sets a score."""
+"""Methods of credit: score bands, attestations, disputes and their answers. None sets a score."""
 
-from typing import Final
+from typing import Annotated
 
-from protocol.codec import Value
 from protocol.contracts.credit.errors import CreditError
+from protocol.contracts.credit.events import Answered, Attested, Disputed
 from protocol.contracts.credit.records import (
     ASSESSOR,
     ATTESTED,
     COUNTER,
-    DISPUTE,
     DISPUTES,
     DISPUTES_OPEN,
     DISPUTES_OPEN_MAX,
     ID,
-    KIND,
-    PART,
-    PART_DOC,
     PART_POINTS,
-    POINTS,
     RELIEF,
     RELIEF_DAYS_MAX,
     TABLE,
-    Band,
+    Attestation,
+    BandTable,
+    Dispute,
+    DisputeId,
+    KindNumber,
+    OpenDisputes,
+    PartNumber,
+    Points,
+    Relief,
 )
-from protocol.contracts.members.records import MEMBER, get_by_account, get_member
+from protocol.contracts.members.records import MemberId, get_by_account, get_member
+from protocol.contracts.registry.contract import DECIDERS
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import HASH, U32, Field
-from protocol.vm.tables import SCHEMA
-
-SEEN: Final = EventType(
-    ID,
-    1,
-    "attested",
-    (Field("member", MEMBER), Field("kind", KIND), Field("until_day", U32)),
-    "An assessor has seen what counts for a member.",
-)
-DISPUTED: Final = EventType(
-    ID,
-    2,
-    "disputed",
-    (Field("dispute", DISPUTE), Field("member", MEMBER), Field("part", PART, PART_DOC)),
-    "A member says that a part of his score is wrong.",
-)
-SETTLED: Final = EventType(
-    ID,
-    3,
-    "answered",
-    (Field("dispute", DISPUTE), Field("relief", POINTS), Field("document", HASH)),
-    "A dispute was answered.",
-)
+from protocol.vm.contract import Owner, Role
+from protocol.vm.declare import method
+from protocol.vm.kinds import Integer
+from protocol.vm.records import Inline, replace
+from protocol.vm.values import AssetId, Hash, Uint32
 
 
-def set_table(ctx: Context, asset: int, bands: tuple[Band, ...], starter: int) -> Value:
-    """Set what a score is worth in an asset, from the next application on."""
-    floors = [band[0] for band in bands]
+@method(ID, 1, *DECIDERS, gas=200)
+def set_table(ctx: Context, asset: AssetId, table: Inline[BandTable]) -> bool:
+    """Set what a score is worth in an asset: multiplier of savings, addition to the rate, starter.
+
+    It counts from the next application on.
+    """
+    floors = [band.score_from for band in table.bands]
     if floors[0] != 0 or floors != sorted(set(floors)):
         fail(CreditError.TERMS, "credit.bands", 0, floors[0])
-    TABLE.put(ctx.view, TABLE.key(asset), (SCHEMA, bands, starter))
+    TABLE.put(ctx.view, TABLE.key(asset), table)
     return True
 
 
-def attest(ctx: Context, member: int, kind: int, until_day: int, document: bytes) -> Value:
-    """Say that something counts for a member until a day, in place of what was said before."""
+@method(ID, 2, Role(ASSESSOR), gas=40)
+def attest(
+    ctx: Context,
+    member: MemberId,
+    kind: KindNumber,
+    until_day: Annotated[Uint32, "before today: it counts no more"],
+    document: Hash,
+) -> bool:
+    """Say that something counts for a member.
+
+    It replaces an earlier attestation of the kind.
+    """
     actor = _check_other(ctx, member)
     key = ATTESTED.key(member, kind)
     if until_day < ctx.environment.day:
         ATTESTED.delete(ctx.view, key)
     else:
-        ATTESTED.put(ctx.view, key, (SCHEMA, actor, until_day, document))
-    ctx.emit(SEEN, member, kind, until_day)
+        ATTESTED.put(ctx.view, key, Attestation(actor, until_day, document))
+    ctx.emit(Attested(member, kind, until_day))
     return True
 
 
-def dispute(ctx: Context, owner: Address, part: int, document: bytes) -> Value:
-    """Say that a part of one's score is wrong, and why; returns the number of the dispute."""
+@method(ID, 3, Owner("owner"), gas=40, pause_seconds_max=0)
+def dispute(ctx: Context, owner: Address, part: PartNumber, document: Hash) -> DisputeId:
+    """Say that a part of one's score is wrong; returns the number of the dispute."""
     view = ctx.view
     member, _ = get_by_account(view, owner)
     row = DISPUTES_OPEN.get(view, DISPUTES_OPEN.key(member))
-    count = 0 if row is None else row[1]
+    count = 0 if row is None else row.count
     if count >= DISPUTES_OPEN_MAX:
         fail(CreditError.TOO_MANY, "credit.disputes", DISPUTES_OPEN_MAX, count + 1)
-    counter = COUNTER.get(view, COUNTER.key())
-    number = 1 if counter is None else counter[1] + 1
-    COUNTER.put(view, COUNTER.key(), (SCHEMA, number))
-    DISPUTES.put(view, DISPUTES.key(number), (SCHEMA, member, part, document, b"", 0))
-    DISPUTES_OPEN.put(view, DISPUTES_OPEN.key(member), (SCHEMA, count + 1))
-    ctx.emit(DISPUTED, number, member, part)
+    number = COUNTER.count_up(view, "disputes")
+    DISPUTES.put(view, DISPUTES.key(number), Dispute(member, part, document))
+    DISPUTES_OPEN.put(view, DISPUTES_OPEN.key(member), OpenDisputes(count + 1))
+    ctx.emit(Disputed(number, member, part))
     return number
 
 
-def answer(ctx: Context, number: int, document: bytes, relief: int, days: int) -> Value:
-    """Answer a dispute, with points that the member is given back for some days when he is right.
+@method(ID, 4, Role(ASSESSOR), gas=60)
+def answer(
+    ctx: Context,
+    dispute: DisputeId,
+    document: Hash,
+    relief: Annotated[Points, "0: the score is right"],
+    days: Annotated[int, Integer("days", 0, RELIEF_DAYS_MAX), "for which the relief counts"],
+) -> bool:
+    """Answer a dispute.
+
+    A member who is right gets points back for some days.
 
     Rules: 1. once. 2. not in one's own case. 3. relief never lifts a part above its most.
     """
     view = ctx.view
-    row = DISPUTES.need(view, DISPUTES.key(number), CreditError.NO_DISPUTE, "credit.dispute", number)
-    _, member, part, reason, before, _ = row
-    if before:
-        fail(CreditError.ANSWERED, "credit.answer", None, number)
+    row = DISPUTES.need(view, DISPUTES.key(dispute), CreditError.NO_DISPUTE, "credit.dispute", dispute)
+    member, part = row.member, row.part
+    if row.answer:
+        fail(CreditError.ANSWERED, "credit.answer", None, dispute)
     _check_other(ctx, member)
     if relief > PART_POINTS[part - 1]:
         fail(CreditError.TERMS, "credit.relief", PART_POINTS[part - 1], relief)
     if not 0 < days <= RELIEF_DAYS_MAX:
         fail(CreditError.TERMS, "credit.relief_days", RELIEF_DAYS_MAX, days)
-    DISPUTES.put(view, DISPUTES.key(number), (SCHEMA, member, part, reason, document, relief))
+    DISPUTES.put(view, DISPUTES.key(dispute), replace(row, answer=document, relief=relief))
     if relief:
-        RELIEF.put(view, RELIEF.key(member, part), (SCHEMA, relief, ctx.environment.day + days))
+        RELIEF.put(
+            view, RELIEF.key(member, part), Relief(points=relief, until_day=ctx.environment.day + days)
+        )
     waiting = DISPUTES_OPEN.get(view, DISPUTES_OPEN.key(member))
     assert waiting is not None, "it was open"
-    DISPUTES_OPEN.put(view, DISPUTES_OPEN.key(member), (SCHEMA, waiting[1] - 1))
-    ctx.emit(SETTLED, number, relief, document)
+    DISPUTES_OPEN.put(view, DISPUTES_OPEN.key(member), OpenDisputes(waiting.count - 1))
+    ctx.emit(Answered(dispute, relief, document))
     return True
 
 

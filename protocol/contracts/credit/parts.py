@@ -1,12 +1,12 @@
 """The formulas of the score: pure functions of what is known about a member, and their reasons.
 
 A part is `most * ((1,000 - e) * 400 + e * value) // 10^6`: `value` is what the record says, of 1,000, and `e`
-how much record there is, of 1,000. So whoever has none has two fifths of each part.
+how much record there is, of 1,000. So a member with none has two fifths of each part.
 """
 
 from dataclasses import dataclass
 from itertools import pairwise
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.credit.records import (
     MARK_MONTHS_MAX,
@@ -15,9 +15,13 @@ from protocol.contracts.credit.records import (
     SCORE_MAX,
     TERM_DAYS_MAX,
     Band,
+    Mark,
+    Outcomes,
+    Points,
 )
 from protocol.contracts.savings.records import REGULAR_MONTHS
 from protocol.elections.decision import WHOLE_BP
+from protocol.vm.records import Record
 
 Curve: TypeAlias = tuple[tuple[int, int], ...]
 
@@ -56,60 +60,50 @@ ATTESTED_EACH: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
-    """What fell due in a month so many months ago."""
-
-    age: int
-    weight: int
-    points: int
-    rows: int
-
-
-@dataclass(frozen=True, slots=True)
 class Facts:
     """All that the score of a member is computed from.
 
     Args:
+        marks, stood: each with its age in months.
         deposits: months with a deposit, of the last 24.
         months: since he became a member.
         saved_for_debt: savings by 1,000 of debt, in the asset in which that is least.
         in_use: what is out of 1,000 that were lent, of the loan of which the most is; 0: nothing is owed.
-        stood: (age in months, good, bad) in halves of guarantees.
         attested: kinds that count.
         relief: points that answers have given back, by part.
     """
 
-    marks: tuple[Mark, ...]
+    marks: tuple[tuple[int, Mark], ...]
     deposits: int
     months: int
     saves: bool
     has_borrowed: bool
     saved_for_debt: int
     in_use: int
-    stood: tuple[tuple[int, int, int], ...]
+    stood: tuple[tuple[int, Outcomes], ...]
     attested: int
     relief: tuple[int, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Part:
+class Part(Record):
     """A part of a score: its points, and what they come from."""
 
-    points: int
-    most: int
-    value: int
-    evidence: int
-    relief: int
+    points: Points
+    most: Points
+    value: Annotated[Points, "what the record says, of 1,000"]
+    evidence: Annotated[Points, "how much record there is, of 1,000"]
+    relief: Annotated[Points, "given back by an answer"]
 
 
 def find_on_curve(curve: Curve, x: int) -> int:
     """Return the value of a piecewise-linear function, floored; level outside its ends."""
-    if x <= curve[0][0]:
-        return curve[0][1]
+    (first_x, first_y), *_, (_, last_y) = curve
+    if x <= first_x:
+        return first_y
     for (x0, y0), (x1, y1) in pairwise(curve):
         if x <= x1:
             return (y0 * (x1 - x) + y1 * (x - x0)) // (x1 - x0)
-    return curve[-1][1]
+    return last_y
 
 
 def compute_decay(age_months: int) -> int:
@@ -120,20 +114,17 @@ def compute_decay(age_months: int) -> int:
     return DECAY[months] >> years
 
 
-def compute_weight(principal: int, days_late: int, term_days: int) -> tuple[int, int]:
-    """Compute (weight, points) of what fell due."""
+def compute_mark(principal: int, days_late: int, term_days: int) -> Mark:
+    """Compute the mark of one row that fell due."""
     weight = principal * min(term_days, TERM_DAYS_MAX)
-    return weight, weight * find_on_curve(LATENESS, days_late)
+    return Mark(weight, points=weight * find_on_curve(LATENESS, days_late), rows=1)
 
 
 def compute_parts(facts: Facts) -> tuple[Part, ...]:
     """Compute the parts of a score, in the order of their numbers."""
     records = (
         _rate_punctuality(facts),
-        (
-            facts.deposits * 1_000 // min(max(facts.months, MONTHS_FULL), 24),
-            _portion(facts.months, MONTHS_FULL),
-        ),
+        _rate_regularity(facts),
         _rate_depth(facts),
         (find_on_curve(MONTHS_AS_MEMBER, facts.months), 1_000),
         _rate_guarantees(facts),
@@ -163,20 +154,20 @@ def count_facts(facts: Facts) -> tuple[tuple[int, int], ...]:
     a loan; attestations.
     """
     return (
-        (sum([mark.rows for mark in facts.marks]), 0),
+        (sum([mark.rows for _, mark in facts.marks]), 0),
         (facts.deposits, facts.months),
         (facts.saved_for_debt, int(facts.saves)),
         (facts.months, 0),
-        (sum([good for _, good, _ in facts.stood]), sum([bad for _, _, bad in facts.stood])),
+        (sum([ended.good for _, ended in facts.stood]), sum([ended.bad for _, ended in facts.stood])),
         (facts.in_use, int(facts.has_borrowed)),
         (facts.attested, 0),
     )
 
 
 def _rate_punctuality(facts: Facts) -> tuple[int, int]:
-    weight = sum([m.weight * compute_decay(m.age) for m in facts.marks])
-    points = sum([m.points * compute_decay(m.age) for m in facts.marks])
-    rows = sum([m.rows * compute_decay(m.age) for m in facts.marks])
+    weight = sum([mark.weight * compute_decay(age) for age, mark in facts.marks])
+    points = sum([mark.points * compute_decay(age) for age, mark in facts.marks])
+    rows = sum([mark.rows * compute_decay(age) for age, mark in facts.marks])
     return (points // weight if weight else 0), _portion(rows, ROWS_FULL * DECAY_UNIT)
 
 
@@ -193,8 +184,8 @@ def _rate_depth(facts: Facts) -> tuple[int, int]:
 
 
 def _rate_guarantees(facts: Facts) -> tuple[int, int]:
-    good = sum([halves * compute_decay(age) for age, halves, _ in facts.stood])
-    bad = sum([halves * compute_decay(age) for age, _, halves in facts.stood])
+    good = sum([ended.good * compute_decay(age) for age, ended in facts.stood])
+    bad = sum([ended.bad * compute_decay(age) for age, ended in facts.stood])
     value = good * 1_000 // (good + bad) if good + bad else 0
     return value, _portion(good + bad, STOOD_FULL * DECAY_UNIT)
 
@@ -208,7 +199,7 @@ def _portion(part: int, whole: int) -> int:
 
 def find_band(bands: tuple[Band, ...], score: int) -> Band:
     """Return the band of a score."""
-    return [band for band in bands if band[0] <= score][-1]
+    return [band for band in bands if band.score_from <= score][-1]
 
 
 def compute_limit(
@@ -222,7 +213,7 @@ def compute_limit(
 ) -> int:
     """Compute how much can be lent: the least of what the savings carry, the product allows, the income
     serves and the co-op can stand. Savings carry the starter's amount from the neutral score on."""
-    carried = savings * band[1] // WHOLE_BP
+    carried = savings * band.multiplier_bp // WHOLE_BP
     if score >= NEUTRAL:
         carried = max(carried, starter)
     return min(carried, product_max, debt_service_max, exposure_max)

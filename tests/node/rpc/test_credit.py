@@ -17,10 +17,11 @@ from node.rpc.methods import credit_score
 from node.rpc.request_resources import Work
 from node.rpc.service import Call
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts.credit.records import PART_POINTS
+from protocol.contracts.credit.records import PART_POINTS, ScorePart
 from protocol.contracts.members.errors import MembersError
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway
+from tests.protocol.answers import pick
 from tests.protocol.contracts.coop_world import DAY, Coop
 from tests.protocol.contracts.test_credit import Bureau
 from tests.protocol.ledger_world import ALICE
@@ -36,7 +37,7 @@ def part(name: str, **changes: Any) -> dict[str, Any]:
 
 
 def test_parts_have_one_name_everywhere() -> None:
-    assert tuple(PARTS) == credit_score.PARTS and len(PARTS) == len(PART_POINTS)
+    assert tuple(PARTS) == tuple(ScorePart.words().values()) and len(PARTS) == len(PART_POINTS)
 
 
 def test_who_is_no_member_has_no_score(gateway: Caller) -> None:
@@ -71,7 +72,7 @@ def test_the_score_is_that_of_the_contract_with_its_parts() -> None:
     address = format_address(ALICE.address, HRP_TEST)
     call: Any = StateOnly(bureau)
     shown = asyncio.run(credit_score.get_credit(call, credit_score.CreditParams(address)))
-    score, points = bureau.score(ALICE)
+    score, points = pick(bureau.score(ALICE), "score", "parts")
     assert (shown.score, tuple(one.points for one in shown.parts)) == (score, points)
     first = shown.parts[0]
     assert (first.part, first.most, first.count, first.value) == ("punctuality", 350, 1, 1_000)

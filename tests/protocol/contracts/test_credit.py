@@ -14,19 +14,30 @@ from protocol.contracts.credit.parts import (
     DECAY,
     LATENESS,
     Facts,
-    Mark,
+    Part,
     compute_decay,
     compute_limit,
+    compute_mark,
     compute_parts,
     compute_score,
-    compute_weight,
     find_band,
     find_on_curve,
 )
+from protocol.contracts.credit.queries import (
+    OfferAnswer,
+    PartAnswer,
+    ScoreAnswer,
+    query_dispute,
+    query_explain,
+    query_offer,
+    query_score,
+)
+from protocol.contracts.credit.records import AttestationKind, Mark, ScorePart
 from protocol.contracts.savings.records import count_deposit_months
 from protocol.errors import CallFailed, Code
 from protocol.money import days_from_date
 from protocol.vm.program import literal
+from protocol.vm.records import to_value
 from protocol.vm.view import View
 from tests.protocol.calls import auth, credit, savings
 from tests.protocol.contracts.coop_world import DAY, HASH, Coop, check_books
@@ -34,7 +45,18 @@ from tests.protocol.contracts.savings_world import product
 from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE, Person, person, program
 
 ASSESSOR = person("assessor")
-NOTHING = Facts((), 0, 0, False, False, 0, 0, (), 0, (0,) * 7)
+NOTHING = Facts(
+    marks=(),
+    deposits=0,
+    months=0,
+    saves=False,
+    has_borrowed=False,
+    saved_for_debt=0,
+    in_use=0,
+    stood=(),
+    attested=0,
+    relief=(0,) * 7,
+)
 """What is known of somebody who has just become a member."""
 
 
@@ -52,15 +74,15 @@ class Bureau(Coop):
         self.gov(product((0,)))
         self.run()
 
-    def score(self, who: Person) -> tuple[int, tuple[int, ...]]:
-        found = self.ask("credit", "score", self.numbers[who])
-        assert isinstance(found, tuple)
-        score, parts, as_of = found
-        assert type(score) is int and isinstance(parts, tuple) and as_of == int(self.time) // DAY
-        assert score == sum([int(str(part)) for part in parts])
+    def score(self, who: Person) -> ScoreAnswer:
+        found = self.read(query_score.question(self.numbers[who]))
+        assert found.as_of == int(self.time) // DAY and found.score == sum(found.parts)
         with self.context() as ctx:
-            assert api.score(ctx, self.numbers[who]).score == score
-        return score, tuple([int(str(part)) for part in parts])
+            assert api.score(ctx, self.numbers[who]).score == found.score
+        return found
+
+    def points(self, who: Person, part: int) -> int:
+        return self.score(who).parts[part - 1]
 
     def pays(self, who: Person, days_late: int, principal: int = 1_000, term: int = 360) -> None:
         with self.context() as ctx:
@@ -78,9 +100,26 @@ def test_whoever_has_no_record_begins_with_400() -> None:
 
 
 def test_the_best_record_has_all_points_and_the_worst_few() -> None:
-    best = Facts((Mark(0, 100, 100_000, 6),), 24, 36, True, True, 1_000, 0, ((0, 6, 0),), 3, (0,) * 7)
+    best = replace(
+        NOTHING,
+        marks=((0, Mark(weight=100, points=100_000, rows=6)),),
+        deposits=24,
+        months=36,
+        saves=True,
+        has_borrowed=True,
+        saved_for_debt=1_000,
+        stood=((0, r.Outcomes(good=6)),),
+        attested=3,
+    )
     assert score_of(best) == 1_000
-    worst = Facts((Mark(0, 100, 0, 6),), 0, 24, False, True, 0, 1_000, ((0, 0, 6),), 0, (0,) * 7)
+    worst = replace(
+        NOTHING,
+        marks=((0, Mark(weight=100, points=0, rows=6)),),
+        months=24,
+        has_borrowed=True,
+        in_use=1_000,
+        stood=((0, r.Outcomes(bad=6)),),
+    )
     assert [part.points for part in compute_parts(worst)] == [0, 0, 0, 80, 0, 15, 20]
 
 
@@ -102,7 +141,7 @@ def test_the_table_of_decay_halves_each_year_and_is_the_root_it_says() -> None:
 
 
 def test_the_days_of_a_loan_and_the_months_of_a_mark_count_up_to_a_most() -> None:
-    weights = [compute_weight(100, 0, r.TERM_DAYS_MAX + more)[0] for more in (-1, 0, 1)]
+    weights = [compute_mark(100, 0, r.TERM_DAYS_MAX + more).weight for more in (-1, 0, 1)]
     assert weights == [100 * (r.TERM_DAYS_MAX - 1), 100 * r.TERM_DAYS_MAX, 100 * r.TERM_DAYS_MAX]
     assert compute_decay(r.MARK_MONTHS_MAX - 1) > compute_decay(r.MARK_MONTHS_MAX) == 0
 
@@ -115,8 +154,8 @@ def test_a_curve_is_level_outside_and_linear_between() -> None:
 def test_savings_beside_debt_count_in_the_asset_where_they_are_least() -> None:
     debt = replace(NOTHING, has_borrowed=True, in_use=1)
     for ratio, points in ((0, 0), (100, 30), (200, 60), (1_000, 150), (5_000, 150)):
-        assert compute_parts(replace(debt, saved_for_debt=ratio))[r.DEPTH - 1].points == points
-    assert compute_parts(replace(NOTHING, saves=True))[r.DEPTH - 1].points == 150
+        assert compute_parts(replace(debt, saved_for_debt=ratio))[ScorePart.DEPTH - 1].points == points
+    assert compute_parts(replace(NOTHING, saves=True))[ScorePart.DEPTH - 1].points == 150
 
 
 def test_relief_counts_up_to_the_most_of_its_part() -> None:
@@ -126,27 +165,23 @@ def test_relief_counts_up_to_the_most_of_its_part() -> None:
     assert compute_parts(replace(NOTHING, relief=(211, 0, 0, 0, 0, 0, 0)))[0].points == 350
 
 
-stands = st.tuples(st.integers(0, 70), st.integers(0, 9), st.integers(0, 9))
+ages, halves = st.integers(0, 70), st.integers(0, 9)
+marks = st.builds(
+    compute_mark,
+    principal=st.integers(1, 1 << 40),
+    days_late=st.integers(-10, 400),
+    term_days=st.integers(30, 400),
+)
 facts_of = st.builds(
     Facts,
-    marks=st.lists(
-        st.builds(
-            lambda age, row, late: Mark(age, *compute_weight(row[0], late, row[1]), 1),
-            st.integers(0, 70),
-            st.tuples(st.integers(1, 1 << 40), st.integers(30, 400)),
-            st.integers(-10, 400),
-        ),
-        max_size=8,
-    ).map(tuple),
+    marks=st.lists(st.tuples(ages, marks), max_size=8).map(tuple),
     deposits=st.integers(0, 24),
     months=st.integers(0, 100),
     saves=st.booleans(),
     has_borrowed=st.booleans(),
     saved_for_debt=st.integers(0, 3_000),
     in_use=st.integers(0, 1_000),
-    stood=st.lists(st.tuples(st.integers(0, 70), st.integers(0, 9), st.integers(0, 9)), max_size=4).map(
-        tuple
-    ),
+    stood=st.lists(st.tuples(ages, st.builds(r.Outcomes, good=halves, bad=halves)), max_size=4).map(tuple),
     attested=st.integers(0, 3),
     relief=st.tuples(*[st.integers(0, most) for most in r.PART_POINTS]),
 )
@@ -172,7 +207,7 @@ def test_paying_earlier_never_lowers_the_score(
     facts: Facts, principal: int, term: int, age: int, late: int, earlier: int
 ) -> None:
     def add(days_late: int) -> Facts:
-        return replace(facts, marks=(*facts.marks, Mark(age, *compute_weight(principal, days_late, term), 1)))
+        return replace(facts, marks=(*facts.marks, (age, compute_mark(principal, days_late, term))))
 
     assert score_of(add(late - earlier)) >= score_of(add(late))
 
@@ -206,8 +241,9 @@ def test_the_limit_is_the_least_of_four_and_the_starter_carries_from_400_on() ->
 
 def test_a_new_member_has_400_and_votes_and_offices_count_nothing() -> None:
     bureau = Bureau()
-    assert bureau.score(ALICE) == (400, (140, 80, 60, 40, 40, 20, 20))
-    assert bureau.score(ASSESSOR)[0] == 400  # holds an office
+    found = bureau.score(ALICE)
+    assert (found.score, found.parts) == (400, (140, 80, 60, 40, 40, 20, 20))
+    assert bureau.score(ASSESSOR).score == 400  # holds an office
 
 
 def test_rows_paid_on_time_raise_and_late_ones_lower_until_they_fade() -> None:
@@ -215,9 +251,12 @@ def test_rows_paid_on_time_raise_and_late_ones_lower_until_they_fade() -> None:
     for _ in range(6):
         bureau.pays(ALICE, 0)
         bureau.pays(BOB, 90)
-    assert (bureau.score(ALICE)[1][0], bureau.score(BOB)[1][0]) == (350, 51)  # due three months ago
+    assert (bureau.points(ALICE, ScorePart.PUNCTUALITY), bureau.points(BOB, ScorePart.PUNCTUALITY)) == (
+        350,
+        51,
+    )  # due three months ago
     bureau.run(seconds=5 * 366 * DAY)
-    assert bureau.score(ALICE)[1][0] == bureau.score(BOB)[1][0] == 140
+    assert bureau.points(ALICE, ScorePart.PUNCTUALITY) == bureau.points(BOB, ScorePart.PUNCTUALITY) == 140
     bureau.pays(ALICE, 0)
     view = View(bureau.state)
     assert len(list(r.MARKS.scan(view, bureau.numbers[ALICE]))) == 1  # the old month is forgotten
@@ -230,7 +269,7 @@ def test_a_mark_is_kept_as_long_as_it_counts_and_forgotten_a_month_later() -> No
         bureau.run(seconds=days_from_date(year, month, 2) * DAY - int(bureau.time))
         bureau.pays(ALICE, 0)
         kept = r.MARKS.scan(View(bureau.state), bureau.numbers[ALICE])
-        months = [int(str(r.MARKS.parts(key)[1])) for key, _ in kept]
+        months = [r.MARKS.parts(key)[-1] for key, _ in kept]
         assert [months[-1] - marked for marked in months] == ages
 
 
@@ -240,22 +279,22 @@ def test_short_loans_and_fresh_money_count_nothing() -> None:
     with bureau.context() as ctx:
         api.note_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
         api.undo_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
-    assert bureau.score(ALICE)[0] == 400
+    assert bureau.score(ALICE).score == 400
     bureau.pays(ALICE, 0, term=r.TERM_DAYS_MIN)
-    assert bureau.score(ALICE)[0] > 400
+    assert bureau.score(ALICE).score > 400
 
 
 def test_a_reversed_payment_is_as_if_it_had_not_been() -> None:
     bureau = Bureau()
     bureau.pays(ALICE, 5)
-    before = bureau.score(ALICE)
+    before = bureau.score(ALICE).parts
     due = int(bureau.time) // DAY - 40
     bureau.pays(ALICE, 40, 777)
-    assert bureau.score(ALICE) != before
+    assert bureau.score(ALICE).parts != before
     bureau.run(seconds=DAY - 1)
     with bureau.context() as ctx:
         api.undo_row(ctx, bureau.numbers[ALICE], due, 777, 40, 360, False)
-    assert bureau.score(ALICE) == before
+    assert bureau.score(ALICE).parts == before
 
 
 def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
@@ -265,14 +304,14 @@ def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
         api.note_loan(ctx, number, 1, COOP, 1_000, 800, 360, 200, today)
     seen = []
     for _ in range(4):
-        seen.append(bureau.score(ALICE)[1][0])
+        seen.append(bureau.points(ALICE, ScorePart.PUNCTUALITY))
         bureau.run(seconds=60 * DAY)
     assert seen == sorted(seen, reverse=True) and seen[0] > 140 > seen[-1]
-    waiting = bureau.score(ALICE)[1][0]
+    waiting = bureau.points(ALICE, ScorePart.PUNCTUALITY)
     with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_row(ctx, number, today, 200, ctx.environment.day - today, 360, False)
-    assert bureau.score(ALICE)[1][0] == waiting
+    assert bureau.points(ALICE, ScorePart.PUNCTUALITY) == waiting
 
 
 def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> None:
@@ -282,13 +321,14 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
     with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 100, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
-    assert bureau.score(ALICE)[1][2] == 120  # 500 by 1,000
-    rows = bureau.ask("credit", "explain", number)
-    assert isinstance(rows, tuple) and rows[5] == (6, 41, 50, 820, 1_000, 0, 450, 1)
+    assert bureau.points(ALICE, ScorePart.DEPTH) == 120  # 500 by 1,000
+    rows = bureau.read(query_explain.question(number))
+    part = Part(points=41, most=50, value=820, evidence=1_000, relief=0)
+    assert rows[ScorePart.USE - 1] == PartAnswer(ScorePart.USE, part, count=450, beside=1)
     with bureau.context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 0, 360)
-    assert bureau.score(ALICE)[1][2] == 150
+    assert bureau.points(ALICE, ScorePart.DEPTH) == 150
     check_books(bureau)
 
 
@@ -310,9 +350,10 @@ def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
         api.note_guarantee(ctx, bureau.numbers[ALICE], False, True)
         for _ in range(3):
             api.note_guarantee(ctx, bureau.numbers[BOB], True, False)
-    rows = bureau.ask("credit", "explain", bureau.numbers[ALICE])
-    assert isinstance(rows, tuple) and rows[4] == (5, 53, 100, 666, 500, 0, 2, 1)
-    assert bureau.score(BOB)[1][4] == 100
+    rows = bureau.read(query_explain.question(bureau.numbers[ALICE]))
+    part = Part(points=53, most=100, value=666, evidence=500, relief=0)
+    assert rows[ScorePart.GUARANTEES - 1] == PartAnswer(ScorePart.GUARANTEES, part, count=2, beside=1)
+    assert bureau.points(BOB, ScorePart.GUARANTEES) == 100
 
 
 def test_months_with_a_deposit_are_counted_once_and_for_two_years() -> None:
@@ -326,7 +367,7 @@ def test_months_with_a_deposit_are_counted_once_and_for_two_years() -> None:
     view, today = View(bureau.state), int(bureau.time) // DAY
     assert count_deposit_months(view, number, today) == 6
     assert (
-        bureau.score(ALICE)[1][1] == 179
+        bureau.points(ALICE, ScorePart.REGULARITY) == 179
     )  # six months of six, of which five are evidence: 80 / 6 + 200 * 5 / 6
     assert count_deposit_months(view, number, today + 700) in (1, 2)
     assert count_deposit_months(view, number, today + 800) == 0
@@ -343,20 +384,23 @@ def attest(number: int, kind: int, until: int) -> Value:
 def test_an_assessor_attests_until_a_day_and_never_for_himself() -> None:
     bureau = Bureau()
     number, today = bureau.numbers[ALICE], int(bureau.time) // DAY
-    assert bureau.code(BOB, attest(number, r.INCOME, today)) == Code.ROLE
-    assert bureau.code(ASSESSOR, attest(bureau.numbers[ASSESSOR], 1, today)) == CreditError.OWN_CASE
-    for kind in (r.INCOME, r.COMMUNITY, r.COURSES):
+    assert bureau.code(BOB, attest(number, AttestationKind.INCOME, today)) == Code.ROLE
+    assert (
+        bureau.code(ASSESSOR, attest(bureau.numbers[ASSESSOR], AttestationKind.INCOME, today))
+        == CreditError.OWN_CASE
+    )
+    for kind in (AttestationKind.INCOME, AttestationKind.COMMUNITY, AttestationKind.COURSES):
         bureau.do(ASSESSOR, attest(number, kind, today + 10))
-    assert bureau.score(ALICE)[1][6] == 50
-    bureau.do(ASSESSOR, attest(number, r.COURSES, today - 1))
-    assert bureau.score(ALICE)[1][6] == 40
+    assert bureau.points(ALICE, ScorePart.ATTESTATIONS) == 50
+    bureau.do(ASSESSOR, attest(number, AttestationKind.COURSES, today - 1))
+    assert bureau.points(ALICE, ScorePart.ATTESTATIONS) == 40
     bureau.run(seconds=11 * DAY)
-    assert bureau.score(ALICE)[1][6] == 20
+    assert bureau.points(ALICE, ScorePart.ATTESTATIONS) == 20
 
 
 def test_a_dispute_is_answered_once_and_can_give_points_back_for_a_time() -> None:
     bureau = Bureau()
-    (number,) = bureau.do(ALICE, credit.dispute(ALICE, r.PUNCTUALITY, HASH))
+    (number,) = bureau.do(ALICE, credit.dispute(ALICE, ScorePart.PUNCTUALITY, HASH))
 
     def answer(relief: int, days: int, dispute: Value = number) -> Value:
         return credit.answer(dispute, HASH, relief, days)
@@ -367,18 +411,20 @@ def test_a_dispute_is_answered_once_and_can_give_points_back_for_a_time() -> Non
     assert bureau.code(ASSESSOR, answer(350, 0)) == CreditError.TERMS
     bureau.do(ASSESSOR, answer(60, r.RELIEF_DAYS_MAX))
     assert bureau.code(ASSESSOR, answer(60, 1)) == CreditError.ANSWERED
-    assert bureau.score(ALICE)[1][0] == 200
-    assert bureau.ask("credit", "dispute", number) == (bureau.numbers[ALICE], 1, HASH, HASH, 60)
+    assert bureau.points(ALICE, ScorePart.PUNCTUALITY) == 200
+    assert bureau.read(query_dispute.question(number)) == r.Dispute(
+        bureau.numbers[ALICE], ScorePart.PUNCTUALITY, HASH, answer=HASH, relief=60
+    )
     assert bureau.ask("credit", "dispute", 99) is None
     bureau.run(seconds=(r.RELIEF_DAYS_MAX + 1) * DAY)
-    assert bureau.score(ALICE)[1][0] == 140
-    (own,) = bureau.do(ASSESSOR, credit.dispute(ASSESSOR, part=1, document=HASH))
+    assert bureau.points(ALICE, ScorePart.PUNCTUALITY) == 140
+    (own,) = bureau.do(ASSESSOR, credit.dispute(ASSESSOR, part=ScorePart.PUNCTUALITY, document=HASH))
     assert bureau.code(ASSESSOR, answer(1, 1, own)) == CreditError.OWN_CASE
 
 
 def test_a_member_has_so_many_open_disputes() -> None:
     bureau = Bureau()
-    ask: Value = credit.dispute(ALICE, part=1, document=HASH)
+    ask: Value = credit.dispute(ALICE, part=ScorePart.PUNCTUALITY, document=HASH)
     for _ in range(r.DISPUTES_OPEN_MAX):
         bureau.do(ALICE, ask)
     assert bureau.code(ALICE, ask) == CreditError.TOO_MANY
@@ -390,7 +436,7 @@ def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     bureau = Bureau()
     number = bureau.numbers[ALICE]
     bureau.do(ALICE, savings.open(ALICE, product=1, amount=500))
-    score = bureau.score(ALICE)[0]
+    score = bureau.score(ALICE).score
     bands: Value = ((0, 0, 9), (score, 30_000, 5), (score + 1, 40_000, 1))
     bad = bureau.gov_outcome(credit.set_table(COOP, bands=literal(((1, 0, 0),)), starter=0))
     assert bad.code == CreditError.TERMS
@@ -400,7 +446,11 @@ def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     )
     bureau.gov(credit.set_table(COOP, literal(bands), starter=1_501))
     assert bureau.ask("credit", "bands", COOP) == (bands, 1_501)
-    assert bureau.ask("credit", "offer", number, COOP) == (1_501, 30_000, 5)
+    assert bureau.read(query_offer.question(number, COOP)) == OfferAnswer(
+        amount=1_501, multiplier_bp=30_000, addon_ppm=5
+    )
     with bureau.context() as ctx:
-        assert api.limit(ctx, number, COOP, 9_999, 1_400, 9_999) == api.Offer(1_400, 5, score)
-    assert bureau.ask("credit", "bands", 2) == (r.DEFAULT_BANDS, 0)
+        assert api.limit(ctx, number, COOP, 9_999, 1_400, 9_999) == api.Offer(
+            amount=1_400, addon_ppm=5, score=score
+        )
+    assert bureau.ask("credit", "bands", 2) == to_value(r.BandTable(r.DEFAULT_BANDS, starter=0))

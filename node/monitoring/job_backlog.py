@@ -15,6 +15,7 @@ from node.store.store import Store
 from node.transactions.executor import Executor
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts import sched
+from protocol.contracts.sched import Quarantined
 from protocol.params import JOBS_PER_BLOCK_MAX
 from protocol.types import Seconds
 from protocol.vm.view import View
@@ -75,7 +76,7 @@ class Backlog:
             self.runs += 1
             self.failed += not receipt.is_ok
             for event in receipt.events:
-                if (event.contract, event.event) == (sched.ID, sched.QUARANTINE.id):
+                if (event.contract, event.event) == (sched.ID, Quarantined.TYPE.id):
                     self.quarantined += 1
                     self._log.warning(
                         "job.quarantined", job=event.fields[0], code=receipt.code, height=height

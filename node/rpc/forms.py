@@ -18,6 +18,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
 from protocol.contracts import sched
+from protocol.contracts.sched import Failed, Quarantined, Ran
 from protocol.types import Address
 from protocol.vm.contract import Contract, Method
 from protocol.vm.program import NO_ACTOR, TAG_LIST
@@ -326,7 +327,7 @@ def find_job(receipt: Receipt) -> tuple[int | None, Address | None]:
     return None, None
 
 
-_RUN_EVENTS: Final = (sched.RAN.id, sched.FAILED.id, sched.QUARANTINE.id)
+_RUN_EVENTS: Final = (Ran.TYPE.id, Failed.TYPE.id, Quarantined.TYPE.id)
 
 
 def event_form(event: Event, facts: ChainFacts) -> EventForm:

@@ -17,7 +17,7 @@ one is refused.
 from typing import Final, TypeAlias
 
 from protocol.codec import Value
-from protocol.contracts.periods import PERIOD, Period
+from protocol.contracts.periods import Period
 from protocol.errors import Code, Rejected
 from protocol.params import (
     AMOUNT_MAX,
@@ -48,6 +48,7 @@ from protocol.vm.kinds import (
     Many,
     Maybe,
 )
+from protocol.vm.records import shape_of
 from protocol.vm.tables import SCHEMA, Index, Table
 from protocol.vm.view import Row, View
 
@@ -110,7 +111,7 @@ _TERMS: Final = (
     Field("counterparties", Many(ADDRESS, GRANT_COUNTERPARTIES_MAX), "to whom; none named: anybody"),
     Field("uses", Maybe(U32), "calls that are left; nil: any number"),
     Field("expires", SECONDS, "last second; 0: never"),
-    Field("period", PERIOD),
+    Field("period", shape_of(Period).kind),
     Field("gas", U63, "of the grantee's transactions, paid for in each period"),
 )
 

@@ -205,7 +205,7 @@ def cancel(
     if ctx.grant or signer not in _list_old_keys(ctx.view, account):
         fail(RecoveryError.NOT_OLD_KEY, "recovery.old_key", None, signer)
     RECOVERIES.delete(ctx.view, RECOVERIES.key(account))
-    sched.cancel(ctx, row.job)
+    sched.unschedule(ctx, row.job)
     ctx.emit(Cancelled(account, signer))
     return True
 

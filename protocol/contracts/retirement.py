@@ -1,4 +1,4 @@
-"""Why the contract of a plugin cannot be taken out yet: what is under its address.
+"""The check that a plugin's contract can be retired: no money and no job is left under its address.
 
 Money comes first: it is paid out or moved by the contract's own methods, which are gone afterwards. A job
 that waits would fail; one in quarantine has. What records the contract keeps does not matter: they stay, and
@@ -8,7 +8,7 @@ can be read. Who decides a retirement, and when it happens, is the registry's.
 """
 
 from protocol.contracts.ledger.accounts import ACCOUNT
-from protocol.contracts.sched import BY_OWNER, JOBS, WAITING
+from protocol.contracts.sched import BY_OWNER, JOBS
 from protocol.errors import Reason
 from protocol.params import RETIREMENT_ACCOUNTS_MAX
 from protocol.types import Address
@@ -29,8 +29,7 @@ def find_holding(view: View, owner: Address) -> Reason | None:
         if row.credit_balance:
             return Reason("registry.retired_balance", 0, row.credit_balance)
     for _, job in JOBS.scan_index(view, BY_OWNER, owner):
-        assert type(job) is int
         found = JOBS.get(view, JOBS.key(job))
-        if found is not None and found[11] == WAITING:
+        if found is not None and found.is_waiting:
             return Reason("registry.retired_job", None, job)
     return None

@@ -19,14 +19,13 @@ Retries wait for seconds, not blocks, so the due index alone says what runs next
 
 from collections.abc import Sequence
 from itertools import islice
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol import codec, crypto
-from protocol.chain.receipt import Event
 from protocol.codec import Value
-from protocol.contracts.periods import ONCE, PERIOD, Period
+from protocol.contracts.periods import Every, Period, PeriodUnit, Unit
 from protocol.contracts.stored import (
-    PROGRAM,
+    ProgramBytes,
     delete_program,
     load_program,
     program_table,
@@ -48,35 +47,20 @@ from protocol.params import (
 )
 from protocol.types import Address, ContractId, Hash32, Height, Seconds
 from protocol.vm.context import Context, Environment, QueryContext, fail
-from protocol.vm.contract import Contract, EventType, Method, Owner, Query, Role
+from protocol.vm.contract import Contract, Owner, Role
+from protocol.vm.declare import method, query
 from protocol.vm.errors import ContractError, Retry
-from protocol.vm.keys import KeyPart, data_key, uint_key
-from protocol.vm.kinds import (
-    ADDRESS,
-    BOOL,
-    HASH,
-    HEIGHT,
-    SECONDS,
-    U8,
-    U16,
-    U32,
-    U48,
-    Data,
-    Field,
-    Fields,
-    Integer,
-    Many,
-    Maybe,
-)
+from protocol.vm.events import EventRecord, event, event_types
+from protocol.vm.keys import data_key, uint_key
+from protocol.vm.kinds import Choice, Data, Integer
 from protocol.vm.program import NO_ACTOR, Call
-from protocol.vm.tables import SCHEMA, Index, Table
-from protocol.vm.view import Row, View
+from protocol.vm.records import Inline, Record, replace
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import After, BlockHeight, Hash, Page, Time, Uint8, Uint16, Uint32, Uint48
+from protocol.vm.view import View
 
 ID: Final = ContractId(3)
 SCHEDULER: Final = "scheduler"
-
-WAITING: Final = 0
-QUARANTINED: Final = 1
 
 
 class SchedError(ContractError):
@@ -104,104 +88,136 @@ class SchedError(ContractError):
     # fmt: on
 
 
-JobRow: TypeAlias = tuple[
-    int, Address, int, bytes, int, tuple[int, int, int], int, int, int, bool, int, int, int, int
-]
-"""(schema, owner, contract, parameters, due, period, second of the day, occurrence, ends, catches up, gas,
-state, tries, runs)"""
-CounterRow: TypeAlias = tuple[int, int]
-HistoryRow: TypeAlias = tuple[int, int, bytes, int, bytes]
-"""(schema, receipts, rolling hash, height of the newest, their root)"""
-
-JOB: Final = Integer("job", 1, (1 << 48) - 1)
-JOB_GAS: Final = Integer("job gas", JOB_GAS_MIN, JOB_GAS_MAX)
-PARAMETERS: Final = Data("parameters", 1, JOB_PARAMETERS_BYTES_MAX)
-
-_JOB_FIELDS: Final = (
-    Field("owner", ADDRESS),
-    Field("contract", U16, "whose job it is; 0: a member's"),
-    Field("parameters", PARAMETERS, "canonical bytes of an array"),
-    Field("due", SECONDS),
-    Field("period", PERIOD),
-    Field("second", Integer("second", 0, SECONDS_PER_DAY - 1), "of the co-op's day, at which it is due"),
-    Field("occurrence", U32, "number of the period it is due in"),
-    Field("ends", SECONDS, "last due time; 0: never"),
-    Field("catches_up", BOOL, "true: a run for each period that was missed; false: one for all of them"),
-    Field("gas", JOB_GAS, "most that one run may use"),
-    Field("state", U8, "0 waiting, 1 quarantined"),
-    Field("tries", U8, "failures in a row"),
-    Field("runs", U48, "so far, failed ones included"),
-)
+JobId: TypeAlias = Annotated[int, Integer("job", 1, (1 << 48) - 1)]
+JobGas: TypeAlias = Annotated[int, Integer("job gas", JOB_GAS_MIN, JOB_GAS_MAX)]
+Parameters: TypeAlias = Annotated[bytes, Data("parameters", 1, JOB_PARAMETERS_BYTES_MAX)]
 
 
-def _select_due(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    due, state = row[4], row[11]
-    assert type(due) is int
-    return (due,) if state == WAITING else None
+class JobState(Choice):
+    """Whether a job runs when it is due."""
+
+    WAITING: Final = 0
+    QUARANTINED: Final = 1
 
 
-def _select_owner(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    assert type(row[1]) is bytes
-    return (row[1],)
+class Job(Record):
+    """Programs that wait for a time."""
+
+    owner: Address
+    contract: Annotated[Uint16, "whose job it is; 0: a member's"]
+    parameters: Annotated[Parameters, "canonical bytes of an array"]
+    due: Time
+    period: Period
+    second: Annotated[
+        int, Integer("second", 0, SECONDS_PER_DAY - 1), "of the co-op's day, at which it is due"
+    ]
+    occurrence: Annotated[Uint32, "number of the period it is due in"]
+    ends: Annotated[Time, "last due time; 0: never"]
+    catches_up: Annotated[bool, "true: a run for each period that was missed; false: one for all of them"]
+    gas: Annotated[JobGas, "most that one run may use"]
+    state: Annotated[Uint8, JobState] = JobState.WAITING
+    tries: Annotated[Uint8, "failures in a row"] = 0
+    runs: Annotated[Uint48, "so far, failed ones included"] = 0
+
+    @property
+    def is_waiting(self) -> bool:
+        """Return whether it is not quarantined."""
+        return self.state == JobState.WAITING
 
 
-DUE: Final = Index(1, "due", (uint_key("due", 48),), _select_due)
-BY_OWNER: Final = Index(4, "by_owner", (data_key("owner", 20),), _select_owner)
-JOBS: Final[Table[JobRow]] = Table(
-    ID, 2, "job", (uint_key("job", 48),), _JOB_FIELDS, (DUE, BY_OWNER), doc="Programs that wait for a time."
-)
+class Counter(Record):
+    """Number of the newest job."""
+
+    jobs: Uint48
+
+
+class History(Record):
+    """What proves the receipts of jobs."""
+
+    receipts: Annotated[Uint48, "of all runs so far"] = 0
+    hash: Annotated[Hash, "rolling hash of them"] = bytes(32)
+    height: Annotated[BlockHeight, "newest block in which jobs ran"] = 0
+    root: Annotated[Hash, "of the receipts of that block's jobs"] = bytes(32)
+
+
+DUE: Final = Index(1, "due", (uint_key("due", 48),), lambda _, job: (job.due,) if job.is_waiting else None)
+BY_OWNER: Final = Index(4, "by_owner", (data_key("owner", 20),), lambda _, job: (job.owner,))
+JOBS: Final = Table(ID, 2, "job", (uint_key("job", 48),), Job, (DUE, BY_OWNER))
 PROGRAMS: Final = program_table(ID, 3)
-COUNTER: Final[Table[CounterRow]] = Table(
-    ID, 5, "counter", (), (Field("jobs", U48),), doc="Number of the newest job."
-)
-HISTORY: Final[Table[HistoryRow]] = Table(
-    ID,
-    6,
-    "history",
-    (),
-    (
-        Field("receipts", U48, "of all runs so far"),
-        Field("hash", HASH, "rolling hash of them"),
-        Field("height", HEIGHT, "newest block in which jobs ran"),
-        Field("root", HASH, "of the receipts of that block's jobs"),
-    ),
-    doc="What proves the receipts of jobs.",
-)
+COUNTER: Final = Table(ID, 5, "counter", (), Counter)
+HISTORY: Final = Table(ID, 6, "history", (), History)
 
-_OF_JOB: Final = (Field("job", JOB), Field("owner", ADDRESS))
-SCHEDULED: Final = EventType(ID, 1, "scheduled", (*_OF_JOB, Field("due", SECONDS)), "A job waits.")
-CANCELLED: Final = EventType(ID, 2, "cancelled", _OF_JOB, "A job was taken back.")
-RAN: Final = EventType(
-    ID, 3, "ran", (*_OF_JOB, Field("next_due", SECONDS, "0: it was the last run")), "A job ran."
-)
-FAILED: Final = EventType(
-    ID,
-    4,
-    "failed",
-    (*_OF_JOB, Field("tries", U8), Field("next_due", SECONDS)),
-    "A job failed and will be tried again.",
-)
-QUARANTINE: Final = EventType(
-    ID, 5, "quarantined", (*_OF_JOB, Field("tries", U8)), "A job failed too often and waits for help."
-)
-RETRIED: Final = EventType(ID, 6, "retried", _OF_JOB, "A quarantined job waits again.")
+
+@event(ID, 1)
+class Scheduled(EventRecord):
+    """A job waits."""
+
+    job: JobId
+    owner: Address
+    due: Time
+
+
+@event(ID, 2)
+class Cancelled(EventRecord):
+    """A job was taken back."""
+
+    job: JobId
+    owner: Address
+
+
+@event(ID, 3)
+class Ran(EventRecord):
+    """A job ran."""
+
+    job: JobId
+    owner: Address
+    next_due: Annotated[Time, "0: it was the last run"]
+
+
+@event(ID, 4)
+class Failed(EventRecord):
+    """A job failed and will be tried again."""
+
+    job: JobId
+    owner: Address
+    tries: Uint8
+    next_due: Time
+
+
+@event(ID, 5)
+class Quarantined(EventRecord):
+    """A job failed too often and waits for help."""
+
+    job: JobId
+    owner: Address
+    tries: Uint8
+
+
+@event(ID, 6)
+class Retried(EventRecord):
+    """A quarantined job waits again."""
+
+    job: JobId
+    owner: Address
 
 
 # --- methods
 
 
-def _create(
+@method(ID, 1, Owner("owner"), gas=200)
+def create(
     ctx: Context,
     owner: Address,
-    program: bytes,
-    parameters: bytes,
-    due: int,
-    unit: int,
-    every: int,
-    ends: int,
-    catches_up: bool,
-    gas: int,
-) -> Value:
+    program: Annotated[ProgramBytes, "canonical bytes; actor 0 is the owner, always with a grant"],
+    parameters: Annotated[Parameters, "canonical bytes of an array"],
+    due: Annotated[Time, "of the first run"],
+    unit: PeriodUnit,
+    every: Every,
+    ends: Annotated[Time, "last due time; 0: never"],
+    catches_up: Annotated[bool, "whether a period that was missed has its own run"],
+    gas: Annotated[JobGas, "most that one run may use, from the owner's free gas"],
+) -> JobId:
+    """Let a program run at a time, once or again and again by the calendar; returns the job."""
     return _add(ctx, owner, 0, program, parameters, due, (unit, every), ends, catches_up, gas)
 
 
@@ -210,7 +226,7 @@ def schedule(
     program: Value,
     parameters: tuple[Value, ...],
     due: int,
-    recurrence: tuple[int, int] = (ONCE, 1),
+    recurrence: tuple[int, int] = (Unit.ONCE, 1),
     catches_up: bool = True,
     gas: int = JOB_GAS_MAX,
 ) -> int:
@@ -264,50 +280,60 @@ def _add(
         fail(SchedError.DUE_TIME, "sched.due", JOB_AHEAD_SECONDS_MAX, due - environment.time)
     if ends and ends < due:
         fail(SchedError.DUE_TIME, "sched.ends", due, ends)
-    counter = COUNTER.get(view, COUNTER.prefix)
-    number = 1 if counter is None else counter[1] + 1
-    COUNTER.put(view, COUNTER.prefix, (SCHEMA, number))
+    number = COUNTER.count_up(view, "jobs")
     day, second = divmod(due + environment.utc_offset_seconds, SECONDS_PER_DAY)
-    period = (*recurrence, day)
-    row: JobRow = (
-        *(SCHEMA, owner, contract, parameters, due, period, second),
-        *(0, ends, catches_up, gas, WAITING, 0, 0),
+    period = Period(*recurrence, anchor_day=day)
+    row = Job(
+        owner,
+        contract,
+        parameters,
+        due,
+        period,
+        second,
+        occurrence=0,
+        ends=ends,
+        catches_up=catches_up,
+        gas=gas,
     )
     JOBS.put(view, JOBS.key(number), row)
     save_program(view, PROGRAMS, number, program)
-    ctx.emit(SCHEDULED, number, owner, due)
+    ctx.emit(Scheduled(number, owner, due))
     return number
 
 
-def _cancel(ctx: Context, owner: Address, number: int) -> Value:
-    row = _find(ctx.view, owner, number)
-    _delete(ctx.view, number)
-    ctx.emit(CANCELLED, number, row[1])
+@method(ID, 2, Owner("owner"), gas=20)
+def cancel(ctx: Context, owner: Address, job: JobId) -> bool:
+    """Take back a job."""
+    row = _find(ctx.view, owner, job)
+    _delete(ctx.view, job)
+    ctx.emit(Cancelled(job, row.owner))
     return True
 
 
-def cancel(ctx: Context, number: int) -> None:
+def unschedule(ctx: Context, number: int) -> None:
     """Take back a job of the contract whose code runs.
 
     Raises:
         CallFailed: NO_JOB.
     """
-    _cancel(ctx, ctx.contract.address, number)
+    cancel(ctx, ctx.contract.address, number)
 
 
-def _retry(ctx: Context, owner: Address, number: int) -> Value:
+@method(ID, 3, Owner("owner"), Role(SCHEDULER), gas=20)
+def retry(ctx: Context, owner: Address, job: JobId) -> bool:
+    """Let a quarantined job run again."""
     view, time = ctx.view, ctx.environment.time
-    row = _find(view, owner, number)
-    if row[11] != QUARANTINED:
-        fail(SchedError.NOT_QUARANTINED, "sched.quarantined", QUARANTINED, row[11])
-    JOBS.put(view, JOBS.key(number), (*row[:4], int(time), *row[5:11], WAITING, 0, row[13]))
-    ctx.emit(RETRIED, number, row[1])
+    row = _find(view, owner, job)
+    if row.state != JobState.QUARANTINED:
+        fail(SchedError.NOT_QUARANTINED, "sched.quarantined", JobState.QUARANTINED, row.state)
+    JOBS.put(view, JOBS.key(job), replace(row, due=time, state=JobState.WAITING, tries=0))
+    ctx.emit(Retried(job, row.owner))
     return True
 
 
-def _find(view: View, owner: Address, number: int) -> JobRow:
+def _find(view: View, owner: Address, number: int) -> Job:
     row = JOBS.get(view, JOBS.key(number))
-    if row is None or row[1] != owner:
+    if row is None or row.owner != owner:
         fail(SchedError.NO_JOB, "sched.job", None, number)
     return row
 
@@ -324,7 +350,6 @@ def list_due(view: View, time: Seconds) -> list[int]:
     """List the jobs whose time has come, in order; at most 1,000."""
     found: list[int] = []
     for due, number in JOBS.scan_index(view, DUE):
-        assert type(due) is int and type(number) is int
         if due > time or len(found) == JOBS_PER_BLOCK_MAX:
             break
         found.append(number)
@@ -334,26 +359,25 @@ def list_due(view: View, time: Seconds) -> list[int]:
 def next_due(view: View) -> Seconds | None:
     """Return the earliest time at which a job is due, or None."""
     for due, _ in JOBS.scan_index(view, DUE):
-        assert type(due) is int
         return Seconds(due)
     return None
 
 
-def get_job(view: View, number: int) -> JobRow | None:
+def get_job(view: View, number: int) -> Job | None:
     """Return a job, or None: an earlier one of the block may have taken it back."""
     return JOBS.peek(view, JOBS.key(number))
 
 
-def read_parameters(row: JobRow) -> tuple[Value, ...]:
+def read_parameters(row: Job) -> tuple[Value, ...]:
     """Return the values of a job's parameters."""
-    values = codec.decode_own(row[3])
+    values = codec.decode_own(row.parameters)
     assert type(values) is tuple
     return values
 
 
-def compute_run_id(number: int, row: JobRow) -> Hash32:
+def compute_run_id(number: int, row: Job) -> Hash32:
     """Compute the id of a job's next run, which stands where the id of a transaction does."""
-    return Hash32(crypto.sha256(codec.encode(("job", number, row[13]))))
+    return Hash32(crypto.sha256(codec.encode(("job", number, row.runs))))
 
 
 def get_program(view: View, number: int) -> bytes:
@@ -361,8 +385,8 @@ def get_program(view: View, number: int) -> bytes:
     return load_program(view, PROGRAMS, number)
 
 
-def finish_run(view: View, environment: Environment, number: int, has_succeeded: bool) -> Event | None:
-    """Say when a job that has run is due again, if ever; returns what is told about it.
+def finish_run(view: View, environment: Environment, number: int, has_succeeded: bool) -> EventRecord | None:
+    """Set when a job that has run is due again, if ever; returns the event for its receipt.
 
     Returns: None when the run itself has taken the job back.
     """
@@ -370,31 +394,30 @@ def finish_run(view: View, environment: Environment, number: int, has_succeeded:
     row = JOBS.peek(view, key)
     if row is None:
         return None
-    owner, runs, time = row[1], row[13] + 1, environment.time
+    owner, runs, time = row.owner, row.runs + 1, environment.time
     if not has_succeeded:
-        tries = row[12] + 1
+        tries = row.tries + 1
         if tries > len(JOB_RETRY_SECONDS):
-            JOBS.put(view, key, (*row[:11], QUARANTINED, tries, runs))
-            return Event(ID, QUARANTINE.id, (number, owner, tries))
+            JOBS.put(view, key, replace(row, state=JobState.QUARANTINED, tries=tries, runs=runs))
+            return Quarantined(number, owner, tries)
         due = time + JOB_RETRY_SECONDS[tries - 1]
-        JOBS.put(view, key, (*row[:4], due, *row[5:12], tries, runs))
-        return Event(ID, FAILED.id, (number, owner, tries, due))
+        JOBS.put(view, key, replace(row, due=due, tries=tries, runs=runs))
+        return Failed(number, owner, tries, next_due=due)
     occurrence, due = _find_next(row, environment)
-    if due == 0 or (row[8] and due > row[8]):
+    if due == 0 or (row.ends and due > row.ends):
         _delete(view, number)
-        return Event(ID, RAN.id, (number, owner, 0))
-    new = (*row[:4], due, *row[5:7], occurrence, *row[8:12], 0, runs)
-    JOBS.put(view, key, new)
-    return Event(ID, RAN.id, (number, owner, due))
+        return Ran(number, owner, next_due=0)
+    JOBS.put(view, key, replace(row, due=due, occurrence=occurrence, tries=0, runs=runs))
+    return Ran(number, owner, next_due=due)
 
 
-def _find_next(row: JobRow, environment: Environment) -> tuple[int, int]:
+def _find_next(row: Job, environment: Environment) -> tuple[int, int]:
     """Return the next occurrence of a job and its due time; 0 when there is none."""
-    period, second, occurrence, catches_up = Period(*row[5]), row[6], row[7] + 1, row[9]
-    if period.unit == ONCE:
+    period, second, occurrence = row.period, row.second, row.occurrence + 1
+    if period.unit == Unit.ONCE:
         return 0, 0
     offset = environment.utc_offset_seconds
-    if not catches_up:
+    if not row.catches_up:
         today = (environment.time + offset) // SECONDS_PER_DAY
         occurrence = max(occurrence, period.index_of(today))
         if period.first_day(occurrence) * SECONDS_PER_DAY + second - offset <= environment.time:
@@ -404,41 +427,63 @@ def _find_next(row: JobRow, environment: Environment) -> tuple[int, int]:
 
 def keep_history(view: View, height: Height, receipts: Sequence[bytes]) -> None:
     """Add the receipts of a block's jobs to what a state proof proves."""
-    _, count, rolled, _, _ = HISTORY.peek(view, HISTORY.prefix) or (SCHEMA, 0, bytes(32), 0, b"")
+    old = HISTORY.peek(view, HISTORY.prefix) or History()
+    rolled = old.hash
     for raw in receipts:
         rolled = crypto.digest(Domain.JOURNAL, rolled, raw)
-    row = (SCHEMA, count + len(receipts), rolled, int(height), list_root(receipts))
-    HISTORY.put(view, HISTORY.prefix, row)
+    new = History(receipts=old.receipts + len(receipts), hash=rolled, height=height, root=list_root(receipts))
+    HISTORY.put(view, HISTORY.prefix, new)
 
 
 # --- queries
 
 
-def _query_job(query: QueryContext, number: int) -> Value:
-    row = JOBS.get(query.view, JOBS.key(number))
-    return None if row is None else (number, *row[1:])
+class JobAnswer(Record):
+    """A job with its number."""
+
+    job: JobId
+    record: Inline[Job]
 
 
-def _query_program(query: QueryContext, number: int) -> Value:
-    return load_program(query.view, PROGRAMS, number) or None
+class DueJob(Record):
+    """A job in the order of due times."""
+
+    due: Time
+    job: JobId
 
 
-def _query_by_owner(query: QueryContext, owner: Address, after: int | None) -> Value:
-    page = JOBS.page_keys(query.view, BY_OWNER, owner, after=() if after is None else (after,))
+@query(ID)
+def query_job(ctx: QueryContext, job: JobId) -> JobAnswer | None:
+    """Return a job."""
+    row = JOBS.get(ctx.view, JOBS.key(job))
+    return None if row is None else JobAnswer(job, row)
+
+
+@query(ID)
+def query_program(ctx: QueryContext, job: JobId) -> ProgramBytes | None:
+    """Return the program of a job."""
+    return load_program(ctx.view, PROGRAMS, job) or None
+
+
+@query(ID)
+def query_by_owner(ctx: QueryContext, owner: Address, after: After[JobId]) -> Page[JobId]:
+    """List the jobs of an owner."""
+    page = JOBS.page_keys(ctx.view, BY_OWNER, owner, after=() if after is None else (after,))
     return tuple([number for (number,) in page])
 
 
-def _query_due(query: QueryContext, after: tuple[int, int] | None) -> Value:
-    return tuple(islice(JOBS.scan_index(query.view, DUE, after=after or ()), QUERY_ITEMS_MAX))
+@query(ID)
+def query_due(ctx: QueryContext, after: After[DueJob]) -> Page[DueJob]:
+    """List what is due next, in order."""
+    walk = JOBS.scan_index(ctx.view, DUE, after=(after.due, after.job) if after else ())
+    return tuple([DueJob(due, job) for due, job in islice(walk, QUERY_ITEMS_MAX)])
 
 
-def _query_history(query: QueryContext) -> Value:
-    row = HISTORY.get(query.view, HISTORY.prefix)
-    return None if row is None else row[1:]
+@query(ID)
+def query_history(ctx: QueryContext) -> History | None:
+    """Return what proves receipts of jobs."""
+    return HISTORY.get(ctx.view, HISTORY.prefix)
 
-
-_JOB: Final = Field("job", JOB)
-_DUE_JOB: Final = Fields((Field("due", SECONDS), _JOB))
 
 CONTRACT: Final = Contract(
     ID,
@@ -447,72 +492,8 @@ CONTRACT: Final = Contract(
     version=1,
     doc="Jobs: programs that the chain runs by itself when their time has come.",
     tables=(JOBS, PROGRAMS, COUNTER, HISTORY),
-    methods=(
-        Method(
-            1,
-            "create",
-            (
-                Field("owner", ADDRESS),
-                Field("program", PROGRAM, "canonical bytes; actor 0 is the owner, always with a grant"),
-                Field("parameters", PARAMETERS, "canonical bytes of an array"),
-                Field("due", SECONDS, "of the first run"),
-                *PERIOD.fields[:2],
-                Field("ends", SECONDS, "last due time; 0: never"),
-                Field("catches_up", BOOL, "whether a period that was missed has its own run"),
-                Field("gas", JOB_GAS, "most that one run may use, from the owner's free gas"),
-            ),
-            JOB,
-            (Owner("owner"),),
-            200,
-            _create,
-            "Let a program run at a time, once or again and again by the calendar; returns the job.",
-        ),
-        Method(
-            2,
-            "cancel",
-            (Field("owner", ADDRESS), _JOB),
-            BOOL,
-            (Owner("owner"),),
-            20,
-            _cancel,
-            "Take back a job.",
-        ),
-        Method(
-            3,
-            "retry",
-            (Field("owner", ADDRESS), _JOB),
-            BOOL,
-            (Owner("owner"), Role(SCHEDULER)),
-            20,
-            _retry,
-            "Let a quarantined job run again.",
-        ),
-    ),
-    queries=(
-        Query("job", (_JOB,), Maybe(Fields((_JOB, *_JOB_FIELDS))), _query_job, "Return a job."),
-        Query("program", (_JOB,), Maybe(PROGRAM), _query_program, "Return the program of a job."),
-        Query(
-            "by_owner",
-            (Field("owner", ADDRESS), Field("after", Maybe(JOB), "the last of the page before")),
-            Many(JOB, QUERY_ITEMS_MAX),
-            _query_by_owner,
-            "List the jobs of an owner.",
-        ),
-        Query(
-            "due",
-            (Field("after", Maybe(_DUE_JOB), "the last of the page before"),),
-            Many(_DUE_JOB, QUERY_ITEMS_MAX),
-            _query_due,
-            "List what is due next, in order.",
-        ),
-        Query(
-            "history",
-            (),
-            Maybe(Fields(HISTORY.fields)),
-            _query_history,
-            "Return what proves receipts of jobs.",
-        ),
-    ),
-    events=(SCHEDULED, CANCELLED, RAN, FAILED, QUARANTINE, RETRIED),
+    methods=(create, cancel, retry),
+    queries=(query_job, query_program, query_by_owner, query_due, query_history),
+    events=event_types(Scheduled, Cancelled, Ran, Failed, Quarantined, Retried),
     errors=SchedError.types(),
 )

@@ -7,7 +7,7 @@ from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
 from protocol import codec
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
-from protocol.contracts.periods import DAYS, ONCE
+from protocol.contracts.periods import Unit
 from protocol.vm.program import literal
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import assets, grants, sched
@@ -41,7 +41,7 @@ def order(
     who, head = demo_address(payer), chain.executor.head
     pay: Value = assets.transfer(who, demo_address(payee), CURRENCY_NUMBER, amount, memo=None, actor=(0, 1))
     program, due = codec.encode((((assets.id, 1),), (pay,))), head.time_ms // 1_000 + after_seconds
-    arguments = (who, program, codec.encode(()), due, DAYS if daily else ONCE, 1, 0, True, 50_000)
+    arguments = (who, program, codec.encode(()), due, Unit.DAYS if daily else Unit.ONCE, 1, 0, True, 50_000)
     return _sign(chain, payer, sched.create(*arguments))
 
 

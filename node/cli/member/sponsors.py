@@ -10,14 +10,14 @@ from node.cli.member.submit import act, ask, ask_all, open_actor, show_receipt
 from node.cli.member.value_words import name_of
 from node.typed_input import read_number
 from protocol.addresses import parse_address
-from protocol.contracts.periods import DAYS, MONTHS, ONCE, WEEKS
+from protocol.contracts.periods import Unit
 from protocol.money import SECONDS_PER_DAY
 
 sponsor_app = App(name="sponsor", help="Pay for the gas of somebody else's programs.")
 
 GAS: Final = 100_000
 """Some twelve payments."""
-UNITS: Final = {"once": ONCE, "day": DAYS, "week": WEEKS, "month": MONTHS}
+UNITS: Final = {"once": Unit.ONCE, "day": Unit.DAYS, "week": Unit.WEEKS, "month": Unit.MONTHS}
 
 
 @sponsor_app.command

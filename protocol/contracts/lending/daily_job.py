@@ -30,7 +30,7 @@ from protocol.contracts.lending.records import (
     get_state,
     put_state,
 )
-from protocol.contracts.periods import DAYS
+from protocol.contracts.periods import Unit
 from protocol.money import compute_midnight
 from protocol.vm.context import Context
 from protocol.vm.contract import System
@@ -80,7 +80,7 @@ def start_daily_job(ctx: Context, number: int) -> None:
     if total.job:
         return
     midnight = compute_midnight(ctx.environment.day + 1, ctx.environment.utc_offset_seconds)
-    job = sched.schedule(ctx, _make_daily(number), (), midnight + 120, (DAYS, 1), catches_up=False)
+    job = sched.schedule(ctx, _make_daily(number), (), midnight + 120, (Unit.DAYS, 1), catches_up=False)
     TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=job))
 
 
@@ -88,7 +88,7 @@ def _stop_if_idle(ctx: Context, number: int) -> None:
     """Cancel the daily job when no loan is left, nothing is set aside, and no approval waits."""
     total = read_total(ctx, number)
     if total.job and not (total.loans or total.floor_allowance or has_offers(ctx.view, number)):
-        sched.cancel(ctx, total.job)
+        sched.unschedule(ctx, total.job)
         TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=0))
 
 

@@ -10,7 +10,7 @@ from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_ac
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account
 from protocol.contracts.members.status import bind, unbind
-from protocol.contracts.periods import DAYS
+from protocol.contracts.periods import Unit
 from protocol.contracts.registry.contract import DECIDERS
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
@@ -366,7 +366,7 @@ def _wake(ctx: Context, number: int) -> None:
         return
     midnight = compute_midnight(ctx.environment.day + 1, ctx.environment.utc_offset_seconds)
     daily = ((), (run_day.instruction(number),))
-    job = sched.schedule(ctx, daily, (), midnight + 60, (DAYS, 1), catches_up=False)
+    job = sched.schedule(ctx, daily, (), midnight + 60, (Unit.DAYS, 1), catches_up=False)
     TOTALS.put(ctx.view, TOTALS.key(number), replace(row, job=job))
 
 
@@ -374,7 +374,7 @@ def _sleep(ctx: Context, number: int) -> None:
     """Run no more when nothing is saved and no whole unit is owed."""
     row = get_total(ctx.view, number)
     if not any(row.balances) and not row.booked and row.job:
-        sched.cancel(ctx, row.job)
+        sched.unschedule(ctx, row.job)
         TOTALS.put(ctx.view, TOTALS.key(number), replace(row, job=0))
 
 

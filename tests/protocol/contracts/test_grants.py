@@ -10,7 +10,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, encode
 from protocol.contracts import auth
 from protocol.contracts.grants import GrantsError
-from protocol.contracts.periods import DAYS, MONTHS, ONCE
+from protocol.contracts.periods import Unit
 from protocol.errors import Code, Rejected
 from protocol.money import days_from_date
 from protocol.params import GRANT_ASSETS_MAX, GRANT_COUNTERPARTIES_MAX, GRANT_METHODS_MAX
@@ -36,7 +36,7 @@ from tests.protocol.ledger_world import (
 )
 
 DAY = 20_454  # of the world's first block
-ALWAYS = (ONCE, 1, 0)
+ALWAYS = (Unit.ONCE, 1, 0)
 SECONDS_PER_DAY = 86_400
 
 
@@ -137,7 +137,7 @@ def test_expiry_at_the_limit_and_one_beyond() -> None:
 
 
 def test_periods_begin_again_by_the_calendar() -> None:
-    world = granted(period=(DAYS, 2, DAY))
+    world = granted(period=(Unit.DAYS, 2, DAY))
     world.ok(pull(world, 100), pull(world, 100), pull(world, 50))
     exceeded(world, pull(world, 1), "grants.per_period")
     world.run(seconds=SECONDS_PER_DAY)
@@ -148,14 +148,14 @@ def test_periods_begin_again_by_the_calendar() -> None:
 
 
 def test_unused_periods_do_not_add_up() -> None:
-    world = granted(period=(MONTHS, 1, days_from_date(2025, 1, 31)))
+    world = granted(period=(Unit.MONTHS, 1, days_from_date(2025, 1, 31)))
     world.run(seconds=200 * SECONDS_PER_DAY)
     world.ok(pull(world, 100), pull(world, 100), pull(world, 50))
     exceeded(world, pull(world, 1), "grants.per_period")
 
 
 def test_before_the_first_period() -> None:
-    world = granted(period=(DAYS, 1, DAY + 1))
+    world = granted(period=(Unit.DAYS, 1, DAY + 1))
     exceeded(world, pull(world, 1), "grants.anchor_day", Code.NOT_YET)
     world.run(seconds=SECONDS_PER_DAY)
     world.ok(pull(world, 1))
@@ -342,7 +342,7 @@ def test_sponsor_pays_the_gas_and_the_signer_keeps_the_nonce() -> None:
 
 
 def test_sponsored_gas_at_the_limit_and_one_beyond() -> None:
-    world = granted(methods=(), gas=60_000, period=(DAYS, 1, DAY))
+    world = granted(methods=(), gas=60_000, period=(Unit.DAYS, 1, DAY))
     used = world.ok(sponsored(world))[0].gas
     assert code_of(world, sponsored(world, 60_000 - used + 1)) == Code.GRANT_EXCEEDED
     world.ok(sponsored(world, 60_000 - used))
@@ -363,7 +363,7 @@ def test_who_is_not_sponsored() -> None:
     assert code_of(world, sponsored(world, payer=STRANGER.address)) == Code.GRANT_EXCEEDED
     for terms, code in (
         ({"expires": World().time + 1}, Code.EXPIRED),
-        ({"period": (DAYS, 1, DAY + 1)}, Code.NOT_YET),
+        ({"period": (Unit.DAYS, 1, DAY + 1)}, Code.NOT_YET),
     ):
         world = granted(methods=(), gas=60_000, **terms)
         assert code_of(world, sponsored(world)) == code
@@ -430,7 +430,7 @@ def test_fee_of_a_sponsor_counts_against_the_caps_at_the_limit_and_one_beyond() 
     )
 )
 def test_no_history_exceeds_the_caps(pulls: list[tuple[int, Person, int]]) -> None:
-    world = granted(period=(DAYS, 1, DAY), parties=(CAROL.address, BOB.address), uses=8)
+    world = granted(period=(Unit.DAYS, 1, DAY), parties=(CAROL.address, BOB.address), uses=8)
     moved: dict[int, int] = {}
     uses = 0
     for amount, to, seconds in pulls:

@@ -2,7 +2,7 @@
 
 from protocol.codec import Value
 from protocol.contracts.lending.records import LoanStatus
-from protocol.contracts.periods import DAYS
+from protocol.contracts.periods import Unit
 from protocol.errors import Code
 from protocol.vm.program import literal
 from tests.protocol.calls import grants, lending
@@ -28,7 +28,7 @@ def order(bank: Lender, loan: int, at_most: int = ONE_RUN) -> int:
     morning = rows[0].due_day * DAY + 600
     ends = (rows[-1].due_day + 30) * DAY
     pins: Value = ((lending.id, 1),)
-    (job,) = bank.do(ALICE, create(ALICE, pay, due=morning, unit=DAYS, ends=ends, gas=GAS, pins=pins))
+    (job,) = bank.do(ALICE, create(ALICE, pay, due=morning, unit=Unit.DAYS, ends=ends, gas=GAS, pins=pins))
     bank.run(seconds=1_000)
     assert type(job) is int
     return job

@@ -13,8 +13,8 @@ from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.codec import Value, encode
 from protocol.contracts import auth, sched
 from protocol.contracts.parameters import JOBS_GAS
-from protocol.contracts.periods import DAYS, MONTHS, ONCE
-from protocol.contracts.sched import SchedError
+from protocol.contracts.periods import Unit
+from protocol.contracts.sched import Cancelled, Failed, Quarantined, Ran, SchedError
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import list_root
 from protocol.money import days_from_date
@@ -66,7 +66,7 @@ def create(
     *instructions: Value,
     due: int,
     parameters: tuple[Value, ...] = (),
-    unit: int = ONCE,
+    unit: int = Unit.ONCE,
     every: int = 1,
     ends: int = 0,
     catches_up: bool = True,
@@ -129,7 +129,7 @@ def test_a_job_runs_once_when_it_is_due() -> None:
     execution = at(world, START + 100)
     run = only(execution)
     assert run.is_ok and run.results == (10,) and run.index == JOB_INDEX_FIRST
-    assert told(run) == (sched.RAN.id, (1, ALICE.address, 0))
+    assert told(run) == (Ran.TYPE.id, (1, ALICE.address, 0))
     assert execution.job_touched == ((ALICE.address, CAROL.address),)
     assert tuple(decode_receipt(raw) for raw in execution.job_receipt_bytes) == execution.job_receipts
     assert balance(world, CAROL) == 10
@@ -176,7 +176,7 @@ def test_transactions_of_the_block_come_after_its_jobs() -> None:
 
 def test_builder_and_checker_agree_on_jobs() -> None:
     world = saver_world()
-    world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 20, unit=DAYS)))
+    world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 20, unit=Unit.DAYS)))
     context = world.next_context(40)
     txs = (world.pay(BOB, CAROL, 1),)
     execution, taken, _ = build_block(world.state, world.rules, context, txs, (), 10, 1 << 20, 10**8)
@@ -217,7 +217,7 @@ def test_the_31st_is_the_last_day_of_shorter_months() -> None:
         return days_from_date(2028, month, day) * DAY + noon
 
     at(world, due(1, 1))
-    world.ok(world.tx(create(ALICE, transfer(ALICE), due=due(1, 31), unit=MONTHS)))
+    world.ok(world.tx(create(ALICE, transfer(ALICE), due=due(1, 31), unit=Unit.MONTHS)))
     for now, following in (((1, 31), (2, 29)), ((2, 29), (3, 31)), ((3, 31), (4, 30)), ((4, 30), (5, 31))):
         assert told(only(at(world, due(*now))))[1][2] == due(*following)
     assert balance(world, CAROL) == 40
@@ -227,7 +227,7 @@ def test_due_days_follow_the_calendar_of_the_co_op() -> None:
     world = saver_world()
     world.rules = replace(world.rules, utc_offset_seconds=3_600)
     midnight = days_from_date(2026, 1, 31) * DAY - 3_600  # 31 Jan begins at 23:00 UTC of the 30th
-    world.ok(world.tx(create(ALICE, transfer(ALICE), due=midnight, unit=MONTHS)))
+    world.ok(world.tx(create(ALICE, transfer(ALICE), due=midnight, unit=Unit.MONTHS)))
     assert told(only(at(world, midnight)))[1][2] == days_from_date(2026, 2, 28) * DAY - 3_600
 
 
@@ -235,7 +235,7 @@ def test_due_days_follow_the_calendar_of_the_co_op() -> None:
 def test_missed_days_are_caught_up_or_collapse(catches_up: bool, runs: int, following: int) -> None:
     world = saver_world()
     first = START + 100
-    world.ok(world.tx(create(ALICE, transfer(ALICE), due=first, unit=DAYS, catches_up=catches_up)))
+    world.ok(world.tx(create(ALICE, transfer(ALICE), due=first, unit=Unit.DAYS, catches_up=catches_up)))
     executions = [at(world, first + 3 * DAY + n) for n in range(6)]
     receipts = [r for e in executions for r in e.job_receipts]
     assert len(receipts) == runs and balance(world, CAROL) == 10 * runs
@@ -246,7 +246,7 @@ def test_missed_days_are_caught_up_or_collapse(catches_up: bool, runs: int, foll
 def test_the_end_at_the_limit_and_one_beyond() -> None:
     for ends, following in ((START + 100 + DAY, START + 100 + DAY), (START + 99 + DAY, 0)):
         world = saver_world()
-        world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 100, unit=DAYS, ends=ends)))
+        world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 100, unit=Unit.DAYS, ends=ends)))
         assert told(only(at(world, START + 100)))[1][2] == following
         assert (world.ask("sched", "job", 1) is None) == (following == 0)
 
@@ -269,8 +269,8 @@ def test_back_off_then_quarantine_then_help() -> None:
         run = only(at(world, now))
         assert (run.code, run.failed_instruction, run.results) == (9_007, 1, ())
         now += wait
-        assert told(run) == (sched.FAILED.id, (1, ALICE.address, tries, now)) and len(run.events) == 1
-    assert told(only(at(world, now))) == (sched.QUARANTINE.id, (1, ALICE.address, 8))
+        assert told(run) == (Failed.TYPE.id, (1, ALICE.address, tries, now)) and len(run.events) == 1
+    assert told(only(at(world, now))) == (Quarantined.TYPE.id, (1, ALICE.address, 8))
     assert next_due_time(world.state) is None
     assert at(world, now + 30 * DAY).job_receipts == ()
     retry = calls.sched.retry(ALICE, job=1)
@@ -278,7 +278,7 @@ def test_back_off_then_quarantine_then_help() -> None:
     world.ok(world.tx(retry, actors=(CAROL,)))
     run = only(world.run())
     assert world.failed(world.tx(retry)).code == SchedError.NOT_QUARANTINED
-    assert told(run)[0] == sched.FAILED.id and told(run)[1][2] == 1
+    assert told(run)[0] == Failed.TYPE.id and told(run)[1][2] == 1
     assert balance(world, ALICE) == 10_000
 
 
@@ -305,11 +305,11 @@ def test_a_success_ends_the_count_of_failures() -> None:
     world = saver_world()
     call = transfer(ALICE, 1_000)
     world.ok(world.pay(ALICE, BOB, 9_500))
-    world.ok(world.tx(create(ALICE, call, due=START + 100, unit=DAYS)))
+    world.ok(world.tx(create(ALICE, call, due=START + 100, unit=Unit.DAYS)))
     assert only(at(world, START + 100)).code == Code.FUNDS
     world.ok(world.pay(BOB, ALICE, 1_000))
     run = only(at(world, START + 103))
-    assert told(run) == (sched.RAN.id, (1, ALICE.address, START + 100 + DAY))
+    assert told(run) == (Ran.TYPE.id, (1, ALICE.address, START + 100 + DAY))
     job = world.ask("sched", "job", 1)
     assert (job.tries, job.runs) == (0, 3)
 
@@ -456,7 +456,7 @@ def _arm(ctx: Context, count: int) -> Value:
 
 
 def _stop(ctx: Context, number: int) -> Value:
-    sched.cancel(ctx, number)
+    sched.unschedule(ctx, number)
     return number
 
 
@@ -465,7 +465,7 @@ def _stop_later(ctx: Context, number: int) -> Value:
 
 
 def _daily(ctx: Context) -> int:
-    return sched.schedule(ctx, ((), (robot.tick(),)), (), START + DAY, (DAYS, 1))
+    return sched.schedule(ctx, ((), (robot.tick(),)), (), START + DAY, (Unit.DAYS, 1))
 
 
 def _later(ctx: Context, call: Value) -> int:
@@ -526,7 +526,7 @@ def test_a_contracts_recurring_job_follows_its_upgrade_and_a_members_stays_pinne
 ) -> None:
     world = robots
     world.ok(world.tx(robot.daily()))
-    world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + DAY, unit=DAYS)))
+    world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + DAY, unit=Unit.DAYS)))
     assert [run.code for run in at(world, START + DAY).job_receipts] == [Code.OK, Code.OK]
     newer = [replace(one, version=2) if one.id == assets.id else one for one in BUILTINS]
     second = replace(ROBOT_CONTRACT, version=2)
@@ -553,7 +553,7 @@ def test_a_job_may_take_back_another_that_is_due_and_itself(robots: World) -> No
     assert [r.is_ok for r in runs] == [True] and next_due_time(world.state) is None
     world.ok(world.tx(robot.stop_later(count=3)))
     run = only(at(world, world.time + 4))
-    assert run.is_ok and [e.event for e in run.events] == [sched.CANCELLED.id]
+    assert run.is_ok and [e.event for e in run.events] == [Cancelled.TYPE.id]
 
 
 # --- budgets of a block
@@ -564,7 +564,10 @@ def many_jobs(world: World, count: int) -> None:
         who = (ALICE, BOB)[n % 2]
         call = transfer(who, 600 + n, (CAROL, (BOB, ALICE)[n % 2])[n % 3 == 1], grant=1 + n % 2)
         world.ok(
-            world.tx(create(who, call, due=START + 100 + n % 4, unit=DAYS if n == 1 else ONCE), actors=(who,))
+            world.tx(
+                create(who, call, due=START + 100 + n % 4, unit=Unit.DAYS if n == 1 else Unit.ONCE),
+                actors=(who,),
+            )
         )
 
 

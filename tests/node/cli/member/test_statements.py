@@ -24,7 +24,7 @@ from node.typed_input import BadInput
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.codec import Value
-from protocol.contracts.periods import ONCE
+from protocol.contracts.periods import Unit
 from protocol.errors import Code, Rejected
 from tests.node.cli.member.in_process import open_session
 from tests.node.cli.member.test_sign_in import Proxied
@@ -60,7 +60,7 @@ def gateway(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Caller]:
         chain.commit(chain.act("ada", pay(b'=1+1 <&> "x"\n\x1b[2J')))
         chain.commit(chain.act("ada", pay(b"\xff\x01sealed")), allow_self(chain, "ada"))
         program = codec.encode((((assets.id, 1),), (pay(b"rent", (0, 1)),)))
-        order = (ADA, program, codec.encode(()), APRIL_1 + 60, ONCE, 1, 0, True, 50_000)
+        order = (ADA, program, codec.encode(()), APRIL_1 + 60, Unit.ONCE, 1, 0, True, 50_000)
         chain.commit(chain.act("ada", sched.create(*order)))
         chain.commit_later(60)
         chain.commit_later(10 * DAY)

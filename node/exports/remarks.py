@@ -9,7 +9,7 @@ from operator import attrgetter
 from node.exports.postings import Posting, asset_of, owner_of
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
-from protocol.contracts.assets.payments import CODE_TRANSFER, TRANSFERRED
+from protocol.contracts.assets.payments import CODE_TRANSFER, Transferred
 from protocol.contracts.lending.events import Reversed
 from protocol.contracts.lending.posting import CODE_MOVED
 
@@ -34,7 +34,7 @@ def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting
     memos: dict[tuple[Value, ...], deque[bytes]] = defaultdict(deque)
     reversed_loans = [found.loan for found in Reversed.find_all(receipt.events)]
     for event in receipt.events:
-        if (event.contract, event.event) == (TRANSFERRED.contract, TRANSFERRED.id):
+        if (event.contract, event.event) == (Transferred.TYPE.contract, Transferred.TYPE.id):
             *payment, memo = event.fields
             memos[tuple(payment)].append(memo if isinstance(memo, bytes) else b"")
     for posting in postings:

@@ -27,7 +27,7 @@ from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
-from protocol.contracts.assets.records import FIAT_CLAIM
+from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.lending.records import LOAN_OFFICER
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.records import COUNCIL
@@ -174,7 +174,7 @@ def _rules() -> Value:
     """Currency, where its cash lies, the share class, and what admission asks for."""
     return _program(
         (),
-        call("assets.create", "CNY", "Yuan", 2, FIAT_CLAIM, CAP),
+        call("assets.create", "CNY", "Yuan", 2, AssetKind.FIAT_CLAIM, CAP),
         call("assets.set_cashier", demo_address(VAULT), CURRENCY, CAP, CAP, CAP),
         call("assets.set_custodian", demo_address("bank"), CURRENCY, 100 * YUAN),
         call("members.set_rules", CURRENCY, ENTRY_FEE, SHARES_LEAST * PAR, 1, 0, True),

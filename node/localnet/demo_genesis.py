@@ -18,7 +18,7 @@ from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.assets import contract as assets
-from protocol.contracts.assets.records import FIAT_CLAIM
+from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.parameters import RAFT_RETURN
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry import records as registry
@@ -161,7 +161,7 @@ def _programs(load_members: int) -> tuple[Value, ...]:
             CURRENCY,
             "Yuan",
             CURRENCY_DECIMALS,
-            FIAT_CLAIM,
+            AssetKind.FIAT_CLAIM,
             1 << 62,
         ),
         _call(assets.CONTRACT.id, _ASSETS["set_cashier"], till, number, CASH_LIMIT, CASH_LIMIT, CASH_LIMIT),

@@ -12,6 +12,7 @@ from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, decode_own, encode
 from protocol.contracts.assets import records
+from protocol.contracts.assets.records import AssetStatus
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, account_key
 from protocol.contracts.ledger.months import BOOK
 from protocol.contracts.registry.records import PAUSES
@@ -44,7 +45,7 @@ def _scatter(world: World, random: Random) -> None:
     until = random.choice((*(0,) * 40, world.time + 9))
     writes[PAUSES.key(*assets.transfer.key)] = encode((1, until)) if until else None
     asset = list(decode_own(world.state.get(records.ASSETS.key(COOP))))
-    asset[6] = records.PAUSED if random.random() < 0.03 else records.ACTIVE
+    asset[6] = AssetStatus.PAUSED if random.random() < 0.03 else AssetStatus.ACTIVE
     world.write({**writes, records.ASSETS.key(COOP): encode(tuple(asset))})
 
 

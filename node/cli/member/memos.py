@@ -15,7 +15,7 @@ from protocol import crypto
 from protocol.chain.receipt import Event, decode_receipt
 from protocol.contracts import documents
 from protocol.contracts.assets import contract as assets
-from protocol.contracts.assets.payments import TRANSFERRED
+from protocol.contracts.assets.payments import Transferred
 from protocol.types import Address, PublicKey
 
 memo_app = App(name="memo", help="Private memos of payments.")
@@ -64,7 +64,7 @@ def read(tx_id: str, /) -> None:
 
 
 def _open(event: Event, name: str) -> str | None:
-    if (event.contract, event.event) != (assets.CONTRACT.id, TRANSFERRED.id):
+    if (event.contract, event.event) != (assets.CONTRACT.id, Transferred.TYPE.id):
         return None
     payer, payee, *_, memo = event.fields
     assert isinstance(payer, bytes) and isinstance(payee, bytes), "a proven event is of its schema"

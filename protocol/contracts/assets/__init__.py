@@ -1,4 +1,4 @@
-"""assets: what is owed and paid in, who turns cash into claims and back, custody, payments and escrow.
+"""assets: currencies, cashiers, custody, payments and escrow.
 
 A member's free balance is class 2010, a cashier's float class 1020, what lies with a custodian (a bank) class
 1010: cash that comes in debits the float and credits the member, so what all members can claim is always what
@@ -6,7 +6,7 @@ somebody holds. Above a cashier's own limit the movement is a hold that a second
 says what really lies with him; when that is less than the books say, nothing more is issued until an auditor
 has seen that it is enough.
 
-This contract knows no membership: who may receive is whoever has an account, and a cashier opens accounts for
+Every account may receive, member or not, and a cashier opens accounts for
 those who bring cash.
 
 Money is issued by cashing in. An escrow is a hold with an arbiter, so its deadline releases it without a job.
@@ -14,6 +14,6 @@ A frozen balance still receives.
 
 *Source*: docs/internals/ledger.md#assets.
 
-Read `records.py`, `issue.py`, `cash.py`, `custody.py`, `payments.py`, `escrow.py`, `freezes.py` and
-`contract.py`.
+Read `records.py`, `issue.py`, `cash.py`, `custody.py`, `payments.py`, `escrow.py`, `freezes.py`,
+`queries.py`.
 """

@@ -4,85 +4,87 @@ The payer or the arbiter releases it, the payee or the arbiter gives it back; at
 it back by itself. The agreement stays off the chain, which keeps its hash.
 """
 
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.payments import find_claim
-from protocol.contracts.assets.records import ESCROWS, ID, EscrowRow, get_moving
+from protocol.contracts.assets.records import ESCROWS, ID, Escrow, get_moving
+from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
-from protocol.contracts.ledger.holds import capture, hold, release
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import ADDRESS, AMOUNT, ASSET, BOOL, HOLD, SECONDS, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.values import Amount, AssetId, Hash, HoldId, Positive, Time
 
 CODE_ESCROW: Final = 1612
 
-OPENED: Final = EventType(
-    ID,
-    11,
-    "escrow_opened",
-    (
-        Field("hold", HOLD),
-        Field("payer", ADDRESS),
-        Field("payee", ADDRESS),
-        Field("asset", ASSET),
-        Field("amount", AMOUNT),
-        Field("deadline", SECONDS),
-    ),
-    "A payment waits for what was agreed.",
-)
-ENDED: Final = EventType(
-    ID,
-    12,
-    "escrow_ended",
-    (Field("hold", HOLD), Field("is_paid", BOOL, "false: given back"), Field("by", ADDRESS)),
-    "A payment that waited was made or given back.",
-)
+
+@event(ID, 11)
+class EscrowOpened(EventRecord):
+    """A payment waits for what was agreed."""
+
+    hold: HoldId
+    payer: Address
+    payee: Address
+    asset: AssetId
+    amount: Amount
+    deadline: Time
 
 
-def open_escrow(
+@event(ID, 12)
+class EscrowEnded(EventRecord):
+    """A payment that waited was made or given back."""
+
+    hold: HoldId
+    is_paid: Annotated[bool, "false: given back"]
+    by: Address
+
+
+@method(ID, 14, Owner("payer"), gas=20)
+def escrow(
     ctx: Context,
     payer: Address,
     payee: Address,
-    asset: int,
-    amount: int,
+    asset: AssetId,
+    amount: Positive,
     arbiter: Address,
-    deadline: int,
-    terms: bytes,
-) -> Value:
-    """Set an amount aside for a payee; returns the hold."""
+    deadline: Annotated[Time, "when it is given back by itself"],
+    terms: Annotated[Hash, "of what was agreed"],
+) -> HoldId:
+    """Set an amount aside until what was agreed has happened; returns the hold."""
     if len({payer, payee, arbiter}) != 3:
         fail(AssetsError.TERMS, "assets.three_parties", 3, len({payer, payee, arbiter}))
     get_moving(ctx.view, asset)
     claim = find_claim(ctx, payee, asset)
-    number = hold(ctx, account_key(payer, MEMBER_FREE, asset), claim, amount, deadline, CODE_ESCROW)
-    ESCROWS.put(ctx.view, ESCROWS.key(number), (SCHEMA, payer, payee, arbiter, terms))
-    ctx.emit(OPENED, number, payer, payee, asset, amount, deadline)
+    number = holds.hold(ctx, account_key(payer, MEMBER_FREE, asset), claim, amount, deadline, CODE_ESCROW)
+    ESCROWS.put(ctx.view, ESCROWS.key(number), Escrow(payer, payee, arbiter, terms))
+    ctx.emit(EscrowOpened(number, payer, payee, asset, amount, deadline))
     return number
 
 
-def release_escrow(ctx: Context, account: Address, number: int) -> Value:
+@method(ID, 15, Owner("account"), gas=20)
+def release_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
     """Pay what was set aside, as the payer or the arbiter; returns the amount."""
-    row = _find(ctx, number)
-    if account not in (row[1], row[3]):
+    row = _find(ctx, hold)
+    if account not in (row.payer, row.arbiter):
         fail(AssetsError.NOT_PARTY, "assets.escrow_release", None, account)
-    amount = capture(ctx, number, None)
-    ctx.emit(ENDED, number, True, account)
+    amount = holds.capture(ctx, hold, None)
+    ctx.emit(EscrowEnded(hold, is_paid=True, by=account))
     return amount
 
 
-def refund_escrow(ctx: Context, account: Address, number: int) -> Value:
+@method(ID, 16, Owner("account"), gas=20)
+def refund_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
     """Give back what was set aside, as the payee or the arbiter; returns the amount."""
-    row = _find(ctx, number)
-    if account not in (row[2], row[3]):
+    row = _find(ctx, hold)
+    if account not in (row.payee, row.arbiter):
         fail(AssetsError.NOT_PARTY, "assets.escrow_refund", None, account)
-    amount = release(ctx, number)
-    ctx.emit(ENDED, number, False, account)
+    amount = holds.release(ctx, hold)
+    ctx.emit(EscrowEnded(hold, is_paid=False, by=account))
     return amount
 
 
-def _find(ctx: Context, number: int) -> EscrowRow:
+def _find(ctx: Context, number: int) -> Escrow:
     return ESCROWS.need(ctx.view, ESCROWS.key(number), AssetsError.NO_ESCROW, "assets.escrow", number)

@@ -1,4 +1,4 @@
-"""The usual transfer in one go: what `payments.transfer` and `ledger.post` do when nothing stands out.
+"""The fast path of a transfer: what `payments.transfer` and `legs.post` do in the usual case.
 
 It does all of it, or changes nothing and leaves the call to the general way, which alone says why something
 fails. tests/protocol/test_shortcuts.py and the drawn programs hold both ways to the same bytes.
@@ -10,8 +10,8 @@ from typing import Any, Final
 
 from protocol.chain.receipt import Event
 from protocol.codec import encode
-from protocol.contracts.assets.payments import CODE_TRANSFER, TRANSFERRED
-from protocol.contracts.assets.records import ASSETS, ID, PAUSED
+from protocol.contracts.assets.payments import CODE_TRANSFER, Transferred
+from protocol.contracts.assets.records import ASSETS, ID, AssetStatus
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     MEMBER_FREE,
@@ -28,7 +28,7 @@ from protocol.params import AMOUNT_MAX
 from protocol.vm.tables import SCHEMA
 from protocol.vm.view import JournalRow, View
 
-SHORTCUT_GAS: Final = ASSETS.read_gas + LEG_GAS + TRANSFERRED.gas
+SHORTCUT_GAS: Final = ASSETS.read_gas + LEG_GAS + Transferred.TYPE.gas
 """What the general way counts for such a transfer, beside the price of the call."""
 
 _JOURNAL: Final = Domain.JOURNAL.prefix
@@ -41,7 +41,7 @@ def transfer_plainly(
     """Move money between the free balances of two members, and return the event; None: nothing has changed.
 
     Rules: 1. the asset moves, and its month is open. 2. both accounts exist, cannot owe and have no other
-        flag. 3. no sum passes its bound. So the invariants of accounts hold, and nobody looks at them again.
+        flag. 3. no sum passes its bound. So the invariants of accounts hold, and are not checked again.
     """
     payer, payee, asset, amount, _ = arguments
     get: Any = view.get
@@ -56,10 +56,11 @@ def transfer_plainly(
     _, c_flags, c_dp, c_d, c_cp, c_c, c_seq, c_hash = cr
     _, t_dp, t_d, t_cp, t_c = total
     _, _, last_day = book
+    _, _, _, _, _, _, status, _ = currency
     d_d, c_c, t_d, t_c = d_d + amount, c_c + amount, t_d + amount, t_c + amount
     left, owned = d_c - d_d, c_c - c_d
     if (
-        currency[6] == PAUSED
+        status == AssetStatus.PAUSED
         or day > last_day
         or not d_flags == c_flags == NONNEG_CREDIT
         or left < d_dp
@@ -75,7 +76,7 @@ def transfer_plainly(
     view.put(debit_key, (SCHEMA, d_flags, d_dp, d_d, d_cp, d_c, d_seq, d_hash))
     view.put(credit_key, (SCHEMA, c_flags, c_dp, c_d, c_cp, c_c, c_seq, c_hash))
     view.put(total_key, (SCHEMA, t_dp, t_d, t_cp, t_c))
-    return Event(ID, TRANSFERRED.id, arguments)
+    return Event(ID, Transferred.TYPE.id, arguments)
 
 
 @lru_cache(TAILS_KEPT_MAX)

@@ -1,18 +1,18 @@
-"""Orders of freezing: nothing leaves a free balance for a while, by a document, and it ends by itself.
+"""Freezing orders: nothing leaves a free balance for a while, by a document, and it ends by itself.
 
 The role `compliance` may order at most 30 days, and not again within 30 days after; longer is for the members
 to decide.
 Money still comes in. The ledger keeps a flag of its own for it, so an estate that is frozen too stays frozen.
 """
 
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.assets.errors import AssetsError
-from protocol.contracts.assets.records import FREEZE_SECONDS_MAX, FROZEN, ID, get_asset
+from protocol.contracts.assets.records import FREEZE_SECONDS_MAX, FROZEN, ID, Freeze, get_asset
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
+    COMPLIANCE,
     FROZEN_BY_ORDER,
     MEMBER_FREE,
     account_key,
@@ -22,30 +22,31 @@ from protocol.contracts.ledger.accounts import (
 from protocol.params import JOB_AHEAD_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import ADDRESS, ASSET, HASH, SECONDS, Field
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import GOV, Role, System
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import replace
+from protocol.vm.values import AssetId, Hash, Time
 from protocol.vm.view import View
 
-LIFT_METHOD: Final = 18
 LIFT_GAS: Final = 20_000
 
-FROZE: Final = EventType(
-    ID,
-    13,
-    "frozen",
-    (
-        Field("account", ADDRESS),
-        Field("asset", ASSET),
-        Field("document", HASH),
-        Field("until", SECONDS, "0: nothing is frozen any more"),
-    ),
-    "A free balance was frozen by an order, or is free again.",
-)
+
+@event(ID, 13)
+class Frozen(EventRecord):
+    """A free balance was frozen by an order, or is free again."""
+
+    account: Address
+    asset: AssetId
+    document: Hash
+    until: Annotated[Time, "0: nothing is frozen any more"]
 
 
-def freeze(ctx: Context, account: Address, asset: int, document: bytes, until: int) -> Value:
-    """Freeze what an account has free; returns true."""
+@method(ID, 17, Role(COMPLIANCE), GOV, gas=20)
+def freeze(
+    ctx: Context, account: Address, asset: AssetId, document: Annotated[Hash, "the order"], until: Time
+) -> bool:
+    """Let nothing leave a free balance for a while, by a document."""
     view, now = ctx.view, ctx.environment.time
     get_asset(view, asset)
     by_members = ctx.environment.system == "gov"
@@ -54,24 +55,25 @@ def freeze(ctx: Context, account: Address, asset: int, document: bytes, until: i
         fail(AssetsError.TERMS, "assets.freeze_until", most, until)
     key = FROZEN.key(account, asset)
     old = FROZEN.get(view, key)
-    if old is not None and not by_members and now < old[2] + FREEZE_SECONDS_MAX:
-        fail(AssetsError.TERMS, "assets.freeze_again", old[2] + FREEZE_SECONDS_MAX, now)
-    FROZEN.put(view, key, (SCHEMA, document, until))
-    _flag(view, account, asset, True)
-    program = ((), ((ID, LIFT_METHOD, 0, (account, asset)),))
+    if old is not None and not by_members and now < old.until + FREEZE_SECONDS_MAX:
+        fail(AssetsError.TERMS, "assets.freeze_again", old.until + FREEZE_SECONDS_MAX, now)
+    FROZEN.put(view, key, Freeze(document, until))
+    _flag(view, account, asset, on=True)
+    program = ((), (lift_freeze.instruction(account, asset),))
     sched.schedule(ctx, program, (), until, gas=LIFT_GAS)
-    ctx.emit(FROZE, account, asset, document, until)
+    ctx.emit(Frozen(account, asset, document, until))
     return True
 
 
-def lift(ctx: Context, account: Address, asset: int) -> Value:
-    """Free what an order froze; by the chain itself when its time has come. Returns whether it is free."""
+@method(ID, 18, System("sched:assets"), GOV, gas=20, pause_seconds_max=0)
+def lift_freeze(ctx: Context, account: Address, asset: AssetId) -> bool:
+    """Free what an order froze, when its time has come or the members say so."""
     view = ctx.view
     row = FROZEN.need(view, FROZEN.key(account, asset), AssetsError.NOT_FROZEN, "assets.frozen", account)
-    if ctx.environment.system != "gov" and ctx.environment.time < row[2]:
+    if ctx.environment.system != "gov" and ctx.environment.time < row.until:
         return False  # another order came after the one that ends now
-    _flag(view, account, asset, False)
-    ctx.emit(FROZE, account, asset, row[1], 0)
+    _flag(view, account, asset, on=False)
+    ctx.emit(Frozen(account, asset, row.document, until=0))
     return True
 
 
@@ -80,5 +82,5 @@ def _flag(view: View, account: Address, asset: int, on: bool) -> None:
     open_account(view, name)
     row = get_account(view, name)
     assert row is not None, "it was opened above"
-    flags = row[1] | FROZEN_BY_ORDER if on else row[1] & ~FROZEN_BY_ORDER
-    ACCOUNT.put(view, ACCOUNT.prefix + name, (row[0], flags, *row[2:]))
+    flags = row.flags | FROZEN_BY_ORDER if on else row.flags & ~FROZEN_BY_ORDER
+    ACCOUNT.put(view, ACCOUNT.prefix + name, replace(row, flags=flags))

@@ -1,17 +1,25 @@
 """Creating assets, pausing them, and appointing cashiers: what only a decision of the co-op may do."""
 
-from typing import Final
+from typing import Annotated
 
-from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
-    ACTIVE,
     ASSETS,
     CASHIERS,
     COUNTER,
     ID,
-    SYMBOL,
+    Asset,
+    AssetStatus,
+    Cashier,
+    DailyLimit,
+    Decimals,
+    FloatLimit,
+    FourEyesLimit,
+    KindOfAsset,
+    Name,
+    SupplyCap,
+    Symbol,
     find_asset,
     get_asset,
     put_status,
@@ -19,50 +27,78 @@ from protocol.contracts.assets.records import (
 from protocol.contracts.ledger.accounts import CASHIER_FLOAT, account_key, open_account
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import ADDRESS, ASSET, Field
-from protocol.vm.tables import SCHEMA
-
-CREATED: Final = EventType(
-    ID, 1, "created", (Field("asset", ASSET), Field("symbol", SYMBOL)), "An asset exists from now on."
-)
-CASHIER_SET: Final = EventType(
-    ID, 2, "cashier_set", (Field("cashier", ADDRESS), Field("asset", ASSET)), "A cashier has other limits."
-)
+from protocol.vm.contract import GOV
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.kinds import Integer
+from protocol.vm.values import AssetId
 
 
-def create(ctx: Context, symbol: str, name: str, decimals: int, kind: int, cap: int) -> Value:
+@event(ID, 1)
+class Created(EventRecord):
+    """An asset exists from now on."""
+
+    asset: AssetId
+    symbol: Symbol
+
+
+@event(ID, 2)
+class CashierSet(EventRecord):
+    """A cashier has other limits."""
+
+    cashier: Address
+    asset: AssetId
+
+
+@method(ID, 1, GOV, gas=100)
+def create(
+    ctx: Context,
+    symbol: Annotated[Symbol, "A-Z and 0-9, unique"],
+    name: Name,
+    decimals: Decimals,
+    kind: KindOfAsset,
+    cap: SupplyCap,
+) -> AssetId:
     """Create an asset; returns its number."""
     view = ctx.view
     if not symbol or not all("A" <= c <= "Z" or "0" <= c <= "9" for c in symbol):
         fail(AssetsError.SYMBOL_FORM, "assets.symbol_form", None, symbol)
     if find_asset(view, symbol) is not None:
         fail(AssetsError.SYMBOL_TAKEN, "assets.symbol_taken", None, symbol)
-    counter = COUNTER.get(view, COUNTER.prefix)
-    asset = 1 if counter is None else counter[1] + 1
-    COUNTER.put(view, COUNTER.prefix, (SCHEMA, asset))
-    ASSETS.put(view, ASSETS.key(asset), (SCHEMA, symbol, name, decimals, kind, cap, ACTIVE, 0))
-    ctx.emit(CREATED, asset, symbol)
+    asset = COUNTER.count_up(view, "assets")
+    ASSETS.put(view, ASSETS.key(asset), Asset(symbol, name, decimals, kind, cap))
+    ctx.emit(Created(asset, symbol))
     return asset
 
 
-def set_status(ctx: Context, asset: int, status: int) -> Value:
+@method(ID, 2, GOV, gas=20)
+def set_status(
+    ctx: Context,
+    asset: AssetId,
+    status: Annotated[int, Integer("status", AssetStatus.ACTIVE, AssetStatus.PAUSED), AssetStatus],
+) -> bool:
     """Pause an asset or let it move again."""
     put_status(ctx.view, asset, get_asset(ctx.view, asset), status)
     return True
 
 
+@method(ID, 3, GOV, gas=20)
 def set_cashier(
-    ctx: Context, cashier: Address, asset: int, float_limit: int, daily_limit: int, four_eyes_limit: int
-) -> Value:
-    """Set the limits of a cashier; a float limit of 0 ends the office."""
+    ctx: Context,
+    cashier: Address,
+    asset: AssetId,
+    float_limit: FloatLimit,
+    daily_limit: DailyLimit,
+    four_eyes_limit: FourEyesLimit,
+) -> bool:
+    """Let an account take and give cash within limits."""
     view = ctx.view
     get_asset(view, asset)
     key = CASHIERS.key(cashier, asset)
     old = CASHIERS.get(view, key)
-    day, cashed_in = (0, 0) if old is None else old[4:]
+    day, cashed_in = (0, 0) if old is None else (old.day, old.cashed_in)
     auth.open_account(view, cashier)
     open_account(view, account_key(cashier, CASHIER_FLOAT, asset))
-    CASHIERS.put(view, key, (SCHEMA, float_limit, daily_limit, four_eyes_limit, day, cashed_in))
-    ctx.emit(CASHIER_SET, cashier, asset)
+    CASHIERS.put(view, key, Cashier(float_limit, daily_limit, four_eyes_limit, day, cashed_in))
+    ctx.emit(CashierSet(cashier, asset))
     return True

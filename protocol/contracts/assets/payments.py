@@ -1,56 +1,66 @@
 """Payments between members."""
 
-from typing import Final
+from typing import Annotated, Final
 
-from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.assets.records import ID, MEMO, get_moving
+from protocol.contracts.assets.records import ID, Memo, get_moving
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.errors import Code
+from protocol.params import ARGUMENT_LIST_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import EventType
-from protocol.vm.kinds import ADDRESS, AMOUNT, ASSET, Field
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import AtMost, Record
+from protocol.vm.values import Amount, AssetId, Positive
 
 CODE_TRANSFER: Final = 1606
 
-TRANSFERRED: Final = EventType(
-    ID,
-    6,
-    "transferred",
-    (
-        Field("from", ADDRESS),
-        Field("to", ADDRESS),
-        Field("asset", ASSET),
-        Field("amount", AMOUNT),
-        Field("memo", MEMO),
-    ),
-    "A member paid another.",
-)
+
+class Payment(Record):
+    """One of many payments."""
+
+    to: Address
+    amount: Positive
 
 
+@event(ID, 6)
+class Transferred(EventRecord):
+    """A member paid another."""
+
+    from_: Address
+    to: Address
+    asset: AssetId
+    amount: Amount
+    memo: Memo | None
+
+
+@method(ID, 7, Owner("from"), gas=20)
 def transfer(
-    ctx: Context, payer: Address, payee: Address, asset: int, amount: int, memo: bytes | None
-) -> Value:
+    ctx: Context, from_: Address, to: Address, asset: AssetId, amount: Positive, memo: Memo | None
+) -> Amount:
     """Pay another account; returns the amount."""
     get_moving(ctx.view, asset)
-    _pay(ctx, payer, payee, asset, amount)
-    ctx.emit(TRANSFERRED, payer, payee, asset, amount, memo)
+    _pay(ctx, from_, to, asset, amount)
+    ctx.emit(Transferred(from_, to, asset, amount, memo))
     return amount
 
 
+@method(ID, 8, Owner("from"), gas=20)
 def transfer_many(
-    ctx: Context, payer: Address, asset: int, payments: tuple[tuple[Address, int], ...]
-) -> Value:
+    ctx: Context,
+    from_: Address,
+    asset: AssetId,
+    payments: Annotated[tuple[Payment, ...], AtMost(ARGUMENT_LIST_ITEMS_MAX, low=1)],
+) -> Amount:
     """Pay many accounts, all or none; returns the sum."""
     get_moving(ctx.view, asset)
-    total = 0
-    for payee, amount in payments:
-        _pay(ctx, payer, payee, asset, amount)
-        ctx.emit(TRANSFERRED, payer, payee, asset, amount, None)
-        total += amount
-    return total
+    for payment in payments:
+        _pay(ctx, from_, payment.to, asset, payment.amount)
+        ctx.emit(Transferred(from_, payment.to, asset, payment.amount, memo=None))
+    return sum([payment.amount for payment in payments])
 
 
 def _pay(ctx: Context, payer: Address, payee: Address, asset: int, amount: int) -> None:

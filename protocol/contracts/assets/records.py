@@ -1,48 +1,20 @@
-"""What assets keeps: assets, cashiers, used references, custodians, escrows and frozen balances.
+"""Records of assets: assets, cashiers, used references, custodians, escrows and frozen balances."""
 
-Knows no movement.
-"""
-
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.assets.errors import AssetsError
 from protocol.errors import Code
 from protocol.params import ASSET_DECIMALS_MAX, MEMO_BYTES_MAX, SYMBOL_CHARS_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import fail
-from protocol.vm.keys import KeyPart, data_key, uint_key
-from protocol.vm.kinds import (
-    ADDRESS,
-    AMOUNT,
-    BOOL,
-    HASH,
-    POSITIVE,
-    SECONDS,
-    U8,
-    U32,
-    Data,
-    Field,
-    Fields,
-    Integer,
-    Maybe,
-    Text,
-)
+from protocol.vm.keys import data_key, uint_key
+from protocol.vm.kinds import Choice, Data, Integer, Text
+from protocol.vm.records import Record, replace
 from protocol.vm.tables import Index, Table
-from protocol.vm.view import Row, View
+from protocol.vm.values import Amount, Hash, Time, Uint8, Uint32
+from protocol.vm.view import View
 
 ID: Final = ContractId(16)
-
-NATIVE_POINT: Final = 1
-FIAT_CLAIM: Final = 2
-CUSTODY: Final = 3
-SECURITY: Final = 4
-LP: Final = 5
-BRIDGED: Final = 6
-
-ACTIVE: Final = 1
-PAUSED: Final = 2
-MINT_PAUSED: Final = 3
-"""Custody is short: nothing comes in; everything else goes on."""
 
 
 AUDITOR: Final = "auditor"
@@ -52,41 +24,96 @@ FREEZE_SECONDS_MAX: Final = 30 * 86_400
 CUSTODIANS_MAX: Final = 16
 """Custodians of one asset; each attestation looks at all of them."""
 
-AssetRow: TypeAlias = tuple[int, str, str, int, int, int, int, int]
-"""(schema, symbol, name, decimals, kind, cap, status, issued)"""
-CashierRow: TypeAlias = tuple[int, int, int, int, int, int]
-"""(schema, float limit, daily limit, four-eyes limit, day, cashed in on that day)"""
-RefRow: TypeAlias = tuple[int]
-CounterRow: TypeAlias = tuple[int, int]
-CustodianRow: TypeAlias = tuple[int, int, int, bytes, int, bool, bool]
-"""(schema, tolerance, attested, statement, as of, is short, is confirmed)"""
-EscrowRow: TypeAlias = tuple[int, Address, Address, Address, bytes]
-"""(schema, payer, payee, arbiter, terms)"""
-FrozenRow: TypeAlias = tuple[int, bytes, int]
-"""(schema, document, until)"""
 
-SYMBOL: Final = Text("symbol", SYMBOL_CHARS_MAX)
-DECIMALS: Final = Integer("decimals", 0, ASSET_DECIMALS_MAX)
-KIND: Final = Integer("asset kind", NATIVE_POINT, BRIDGED)
-MEMO: Final = Maybe(Data("memo", 0, MEMO_BYTES_MAX))
-CASH_REF: Final = Data("cash ref", 1, 16)
-PAYMENT: Final = Fields((Field("to", ADDRESS), Field("amount", POSITIVE)))
+class AssetKind(Choice):
+    """What an asset stands for."""
 
-ASSET_FIELDS: Final = (
-    Field("symbol", SYMBOL, "A-Z and 0-9, unique"),
-    Field("name", Text("name", 64)),
-    Field("decimals", DECIMALS),
-    Field("kind", KIND, "1 point, 2 fiat claim, 3 custody, 4 security, 5 pool share, 6 bridged"),
-    Field("cap", AMOUNT, "most that may be issued"),
-    Field("status", U8, "1 active, 2 paused, 3 nothing comes in"),
-    Field("issued", AMOUNT),
-)
+    POINT: Final = 1
+    FIAT_CLAIM: Final = 2
+    CUSTODY: Final = 3
+    SECURITY: Final = 4
+    POOL_SHARE: Final = 5
+    BRIDGED: Final = 6
 
 
-def _select_symbol(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    symbol = row[1]
-    assert type(symbol) is str
-    return (pad_symbol(symbol),)
+class AssetStatus(Choice):
+    """Whether an asset moves. While custody is short nothing comes in, and everything else goes on."""
+
+    ACTIVE: Final = 1
+    PAUSED: Final = 2
+    NOTHING_COMES_IN: Final = 3
+
+
+Symbol: TypeAlias = Annotated[str, Text("symbol", SYMBOL_CHARS_MAX)]
+Name: TypeAlias = Annotated[str, Text("name", 64)]
+Decimals: TypeAlias = Annotated[int, Integer("decimals", 0, ASSET_DECIMALS_MAX)]
+KindOfAsset: TypeAlias = Annotated[int, Integer("asset kind", AssetKind.POINT, AssetKind.BRIDGED), AssetKind]
+Memo: TypeAlias = Annotated[bytes, Data("memo", 0, MEMO_BYTES_MAX)]
+CashRef: TypeAlias = Annotated[bytes, Data("cash ref", 1, 16)]
+FloatLimit: TypeAlias = Annotated[Amount, "most cash a cashier may hold; 0: no cashier any more"]
+DailyLimit: TypeAlias = Annotated[Amount, "most cash in on one calendar day"]
+FourEyesLimit: TypeAlias = Annotated[Amount, "above it a second cashier confirms"]
+Tolerance: TypeAlias = Annotated[Amount, "by which an attestation may be below the books"]
+SupplyCap: TypeAlias = Annotated[Amount, "most that may be issued"]
+
+
+class Asset(Record):
+    """What can be owed."""
+
+    symbol: Annotated[Symbol, "A-Z and 0-9, unique"]
+    name: Name
+    decimals: Decimals
+    kind: KindOfAsset
+    cap: SupplyCap
+    status: Annotated[Uint8, AssetStatus] = AssetStatus.ACTIVE
+    issued: Amount = 0
+
+
+class Cashier(Record):
+    """Who may take and give cash."""
+
+    float_limit: FloatLimit
+    daily_limit: DailyLimit
+    four_eyes_limit: FourEyesLimit
+    day: Uint32 = 0
+    cashed_in: Annotated[Amount, "on that day"] = 0
+
+
+class UsedRef(Record):
+    """References that a cashier has used; each only once."""
+
+
+class Counter(Record):
+    """Number of the newest asset."""
+
+    assets: Uint32
+
+
+class Custodian(Record):
+    """Who keeps what the co-op owns, such as a bank."""
+
+    tolerance: Tolerance
+    attested: Annotated[Amount, "by the newest attestation"] = 0
+    statement: Annotated[Hash, "of the statement it rests on"] = bytes(32)
+    as_of: Annotated[Time, "of the statement; 0: nothing attested yet"] = 0
+    is_short: Annotated[bool, "less than the books say"] = False
+    is_confirmed: Annotated[bool, "an auditor has seen the statement"] = False
+
+
+class Escrow(Record):
+    """Payments that wait for what was agreed, by their hold."""
+
+    payer: Address
+    payee: Address
+    arbiter: Address
+    terms: Annotated[Hash, "of what was agreed"]
+
+
+class Freeze(Record):
+    """Free balances that nothing may leave."""
+
+    document: Annotated[Hash, "the order"]
+    until: Time
 
 
 def pad_symbol(symbol: str) -> bytes:
@@ -94,73 +121,19 @@ def pad_symbol(symbol: str) -> bytes:
     return symbol.encode("ascii").ljust(SYMBOL_CHARS_MAX, b"\0")
 
 
-BY_SYMBOL: Final = Index(2, "by_symbol", (data_key("symbol", SYMBOL_CHARS_MAX),), _select_symbol)
-ASSETS: Final[Table[AssetRow]] = Table(
-    ID, 1, "asset", (uint_key("asset", 32),), ASSET_FIELDS, (BY_SYMBOL,), doc="What can be owed."
+BY_SYMBOL: Final = Index(
+    2, "by_symbol", (data_key("symbol", SYMBOL_CHARS_MAX),), lambda _, asset: (pad_symbol(asset.symbol),)
 )
-CASHIER_LIMITS: Final = (
-    Field("float_limit", AMOUNT, "most cash a cashier may hold; 0: no cashier any more"),
-    Field("daily_limit", AMOUNT, "most cash in on one calendar day"),
-    Field("four_eyes_limit", AMOUNT, "above it a second cashier confirms"),
-)
-CASHIERS: Final[Table[CashierRow]] = Table(
-    ID,
-    3,
-    "cashier",
-    (data_key("cashier", 20), uint_key("asset", 32)),
-    (*CASHIER_LIMITS, Field("day", U32), Field("cashed_in", AMOUNT, "on that day")),
-    doc="Who may take and give cash.",
-)
-CASH_REFS: Final[Table[RefRow]] = Table(
-    ID,
-    4,
-    "cash_ref",
-    (data_key("cashier", 20), data_key("ref", 16)),
-    (),
-    doc="References that a cashier has used; each only once.",
-)
-COUNTER: Final[Table[CounterRow]] = Table(
-    ID, 5, "counter", (), (Field("assets", U32),), doc="Number of the newest asset."
-)
-CUSTODIANS: Final[Table[CustodianRow]] = Table(
-    ID,
-    6,
-    "custodian",
-    (uint_key("asset", 32), data_key("custodian", 20)),
-    (
-        Field("tolerance", AMOUNT, "by which an attestation may be below the books"),
-        Field("attested", AMOUNT, "by the newest attestation"),
-        Field("statement", HASH, "of the statement it rests on"),
-        Field("as_of", SECONDS, "of the statement; 0: nothing attested yet"),
-        Field("is_short", BOOL, "less than the books say"),
-        Field("is_confirmed", BOOL, "an auditor has seen the statement"),
-    ),
-    doc="Who keeps what the co-op owns, such as a bank.",
-)
-ESCROWS: Final[Table[EscrowRow]] = Table(
-    ID,
-    7,
-    "escrow",
-    (uint_key("hold", 48),),
-    (
-        Field("payer", ADDRESS),
-        Field("payee", ADDRESS),
-        Field("arbiter", ADDRESS),
-        Field("terms", HASH, "of what was agreed"),
-    ),
-    doc="Payments that wait for what was agreed, by their hold.",
-)
-FROZEN: Final[Table[FrozenRow]] = Table(
-    ID,
-    8,
-    "frozen",
-    (data_key("account", 20), uint_key("asset", 32)),
-    (Field("document", HASH, "the order"), Field("until", SECONDS)),
-    doc="Free balances that nothing may leave.",
-)
+ASSETS: Final = Table(ID, 1, "asset", (uint_key("asset", 32),), Asset, (BY_SYMBOL,))
+CASHIERS: Final = Table(ID, 3, "cashier", (data_key("cashier", 20), uint_key("asset", 32)), Cashier)
+CASH_REFS: Final = Table(ID, 4, "cash_ref", (data_key("cashier", 20), data_key("ref", 16)), UsedRef)
+COUNTER: Final = Table(ID, 5, "counter", (), Counter)
+CUSTODIANS: Final = Table(ID, 6, "custodian", (uint_key("asset", 32), data_key("custodian", 20)), Custodian)
+ESCROWS: Final = Table(ID, 7, "escrow", (uint_key("hold", 48),), Escrow)
+FROZEN: Final = Table(ID, 8, "frozen", (data_key("account", 20), uint_key("asset", 32)), Freeze)
 
 
-def get_asset(view: View, asset: int) -> AssetRow:
+def get_asset(view: View, asset: int) -> Asset:
     """Return an asset.
 
     Raises:
@@ -169,45 +142,45 @@ def get_asset(view: View, asset: int) -> AssetRow:
     return ASSETS.need(view, ASSETS.prefix + asset.to_bytes(4, "big"), Code.ASSET, "assets.unknown", asset)
 
 
-def get_moving(view: View, asset: int) -> AssetRow:
+def get_moving(view: View, asset: int) -> Asset:
     """Return an asset that moves.
 
     Raises:
         CallFailed: ASSET, ASSET_PAUSED.
     """
     row = get_asset(view, asset)
-    if row[6] == PAUSED:
+    if row.status == AssetStatus.PAUSED:
         fail(AssetsError.ASSET_PAUSED, "assets.paused", None, asset)
     return row
 
 
-def get_issuing(view: View, asset: int) -> AssetRow:
+def get_issuing(view: View, asset: int) -> Asset:
     """Return an asset of which more may be issued.
 
     Raises:
         CallFailed: ASSET, ASSET_PAUSED, MINTING_PAUSED.
     """
     row = get_moving(view, asset)
-    if row[6] == MINT_PAUSED:
+    if row.status == AssetStatus.NOTHING_COMES_IN:
         fail(AssetsError.MINTING_PAUSED, "assets.custody_short", None, asset)
     return row
 
 
-def get_cashier(view: View, cashier: Address, asset: int) -> CashierRow:
+def get_cashier(view: View, cashier: Address, asset: int) -> Cashier:
     """Return the limits of a cashier.
 
     Raises:
         CallFailed: ROLE.
     """
     row = CASHIERS.get(view, CASHIERS.key(cashier, asset))
-    if row is None or row[1] == 0:
+    if row is None or row.float_limit == 0:
         fail(Code.ROLE, "assets.cashier", asset, cashier)
     return row
 
 
-def put_status(view: View, asset: int, row: AssetRow, status: int) -> None:
+def put_status(view: View, asset: int, row: Asset, status: int) -> None:
     """Write another status of an asset."""
-    ASSETS.put(view, ASSETS.key(asset), (*row[:6], status, row[7]))
+    ASSETS.put(view, ASSETS.key(asset), replace(row, status=status))
 
 
 def find_asset(view: View, symbol: str) -> int | None:
@@ -215,6 +188,5 @@ def find_asset(view: View, symbol: str) -> int | None:
     if not symbol.isascii() or len(symbol) > SYMBOL_CHARS_MAX:
         return None
     for _, asset in ASSETS.scan_index(view, BY_SYMBOL, pad_symbol(symbol)):
-        assert type(asset) is int
-        return asset
+        return int(asset)
     return None

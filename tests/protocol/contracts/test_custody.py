@@ -5,6 +5,7 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts.assets import records as assets
 from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.records import AssetStatus
 from protocol.contracts.ledger.accounts import (
     COMPLIANCE,
     FROZEN_BY_ORDER,
@@ -121,11 +122,11 @@ def test_a_short_attestation_stops_issuing_at_once_and_nothing_else(world: World
     assert (
         done(world, BANK, calls.assets.attest(BANK, COOP, amount=590, statement=PAPER, as_of=now - 1)) is True
     )
-    assert status(world) == assets.ACTIVE
+    assert status(world) == AssetStatus.ACTIVE
     assert (
         done(world, BANK, calls.assets.attest(BANK, COOP, amount=589, statement=PAPER2, as_of=now)) is False
     )
-    assert status(world) == assets.MINT_PAUSED
+    assert status(world) == AssetStatus.NOTHING_COMES_IN
     receipt = world.failed(world.cash_in(BOB, 5))
     assert receipt.code == AssetsError.MINTING_PAUSED
     world.ok(world.pay(ALICE, BOB, 5))
@@ -142,11 +143,11 @@ def test_issuing_goes_on_when_an_auditor_has_seen_enough(world: World) -> None:
         done(world, BANK, calls.assets.attest(BANK, COOP, amount=600, statement=PAPER2, as_of=world.time))
         is True
     )
-    assert status(world) == assets.MINT_PAUSED
+    assert status(world) == AssetStatus.NOTHING_COMES_IN
     refused(world, BOB, Code.ROLE, calls.assets.confirm_attestation(BOB, BANK, COOP, PAPER2))
     refused(world, AUDITOR, AssetsError.NO_ATTESTATION, calls.assets.confirm_attestation(*confirm, PAPER))
     assert done(world, AUDITOR, calls.assets.confirm_attestation(*confirm, PAPER2)) is True
-    assert status(world) == assets.ACTIVE
+    assert status(world) == AssetStatus.ACTIVE
 
 
 def test_one_short_custodian_is_enough_to_stop() -> None:
@@ -190,7 +191,7 @@ def test_a_pause_by_the_members_outlasts_any_attestation() -> None:
         is True
     )
     assert done(world, AUDITOR, calls.assets.confirm_attestation(AUDITOR, BANK, COOP, PAPER)) is False
-    assert status(world) == assets.PAUSED
+    assert status(world) == AssetStatus.PAUSED
 
 
 def test_a_statement_is_newer_than_the_last_and_not_of_the_future(world: World) -> None:

@@ -4,7 +4,7 @@ import pytest
 
 from node.localnet import demo_coop
 from node.localnet.demo_genesis import demo_address
-from protocol.contracts.assets.records import FIAT_CLAIM
+from protocol.contracts.assets.records import AssetKind
 from tests.node.cli.member.typing_member import Village
 
 
@@ -38,7 +38,7 @@ def yen(monkeypatch: pytest.MonkeyPatch) -> None:
     vault, usual = demo_address(demo_coop.VAULT), demo_coop._village_programs
     contract, method, actor, (rates, _, _, *terms) = demo_coop._savings()[1][0]
     calls = (
-        demo_coop.call("assets.create", "JPY", "Yen", 0, FIAT_CLAIM, 10**9),
+        demo_coop.call("assets.create", "JPY", "Yen", 0, AssetKind.FIAT_CLAIM, 10**9),
         demo_coop.call("assets.set_cashier", vault, 2, 10**9, 10**9, 10**9),
         demo_coop.call("assets.cash_in", vault, demo_address("ada"), 2, 10**7, b"yen"),
         (contract, method, actor, (rates, "yen book", 2, *terms)),

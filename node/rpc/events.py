@@ -29,6 +29,7 @@ from protocol.addresses import format_address
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import decode_signed
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.records import EpochCancelled, EpochDecided, UpgradeCancelled, UpgradeDecided
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import Address, Height
 
@@ -48,10 +49,10 @@ INDEX_MAX: Final = (1 << 32) - 1
 MIGRATION_EVENTS: Final = frozenset(
     (registry.ID, told.id)
     for told in (
-        registry.DECIDED,
-        registry.CANCELLED,
-        registry.UPGRADE_DECIDED,
-        registry.UPGRADE_CANCELLED,
+        EpochDecided.TYPE,
+        EpochCancelled.TYPE,
+        UpgradeDecided.TYPE,
+        UpgradeCancelled.TYPE,
     )
 )
 _CURSOR: Final = re.compile(r"([0-9]{1,15})\.([0-9]{1,10})", re.ASCII)

@@ -1,4 +1,4 @@
-"""Numbers that may change inside bounds while a chain runs: what they are, and what they are now.
+"""Chain parameters: numbers that may change within bounds while a chain runs, and their current values.
 
 All of them stand here, because contracts and the transition itself read them; who changes them, and how, is
 the contract `registry`. A new value is decided in one block and used from a later one on, so that a block
@@ -7,7 +7,7 @@ knows from the state before it under which values it runs.
 *Source*: docs/internals/ledger.md#versions; docs/internals/consensus.md#epochs.
 """
 
-from typing import Final, TypeAlias
+from typing import Annotated, Final
 
 from protocol.params import (
     BLOCK_GAS_MAX,
@@ -21,30 +21,31 @@ from protocol.params import (
 )
 from protocol.vm.contract import Parameter
 from protocol.vm.keys import uint_key
-from protocol.vm.kinds import HEIGHT, U63, Field
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.records import Record
+from protocol.vm.tables import Table
+from protocol.vm.values import BlockHeight, Uint63
 from protocol.vm.view import View
 
 REGISTRY_ID: Final = 4
 
-ValueRow: TypeAlias = tuple[int, int]
-"""(schema, value)"""
-NextRow: TypeAlias = tuple[int, int, int]
-"""(schema, value, height from which it counts)"""
+
+class CurrentValue(Record):
+    """Values that are not the default ones."""
+
+    value: Uint63
+
+
+class NextValue(Record):
+    """Values that are decided and not used yet."""
+
+    value: Uint63
+    from_height: Annotated[BlockHeight, "first block that uses it"]
+
 
 _KEY: Final = (uint_key("parameter", 16),)
 
-VALUES: Final[Table[ValueRow]] = Table(
-    REGISTRY_ID, 5, "parameter", _KEY, (Field("value", U63),), doc="Values that are not the default ones."
-)
-NEXT_VALUES: Final[Table[NextRow]] = Table(
-    REGISTRY_ID,
-    6,
-    "next_parameter",
-    _KEY,
-    (Field("value", U63), Field("from_height", HEIGHT, "first block that uses it")),
-    doc="Values that are decided and not used yet.",
-)
+VALUES: Final = Table(REGISTRY_ID, 5, "parameter", _KEY, CurrentValue)
+NEXT_VALUES: Final = Table(REGISTRY_ID, 6, "next_parameter", _KEY, NextValue)
 
 EPOCH_DELAY: Final = Parameter(
     1,
@@ -113,12 +114,12 @@ BY_NAME: Final = {parameter.name: parameter for parameter in PARAMETERS}
 def get_value(view: View, parameter: Parameter) -> int:
     """Return the value that a block uses, without counting gas: it is in memory after the first time."""
     row = view.get(_KEYS[parameter.id])
-    return parameter.default if row is None else row[1]  # type: ignore[return-value]
+    return parameter.default if row is None else VALUES.read(row).value
 
 
 def settle_values(view: View, height: int) -> None:
     """Let the values whose height has come count; asked before anything else of a block."""
     for key, row in list(NEXT_VALUES.scan(view)):
-        if row[2] <= height:
-            VALUES.put(view, VALUES.prefix + key[len(NEXT_VALUES.prefix) :], (SCHEMA, row[1]))
+        if row.from_height <= height:
+            VALUES.put(view, VALUES.prefix + key[len(NEXT_VALUES.prefix) :], CurrentValue(row.value))
             NEXT_VALUES.delete(view, key)

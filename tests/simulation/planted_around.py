@@ -22,7 +22,7 @@ T_LOST = "tests/protocol/consensus/test_bft_lost.py::"
 T_SIGNER = "tests/node/consensus/test_signer.py::"
 T_PERMISSION = "tests/node/consensus/test_signing_permission.py::"
 
-_SEAL_IS_DUE = "height < pending[2] or time < pending[3]"
+_SEAL_IS_DUE = "height < pending.change.seal_height or time < pending.change.not_before"
 
 AROUND = (
     # --- what decides an epoch
@@ -43,7 +43,7 @@ AROUND = (
     Mutant(
         "epoch-readiness-never-ages",
         EPOCHS,
-        "if row is None or height - row[5] > age_max:",
+        "if row is None or height - row.synced_height > age_max:",
         "if row is None:",
         T_REGISTRY + "test_readiness_is_said_and_recent",
     ),
@@ -57,7 +57,7 @@ AROUND = (
     Mutant(
         "epoch-of-the-suspended",
         EPOCHS,
-        "        conduct.check_not_suspended(view, operator, key, node_key)\n",
+        "        conduct.check_not_suspended(view, one.operator, one.consensus_key, one.node_key)\n",
         "        pass\n",
         "tests/protocol/contracts/test_conduct.py::test_a_suspended_operator_is_in_no_next_epoch",
     ),
@@ -65,14 +65,14 @@ AROUND = (
         "epoch-sealed-before-its-height",
         EPOCHS,
         _SEAL_IS_DUE,
-        "time < pending[3]",
+        "time < pending.change.not_before",
         T_REGISTRY + "test_a_decided_change_seals_after_its_delay",
     ),
     Mutant(
         "epoch-sealed-before-its-time",
         EPOCHS,
         _SEAL_IS_DUE,
-        "height < pending[2]",
+        "height < pending.change.seal_height",
         T_REGISTRY + "test_a_seal_can_wait_for_a_time",
     ),
     Mutant(

@@ -27,7 +27,7 @@ from protocol.contracts.credit.records import (
     Relief,
 )
 from protocol.contracts.members.records import MemberId, get_by_account, get_member
-from protocol.contracts.registry.contract import DECIDERS
+from protocol.contracts.registry.records import DECIDERS
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner, Role

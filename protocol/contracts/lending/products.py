@@ -17,7 +17,7 @@ from protocol.contracts.lending.product_records import (
 )
 from protocol.contracts.lending.records import COUNTER, ID, ProductId
 from protocol.contracts.lending.terms import compute_fee
-from protocol.contracts.registry.contract import DECIDERS
+from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.treasury.records import get_fund
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.allocation import FutureRule, check_order

@@ -1,11 +1,9 @@
 """registry: who may validate next, the change of epoch, parameters, versions of contracts, and pauses.
 
-A validator-to-be says `ready` under its new consensus key. Whoever holds the role `council` (the founding
-board), or the members' vote through the same door, proposes the next epoch: engine, validators, and when.
-Members may close doors to the council for good; the way back from BFT to Raft has its own (`authority.py`).
-Then the old epoch seals, and the next record takes over. One change at a time; until the seal it can be
-cancelled, and everybody sees it coming. This contract only writes records; what a seal means is known by
-consensus, which never hears of this contract.
+A future validator calls `ready` with its new consensus key. The role `council` (the founding board) or a vote
+of members proposes the next epoch: engine, validators, and when. Members may take methods over from the
+council (`authority.py`). Then the old epoch seals, and the next record takes over. One change at a time;
+until the seal it is public and can be cancelled. This contract only writes records; consensus acts on them.
 
 The council may also change a parameter inside its bounds, or decide that a contract runs another version from
 a height on, which happens when enough validators have it. It may pause one method of a contract above the

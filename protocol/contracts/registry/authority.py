@@ -1,29 +1,26 @@
-"""Who decides: members by a vote, and the council as long as members have not taken that over.
+"""Authority over the registry: a vote of members, or the council until members take a method over.
 
-The council, the founding board, decides first. When members vote, their vote goes through the same doors, and
-what they decided no council cancels. They may also close a door to the council, one method at a time and for
-good: nothing opens it again, no vote and no other council. The way back to Raft closes to the council by
-itself as soon as members may vote on it (`voting/policies.py`).
+The council is the founding board. A vote calls the same methods as the council, and the council cannot cancel
+what a vote decided. Members may take methods over, one at a time and irrevocably. The return to Raft is taken
+over automatically as soon as members may vote on it (`voting/policies.py`).
 
 *Source*: docs/internals/ledger.md#versions; docs/internals/consensus.md#m1.
 """
 
 from collections.abc import Callable
 from functools import wraps
-from typing import Final
+from typing import Annotated, Concatenate, ParamSpec, TypeVar
 
-from protocol.codec import Value
 from protocol.contracts.registry.errors import RegistryError
-from protocol.contracts.registry.records import COUNCIL, ID, TAKEN_OVER, TOOK_OVER
+from protocol.contracts.registry.records import COUNCIL, DECIDERS, ID, TAKEN_OVER, TakenOver, TakenOverEvent
 from protocol.errors import Code
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import GOV, Role
-from protocol.vm.tables import SCHEMA
+from protocol.vm.declare import DeclaredMethod, method, query
+from protocol.vm.values import Page, Uint16
 
-CANCELLED_BY: Final = {2: 3, 7: 8, 10: 11}
-"""The methods that decide something which can be cancelled, and those that cancel it."""
-RETURN_METHODS: Final = (10, 11)
-"""What leads back to Raft, and what keeps from it."""
+P = ParamSpec("P")
+R = TypeVar("R")
 
 
 def is_by_members(ctx: Context) -> bool:
@@ -31,34 +28,41 @@ def is_by_members(ctx: Context) -> bool:
     return ctx.environment.system == GOV.name
 
 
-def take_over(ctx: Context, method: int) -> Value:
-    """Let the council call a method of this contract no more, for good; tells whether that is new."""
-    found = ctx.registry.methods.get((ID, method))
-    if found is None or Role(COUNCIL) not in found[1].capabilities:
+@method(ID, 12, GOV, gas=20)
+def take_over(ctx: Context, method: Annotated[Uint16, "of this contract, that the council may call"]) -> bool:
+    """Let the council decide something no more, for good; returns whether that is new."""
+    _, found = ctx.registry.methods.get((ID, method), (None, None))
+    if found is None or Role(COUNCIL) not in found.capabilities:
         fail(Code.UNKNOWN_METHOD, "registry.council_method", None, method)
     key = TAKEN_OVER.key(method)
     if TAKEN_OVER.get(ctx.view, key) is not None:
         return False
-    TAKEN_OVER.put(ctx.view, key, (SCHEMA,))
-    ctx.emit(TOOK_OVER, method)
+    TAKEN_OVER.put(ctx.view, key, TakenOver())
+    ctx.emit(TakenOverEvent(method))
     return True
 
 
-def query_taken_over(query: QueryContext) -> Value:
-    """List the methods that the council has no part in any more."""
-    return tuple([TAKEN_OVER.parts(key)[0] for key, _ in TAKEN_OVER.scan(query.view)])
+@query(ID)
+def query_taken_over(ctx: QueryContext) -> Page[Uint16]:
+    """List the methods of this contract that members decide alone; the council decides the others, too."""
+    return tuple([number for (number,), _ in TAKEN_OVER.page_rows(ctx.view)])
 
 
-def until_taken_over(method: int, run: Callable[..., Value]) -> Callable[..., Value]:
-    """Return what a method does, refused to the council once members have taken it over."""
+def council_method(
+    number: int, *, gas: int
+) -> Callable[[Callable[Concatenate[Context, P], R]], DeclaredMethod[P, R]]:
+    """Declare a method for a vote of members, and for the council until members have taken it over."""
 
-    @wraps(run)
-    def decide(ctx: Context, *arguments: Value) -> Value:
-        if not is_by_members(ctx) and TAKEN_OVER.get(ctx.view, TAKEN_OVER.key(method)) is not None:
-            fail(RegistryError.FOR_MEMBERS, "registry.taken_over", None, method)
-        return run(ctx, *arguments)
+    def declare(function: Callable[Concatenate[Context, P], R]) -> DeclaredMethod[P, R]:
+        @wraps(function)
+        def decide(ctx: Context, /, *given: P.args, **named: P.kwargs) -> R:
+            if not is_by_members(ctx) and TAKEN_OVER.get(ctx.view, TAKEN_OVER.key(number)) is not None:
+                fail(RegistryError.FOR_MEMBERS, "registry.taken_over", None, number)
+            return function(ctx, *given, **named)
 
-    return decide
+        return method(ID, number, *DECIDERS, gas=gas)(decide)
+
+    return declare
 
 
 def check_may_cancel(ctx: Context, *, decided_by_members: bool) -> None:

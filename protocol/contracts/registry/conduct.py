@@ -1,4 +1,4 @@
-"""Part of `registry`: what validators are convicted of, and whom that keeps out of the next epochs.
+"""Convictions of validators, which suspend their operators from the next epochs.
 
 A block carries evidence that was checked (`chain/conviction.py`); here it is written down, once a validator,
 epoch and kind, so that no amount of it fills the state. As long as one conviction stands, its operator can be
@@ -12,62 +12,77 @@ prevent, not this file's to repair (M13).
 *Source*: docs/internals/consensus.md#m13, #evidence.
 """
 
-from typing import Final, TypeAlias
+from typing import Annotated, Final
 
 from protocol.chain.conviction import Conviction
 from protocol.chain.evidence import Evidence, EvidenceKind
-from protocol.chain.validators import OPERATOR_BYTES_MAX
-from protocol.codec import Value
+from protocol.contracts.registry.authority import council_method
 from protocol.contracts.registry.errors import RegistryError
+from protocol.contracts.registry.records import ID, Operator
 from protocol.errors import Code, Rejected
-from protocol.params import QUERY_ITEMS_MAX
-from protocol.types import ContractId, Hash32, Height, PublicKey
+from protocol.types import Hash32, Height, PublicKey
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import EventType
+from protocol.vm.declare import query
+from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import data_key, uint_key
-from protocol.vm.kinds import HASH, HEIGHT, PUBLIC_KEY, U32, U63, Field, Fields, Integer, Many, Text
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.kinds import Choice, Integer
+from protocol.vm.records import Inline, Record, replace
+from protocol.vm.tables import Table
+from protocol.vm.values import After, BlockHeight, Page, Uint32, Uint63
 from protocol.vm.view import View
 
-ID: Final = ContractId(4)
+
+class Offence(Choice):
+    """The kinds of evidence, in the words that commands show."""
+
+    TWO_VOTES: Final = EvidenceKind.DUPLICATE_VOTE.value
+    TWO_PROPOSALS: Final = EvidenceKind.DUPLICATE_PROPOSAL.value
+    STALE_GRANT: Final = EvidenceKind.STALE_GRANT.value
+    FALSE_CLAIM: Final = EvidenceKind.FALSE_CLAIM.value
+    AMNESIA: Final = EvidenceKind.AMNESIA.value
+    TWO_CLAIMS: Final = EvidenceKind.DUPLICATE_CLAIM.value
 
 
-ConvictionRow: TypeAlias = tuple[int, str, PublicKey, int, int, int, Hash32, int]
-"""(schema, operator, node key, height and view of the deed, height of the block that carries the evidence,
-hash of the evidence, height at which it was lifted or 0)"""
+class StoredConviction(Record):
+    """What validators are convicted of, by evidence in blocks."""
 
-OPERATOR: Final = Text("operator", OPERATOR_BYTES_MAX)
-KIND: Final = Integer("kind", EvidenceKind.DUPLICATE_VOTE, EvidenceKind.DUPLICATE_CLAIM)
-_KIND_DOC: Final = "1 two votes, 2 two proposals, 3 stale grant, 4 false claim, 5 amnesia, 6 two claims"
-_FIELDS: Final = (
-    Field("operator", OPERATOR),
-    Field("node_key", PUBLIC_KEY),
-    Field("height", HEIGHT, "of the deed"),
-    Field("view", U63, "term or round of the deed"),
-    Field("recorded", HEIGHT, "block that carries the evidence"),
-    Field("evidence", HASH),
-    Field("lifted", HEIGHT, "at which the council lifted it; 0: it stands"),
-)
+    operator: Operator
+    node_key: PublicKey
+    height: Annotated[BlockHeight, "of the deed"]
+    view: Annotated[Uint63, "term or round of the deed"]
+    recorded: Annotated[BlockHeight, "block that carries the evidence"]
+    evidence: Hash32
+    lifted: Annotated[BlockHeight, "at which the council lifted it; 0: it stands"] = 0
 
-CONVICTIONS: Final[Table[ConvictionRow]] = Table(
+
+class ConvictionKey(Record):
+    """A validator is convicted once for each epoch and kind."""
+
+    consensus_key: PublicKey
+    epoch: Uint32
+    kind: Annotated[int, Integer("kind", Offence.TWO_VOTES, Offence.TWO_CLAIMS), Offence]
+
+
+class ConvictionAnswer(ConvictionKey):
+    """A conviction with its key."""
+
+    record: Inline[StoredConviction]
+
+
+CONVICTIONS: Final = Table(
     ID,
     16,
     "conviction",
     (data_key("consensus_key", 33), uint_key("epoch", 32), uint_key("kind", 8)),
-    _FIELDS,
-    doc="What validators are convicted of, by evidence in blocks.",
+    StoredConviction,
 )
-LIFTED: Final = EventType(
-    ID,
-    16,
-    "suspension_lifted",
-    (Field("operator", OPERATOR),),
-    "An operator may be in the next epochs again.",
-)
-OF_CONVICTION: Final = Fields(
-    (Field("consensus_key", PUBLIC_KEY), Field("epoch", U32), Field("kind", KIND, _KIND_DOC))
-)
-CONVICTION: Final = Fields((*OF_CONVICTION.fields, *_FIELDS))
+
+
+@event(ID, 16)
+class SuspensionLifted(EventRecord):
+    """An operator may be in the next epochs again."""
+
+    operator: Operator
 
 
 # --- kernel: evidence of a block
@@ -80,8 +95,10 @@ def check_news(view: View, evidence: Evidence) -> None:
         Rejected: EXISTS.
     """
     row = CONVICTIONS.peek(view, _key(evidence))
-    if row is not None and not (row[7] and evidence.height > row[7]):
-        raise Rejected(Code.EXISTS, f"{row[1]} is convicted of {evidence.kind.name} since block {row[5]}")
+    if row is not None and not (row.lifted and evidence.height > row.lifted):
+        raise Rejected(
+            Code.EXISTS, f"{row.operator} is convicted of {evidence.kind.name} since block {row.recorded}"
+        )
 
 
 def convict(view: View, height: Height, evidence: Evidence, conviction: Conviction) -> None:
@@ -90,8 +107,14 @@ def convict(view: View, height: Height, evidence: Evidence, conviction: Convicti
     Args:
         height: of the block.
     """
-    validator, place = conviction.validator, (int(evidence.height), int(conviction.view), int(height))
-    row = (SCHEMA, validator.operator, validator.node_key, *place, evidence.compute_hash(), 0)
+    row = StoredConviction(
+        conviction.validator.operator,
+        conviction.validator.node_key,
+        evidence.height,
+        conviction.view,
+        recorded=height,
+        evidence=evidence.compute_hash(),
+    )
     CONVICTIONS.put(view, _key(evidence), row)
 
 
@@ -109,29 +132,32 @@ def check_not_suspended(view: View, operator: str, consensus_key: PublicKey, nod
         CallFailed: SUSPENDED.
     """
     for key, row in CONVICTIONS.scan(view):
-        if row[7]:
+        if row.lifted:
             continue
-        if operator == row[1] or node_key == row[2] or consensus_key == CONVICTIONS.parts(key)[0]:
+        convicted_key, _, _ = CONVICTIONS.parts(key)
+        if operator == row.operator or node_key == row.node_key or consensus_key == convicted_key:
             fail(RegistryError.SUSPENDED, "registry.not_suspended", None, operator)
 
 
-def lift(ctx: Context, operator: str) -> Value:
-    """Lift all that stands against an operator."""
+@council_method(16, gas=40)
+def lift(ctx: Context, operator: Operator) -> Annotated[int, Integer("count", 1, 1 << 31)]:
+    """Lift all that stands against an operator; returns how many convictions that were."""
     view = ctx.view
-    standing = [(key, row) for key, row in CONVICTIONS.scan(view) if row[1] == operator and not row[7]]
+    standing = [
+        (key, row) for key, row in CONVICTIONS.scan(view) if row.operator == operator and not row.lifted
+    ]
     if not standing:
         fail(RegistryError.NOT_SUSPENDED, "registry.suspended", None, operator)
     for key, row in standing:
-        CONVICTIONS.put(view, key, (*row[:7], int(ctx.environment.height)))
-    ctx.emit(LIFTED, operator)
+        CONVICTIONS.put(view, key, replace(row, lifted=ctx.environment.height))
+    ctx.emit(SuspensionLifted(operator))
     return len(standing)
 
 
-def list_convictions(query: QueryContext, after: tuple[bytes, int, int] | None) -> Value:
-    """List what validators are convicted of, after one of these."""
-    rows = CONVICTIONS.page_rows(query.view, after=after or ())
-    return tuple([(*key, *row[1:]) for key, row in rows])
-
-
-LIST: Final = Many(CONVICTION, QUERY_ITEMS_MAX)
-COUNT: Final = Integer("count", 1, 1 << 31)
+@query(ID)
+def query_convictions(ctx: QueryContext, after: After[ConvictionKey]) -> Page[ConvictionAnswer]:
+    """List what validators are convicted of by evidence in blocks."""
+    rows = CONVICTIONS.page_rows(
+        ctx.view, after=(after.consensus_key, after.epoch, after.kind) if after else ()
+    )
+    return tuple([ConvictionAnswer(key, epoch, kind, row) for (key, epoch, kind), row in rows])

@@ -7,63 +7,84 @@ the decision, the height at least the epoch's delay away, and the time, back fro
 which everybody can object. 5. until the seal it can be cancelled, by no less than what decided it: what
 members voted for, by members.
 
-From BFT back to Raft leads a door of its own, so that who may knock at it can be told from who may add a
-validator: a vote needs the majority of a bylaw for it, in every co-op (`voting/policies.py`). So does the
-vote that cancels it.
+The return from BFT to Raft has its own methods, so that it can need more than adding a validator does: a vote
+that decides or cancels it needs the majority of a bylaw, in every co-op (`voting/policies.py`).
 """
 
-from itertools import pairwise
+from typing import Annotated, TypeAlias
 
 from protocol import codec, crypto
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
-from protocol.codec import Value
 from protocol.contracts import policies
 from protocol.contracts.parameters import EPOCH_DELAY, RAFT_RETURN, READY_BLOCKS, get_value
 from protocol.contracts.registry import conduct
-from protocol.contracts.registry.authority import check_may_cancel, is_by_members
+from protocol.contracts.registry.authority import check_may_cancel, council_method, is_by_members
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
-    CANCELLED,
-    DECIDED,
+    ENGINE,
+    ID,
     NEXT,
     PENDING,
     READY,
-    SAID_READY,
-    NextRow,
-    ReadyRow,
+    Engines,
+    EngineSet,
+    EpochCancelled,
+    EpochChange,
+    EpochDecided,
+    NextValidator,
+    Operator,
+    PendingChange,
+    Ready,
+    ReadyEvent,
+    Software,
 )
 from protocol.crypto import Domain
 from protocol.params import (
     BFT_VALIDATORS_MIN,
     EPOCH_AHEAD_BLOCKS_MAX,
     EPOCH_AHEAD_SECONDS_MAX,
+    VALIDATORS_MAX,
 )
 from protocol.types import Address, EpochNumber, Hash32, Height, PublicKey, Seconds
+from protocol.vm import gas
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.tables import SCHEMA, Table
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method, query
+from protocol.vm.kinds import Data
+from protocol.vm.records import AtMost, Inline, Record
+from protocol.vm.values import After, BlockHeight, Page, Time
 from protocol.vm.view import View
 
+ConsensusKeys: TypeAlias = Annotated[
+    tuple[PublicKey, ...], AtMost(VALIDATORS_MAX, low=1), "of validators that are ready"
+]
+ChosenHeight: TypeAlias = Annotated[BlockHeight, "last block of the epoch that runs; 0: as soon as may be"]
+ChosenTime: TypeAlias = Annotated[Time, "earliest time of that block; 0: as soon as may be"]
 
+
+@method(ID, 1, Owner("node"), gas=gas.SIGNATURE)
 def ready(
     ctx: Context,
-    node: Address,
+    node: Annotated[Address, "of the node key"],
     node_key: PublicKey,
     consensus_key: PublicKey,
-    proof: bytes,
-    operator: str,
-    software: str,
-    engines: int,
-    synced_height: int,
-) -> Value:
-    """Take note that a validator could take part in a next epoch."""
+    proof: Annotated[
+        bytes, Data("signature", 64, 64), "signature by the consensus key that it is that of the node"
+    ],
+    operator: Operator,
+    software: Software,
+    engines: EngineSet,
+    synced_height: Annotated[BlockHeight, "to which it has the chain"],
+) -> bool:
+    """Say that a node could take part in a next epoch, under a consensus key that it has."""
     check_own_key(node, node_key)
     if not crypto.verify(consensus_key, compute_ready_digest(node_key, consensus_key), proof):
         fail(RegistryError.OTHER_KEY, "registry.proof", None, consensus_key)
     if synced_height >= ctx.environment.height:
         fail(RegistryError.NOT_READY, "registry.synced_height", ctx.environment.height - 1, synced_height)
-    row = (SCHEMA, operator, node_key, software, engines, synced_height)
+    row = Ready(operator, node_key, software, engines, synced_height)
     READY.put(ctx.view, READY.key(consensus_key), row)
-    ctx.emit(SAID_READY, consensus_key, operator)
+    ctx.emit(ReadyEvent(consensus_key, operator))
     return True
 
 
@@ -73,7 +94,7 @@ def compute_ready_digest(node_key: PublicKey, consensus_key: PublicKey) -> Hash3
 
 
 def check_own_key(node: Address, node_key: PublicKey) -> None:
-    """Check that an address is the one that a node key was born with.
+    """Check that an address is the one derived from a node key.
 
     Raises:
         CallFailed: OTHER_KEY.
@@ -82,19 +103,25 @@ def check_own_key(node: Address, node_key: PublicKey) -> None:
         fail(RegistryError.OTHER_KEY, "registry.node_key", None, node_key)
 
 
+@council_method(2, gas=400)
 def propose(
-    ctx: Context, engine: int, consensus_keys: tuple[PublicKey, ...], seal_height: int, not_before: int
-) -> Value:
-    """Decide the next epoch; returns the least height of the seal."""
+    ctx: Context,
+    engine: Annotated[int, ENGINE, Engines, "not from BFT to Raft"],
+    consensus_keys: ConsensusKeys,
+    seal_height: ChosenHeight,
+    not_before: ChosenTime,
+) -> BlockHeight:
+    """Decide the next epoch; returns the height of the seal, the least one if it also waits for a time."""
     if engine == EngineKind.RAFT and _runs_bft(ctx):
         fail(RegistryError.WAY_BACK, "registry.way_back", int(EngineKind.BFT), engine)
     return _decide(ctx, engine, consensus_keys, seal_height, not_before, 0)
 
 
+@council_method(10, gas=400)
 def return_to_raft(
-    ctx: Context, consensus_keys: tuple[PublicKey, ...], seal_height: int, not_before: int
-) -> Value:
-    """Decide to go back from BFT to Raft; returns the least height of the seal."""
+    ctx: Context, consensus_keys: ConsensusKeys, seal_height: ChosenHeight, not_before: ChosenTime
+) -> BlockHeight:
+    """Decide to go back from BFT to Raft; returns the least height of the seal: it waits for a time."""
     if not _runs_bft(ctx):
         fail(RegistryError.WAY_BACK, "registry.runs_bft", int(EngineKind.BFT), int(EngineKind.RAFT))
     earliest = ctx.environment.time + get_value(ctx.view, RAFT_RETURN)
@@ -118,33 +145,36 @@ def _decide(
     view = ctx.view
     pending = PENDING.get(view, PENDING.key())
     if pending is not None:
-        fail(RegistryError.CHANGE_PENDING, "registry.one_change_at_a_time", None, pending[2])
+        fail(RegistryError.CHANGE_PENDING, "registry.one_change_at_a_time", None, pending.change.seal_height)
     if engine == EngineKind.BFT and len(consensus_keys) < BFT_VALIDATORS_MIN:
         fail(RegistryError.TOO_FEW, "registry.bft_validators", BFT_VALIDATORS_MIN, len(consensus_keys))
     validators = tuple([_get_ready(view, ctx.environment.height, engine, key) for key in consensus_keys])
-    for place, name in ((0, "operator"), (1, "consensus_key"), (2, "node_key")):
-        ordered = sorted([validator[place] for validator in validators])
-        if any(one == other for one, other in pairwise(ordered)):
-            fail(RegistryError.TWICE, f"registry.{name}_once", None, None)
-    for operator, key, node_key in validators:
-        conduct.check_not_suspended(view, operator, key, node_key)
+    for name, distinct in (
+        ("operator", {one.operator for one in validators}),
+        ("consensus_key", {one.consensus_key for one in validators}),
+        ("node_key", {one.node_key for one in validators}),
+    ):
+        if len(distinct) < len(validators):
+            fail(RegistryError.TWICE, f"registry.{name}_once")
+    for one in validators:
+        conduct.check_not_suspended(view, one.operator, one.consensus_key, one.node_key)
     seal_height, not_before = _choose_seal(ctx, seal_height, not_before, earliest)
     decided_by = Hash32(ctx.environment.program_id)
-    row = (SCHEMA, int(engine), seal_height, not_before, decided_by, is_by_members(ctx))
-    PENDING.put(view, PENDING.key(), row)
-    for operator, key, node_key in validators:
-        NEXT.put(view, NEXT.key(key), (SCHEMA, operator, node_key))
-    ctx.emit(DECIDED, engine, len(validators), seal_height, not_before)
+    change = EpochChange(int(engine), seal_height, not_before, decided_by)
+    PENDING.put(view, PENDING.key(), PendingChange(change, is_by_members(ctx)))
+    for one in validators:
+        NEXT.put(view, NEXT.key(one.consensus_key), NextValidator(one.operator, one.node_key))
+    ctx.emit(EpochDecided(engine, validators=len(validators), seal_height=seal_height, not_before=not_before))
     return seal_height
 
 
-def _get_ready(view: View, height: Height, engine: int, key: PublicKey) -> tuple[str, PublicKey, PublicKey]:
+def _get_ready(view: View, height: Height, engine: int, key: PublicKey) -> Validator:
     row, age_max = READY.get(view, READY.key(key)), get_value(view, READY_BLOCKS)
-    if row is None or height - row[5] > age_max:
+    if row is None or height - row.synced_height > age_max:
         fail(RegistryError.NOT_READY, "registry.ready", age_max, key)
-    if not row[4] & engine:
-        fail(RegistryError.ENGINE_UNSUPPORTED, "registry.engine", row[4], key)
-    return row[1], key, row[2]
+    if not row.engines & engine:
+        fail(RegistryError.ENGINE_UNSUPPORTED, "registry.engine", row.engines, key)
+    return Validator(row.operator, key, row.node_key)
 
 
 def _choose_seal(ctx: Context, seal_height: int, not_before: int, earliest: int) -> tuple[int, int]:
@@ -162,13 +192,15 @@ def _choose_seal(ctx: Context, seal_height: int, not_before: int, earliest: int)
     return chosen, time
 
 
-def cancel(ctx: Context) -> Value:
-    """Cancel the decided change, unless it leads back to Raft."""
+@council_method(3, gas=20)
+def cancel(ctx: Context) -> bool:
+    """Cancel a decided change before its seal."""
     return _cancel(ctx, is_return=False)
 
 
-def cancel_return(ctx: Context) -> Value:
-    """Cancel the decided way back to Raft."""
+@council_method(11, gas=20)
+def cancel_return(ctx: Context) -> bool:
+    """Cancel the way back to Raft before its seal."""
     return _cancel(ctx, is_return=True)
 
 
@@ -176,11 +208,11 @@ def _cancel(ctx: Context, *, is_return: bool) -> bool:
     pending = PENDING.get(ctx.view, PENDING.key())
     if pending is None:
         fail(RegistryError.NO_CHANGE, "registry.pending", None, None)
-    if is_return is not (pending[1] == EngineKind.RAFT and _runs_bft(ctx)):
-        fail(RegistryError.WAY_BACK, "registry.cancel", None, pending[1])
-    check_may_cancel(ctx, decided_by_members=pending[5])
+    if is_return is not (pending.change.engine == EngineKind.RAFT and _runs_bft(ctx)):
+        fail(RegistryError.WAY_BACK, "registry.cancel", None, pending.change.engine)
+    check_may_cancel(ctx, decided_by_members=pending.by_members)
     _clear(ctx.view)
-    ctx.emit(CANCELLED, pending[2])
+    ctx.emit(EpochCancelled(pending.change.seal_height))
     return True
 
 
@@ -191,13 +223,11 @@ def _clear(view: View) -> None:
 
 
 def _list_next(view: View) -> tuple[Validator, ...]:
-    return tuple([Validator(row[1], PublicKey(_key_of(NEXT, key)), row[2]) for key, row in NEXT.scan(view)])
-
-
-def _key_of(table: Table[NextRow] | Table[ReadyRow], key: bytes) -> bytes:
-    (consensus_key,) = table.parts(key)
-    assert type(consensus_key) is bytes
-    return consensus_key
+    found = []
+    for key, row in NEXT.scan(view):
+        (consensus_key,) = NEXT.parts(key)
+        found.append(Validator(row.operator, consensus_key, row.node_key))
+    return tuple(found)
 
 
 # --- kernel: the seal
@@ -207,7 +237,7 @@ def find_seal_time(view: View) -> Seconds | None:
     """Return the time from which on blocks of an epoch that ends must not wait for members; None: it does not
     end."""
     pending = PENDING.peek(view, PENDING.key())
-    return None if pending is None else Seconds(pending[3])
+    return None if pending is None else Seconds(pending.change.not_before)
 
 
 def take_seal(view: View, height: Height, time: Seconds, record: EpochRecord) -> EpochRecord | None:
@@ -216,34 +246,57 @@ def take_seal(view: View, height: Height, time: Seconds, record: EpochRecord) ->
     *Rule*: it is asked before the block's transactions run, so at its seal a change is final.
     """
     pending = PENDING.peek(view, PENDING.key())
-    if pending is None or height < pending[2] or time < pending[3]:
+    if pending is None or height < pending.change.seal_height or time < pending.change.not_before:
         return None
-    _, engine, _, _, decided_by, _ = pending
     validators = _list_next(view)
     _clear(view)
     return EpochRecord(
         EpochNumber(record.number + 1),
-        EngineKind(engine),
+        EngineKind(pending.change.engine),
         Height(height + 1),
         order_validators(validators),
         record.compute_hash(),
-        decided_by,
+        pending.change.decided_by,
     )
 
 
 # --- queries
 
 
-def query_pending(query: QueryContext) -> Value:
-    """Return the decided change, or None."""
-    pending = PENDING.get(query.view, PENDING.key())
+class ValidatorAnswer(Record):
+    """A validator of the next epoch."""
+
+    operator: Operator
+    consensus_key: PublicKey
+    node_key: PublicKey
+
+
+class ChangeAnswer(Record):
+    """The decided change with its validators."""
+
+    change: Inline[EpochChange]
+    validators: Annotated[tuple[ValidatorAnswer, ...], AtMost(VALIDATORS_MAX, low=1)]
+
+
+class ReadyAnswer(Record):
+    """A ready validator with its key."""
+
+    consensus_key: PublicKey
+    record: Inline[Ready]
+
+
+@query(ID)
+def query_pending(ctx: QueryContext) -> ChangeAnswer | None:
+    """Return the decided change."""
+    pending = PENDING.get(ctx.view, PENDING.key())
     if pending is None:
         return None
-    validators = tuple([(v.operator, v.consensus_key, v.node_key) for v in _list_next(query.view)])
-    return (*pending[1:5], validators)
+    validators = [ValidatorAnswer(v.operator, v.consensus_key, v.node_key) for v in _list_next(ctx.view)]
+    return ChangeAnswer(pending.change, tuple(validators))
 
 
-def query_ready(query: QueryContext, after: bytes | None) -> Value:
-    """List who said that it is ready, after one of them."""
-    rows = READY.page_rows(query.view, after=() if after is None else (after,))
-    return tuple([(*key, *row[1:]) for key, row in rows])
+@query(ID)
+def query_ready(ctx: QueryContext, after: After[PublicKey]) -> Page[ReadyAnswer]:
+    """List who could take part in a next epoch."""
+    rows = READY.page_rows(ctx.view, after=() if after is None else (after,))
+    return tuple([ReadyAnswer(key, row) for (key,), row in rows])

@@ -1,225 +1,248 @@
-"""What the registry keeps and says: tables, events and errors; the whole key space on one screen."""
+"""Records, tables and events of the registry."""
 
-from typing import Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.chain.validators import OPERATOR_BYTES_MAX, EngineKind
 from protocol.params import PACKAGE_BYTES_MAX, UPGRADE_RETRIES_MAX, UPGRADES_MAX, VALIDATORS_MAX
 from protocol.types import ContractId, Hash32, PublicKey
-from protocol.vm.contract import EventType
+from protocol.vm.contract import GOV, Role, Versions
+from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import data_key, uint_key
-from protocol.vm.kinds import (
-    BOOL,
-    HASH,
-    HEIGHT,
-    PUBLIC_KEY,
-    SECONDS,
-    U16,
-    U63,
-    Field,
-    Fields,
-    Integer,
-    Many,
-    Text,
-)
+from protocol.vm.kinds import Choice, Integer, Text
+from protocol.vm.records import AtMost, Inline, Record, shape_of
 from protocol.vm.tables import Table
+from protocol.vm.values import BlockHeight, Time, Uint16, Uint63
 
 ID: Final = ContractId(4)
 COUNCIL: Final = "council"
 
-ReadyRow: TypeAlias = tuple[int, str, PublicKey, str, int, int]
-"""(schema, operator, node key, software, engines, height to which it had the chain)"""
-PendingRow: TypeAlias = tuple[int, int, int, int, Hash32, bool]
-"""(schema, engine, seal height, time before which it does not seal, id of the program that decided, by
-members)"""
-NextRow: TypeAlias = tuple[int, str, PublicKey]
-"""(schema, operator, node key)"""
-PauseRow: TypeAlias = tuple[int, int]
-VersionsRow: TypeAlias = tuple[int, tuple[tuple[int, int], ...]]
-UpgradeRow: TypeAlias = tuple[int, int, Hash32, int, int, int, Hash32, str, bool]
-"""(schema, version, fingerprint, first height, not before this time, tries, id of what decided, package, by
-members)"""
-RunningRow: TypeAlias = tuple[int, int, Hash32, str]
-"""(schema, version, fingerprint, package)"""
-InstalledRow: TypeAlias = tuple[int, Hash32]
-TakenRow: TypeAlias = tuple[int]
+DECIDERS: Final = (GOV, Role(COUNCIL))
+"""Members by a vote, or the board, inside what a method allows: parameters, and the terms of products."""
 
-OPERATOR: Final = Text("operator", OPERATOR_BYTES_MAX)
-SOFTWARE: Final = Text("software", 64)
-ENGINE: Final = Integer("engine", EngineKind.RAFT, EngineKind.BFT)
-ENGINES: Final = Integer("engines", 1, 3)
-VALIDATOR: Final = Fields(
-    (Field("operator", OPERATOR), Field("consensus_key", PUBLIC_KEY), Field("node_key", PUBLIC_KEY))
-)
-PACKAGE: Final = Text("package", PACKAGE_BYTES_MAX)
-TRIES: Final = Integer("tries", 0, UPGRADE_RETRIES_MAX)
 
-NOT_BEFORE_FIELD: Final = Field("not_before", SECONDS, "earliest time of that block; 0: any")
-CHANGE_FIELDS: Final = (
-    Field("engine", ENGINE, "1 Raft, 2 BFT"),
-    Field("seal_height", HEIGHT, "the epoch ends with this block, or the first one after it that is in time"),
-    NOT_BEFORE_FIELD,
-    Field("decided_by", HASH, "id of the program that decided"),
-)
-READY_FIELDS: Final = (
-    Field("operator", OPERATOR),
-    Field("node_key", PUBLIC_KEY),
-    Field("software", SOFTWARE),
-    Field("engines", ENGINES, "1 Raft, 2 BFT, 3 both"),
-    Field("synced_height", HEIGHT, "to which it had the chain"),
-)
-UPGRADE_FIELDS: Final = (
-    Field("version", U16, "0: the contract is taken out"),
-    Field("fingerprint", HASH, "of the schema of that version, and of the source of a plugin"),
-    Field("first_height", HEIGHT, "first block that runs it, when enough validators have it"),
-    Field("not_before", SECONDS, "it waits until a block has this time"),
-    Field("tries", TRIES, "how often too few validators had it, or the contract still held something"),
-    Field("decided_by", HASH, "id of the program that decided"),
-    Field("package", PACKAGE, "that brings it; empty: this program"),
-)
-BY_MEMBERS: Final = Field("by_members", BOOL, "by a vote, so it takes a vote to cancel it")
-VERSIONS_KIND: Final = Many(Fields((Field("contract", U16), Field("version", U16))), UPGRADES_MAX)
-OF_METHOD: Final = (Field("contract", U16), Field("method", U16))
+class Engines(Choice):
+    """Consensus engines, as bits."""
 
-READY: Final[Table[ReadyRow]] = Table(
-    ID,
-    1,
-    "ready",
-    (data_key("consensus_key", 33),),
-    READY_FIELDS,
-    doc="Validators that could take part in a next epoch.",
-)
-PENDING: Final[Table[PendingRow]] = Table(
-    ID,
-    2,
-    "pending",
-    (),
-    (*CHANGE_FIELDS, BY_MEMBERS),
-    doc="The change of epoch that is decided; no record: none is.",
-)
-NEXT: Final[Table[NextRow]] = Table(
-    ID,
-    3,
-    "next_validator",
-    (data_key("consensus_key", 33),),
-    (Field("operator", OPERATOR), Field("node_key", PUBLIC_KEY)),
-    doc="Validators of the change that is decided.",
-)
-PAUSES: Final[Table[PauseRow]] = Table(
-    ID,
-    4,
-    "pause",
-    (uint_key("contract", 16), uint_key("method", 16)),
-    (Field("until", SECONDS, "when it ends, or ended"),),
-    doc="Methods that are paused, or were.",
-)
-VERSIONS: Final[Table[VersionsRow]] = Table(
-    ID,
-    7,
-    "versions",
-    (),
-    (Field("versions", VERSIONS_KIND, "ascending by contract"),),
-    doc="Contracts that run another version than the chain began with, from the next block on.",
-)
-UPGRADES: Final[Table[UpgradeRow]] = Table(
-    ID,
-    8,
-    "upgrade",
-    (uint_key("contract", 16),),
-    (*UPGRADE_FIELDS, BY_MEMBERS),
-    doc="Versions that are decided and do not run yet.",
-)
-INSTALLED: Final[Table[InstalledRow]] = Table(
+    RAFT: Final = EngineKind.RAFT.value
+    BFT: Final = EngineKind.BFT.value
+    BOTH: Final = RAFT | BFT
+
+    @classmethod
+    def words(cls) -> dict[int, str]:
+        """Return the word of each number; names keep their capitals."""
+        return {cls.RAFT: "Raft", cls.BFT: "BFT", cls.BOTH: "both"}
+
+
+ENGINE: Final = Integer("engine", Engines.RAFT, Engines.BFT)
+
+EngineId: TypeAlias = Annotated[int, ENGINE, Engines]
+EngineSet: TypeAlias = Annotated[int, Integer("engines", Engines.RAFT, Engines.BOTH), Engines]
+Operator: TypeAlias = Annotated[str, Text("operator", OPERATOR_BYTES_MAX)]
+Software: TypeAlias = Annotated[str, Text("software", 64)]
+Package: TypeAlias = Annotated[str, Text("package", PACKAGE_BYTES_MAX)]
+SealHeight: TypeAlias = Annotated[
+    BlockHeight, "the epoch ends with this block, or the first one after it that is in time"
+]
+SealTime: TypeAlias = Annotated[Time, "earliest time of that block; 0: any"]
+DecidedBy: TypeAlias = Annotated[Hash32, "id of the program that decided"]
+ByMembers: TypeAlias = Annotated[bool, "by a vote, so it takes a vote to cancel it"]
+Fingerprint: TypeAlias = Annotated[Hash32, "of the schema of that version, and of the source of a plugin"]
+
+
+class Ready(Record):
+    """Validators that could take part in a next epoch."""
+
+    operator: Operator
+    node_key: PublicKey
+    software: Software
+    engines: EngineSet
+    synced_height: Annotated[BlockHeight, "to which it had the chain"]
+
+
+class EpochChange(Record):
+    """The engine of the next epoch, and when it begins."""
+
+    engine: EngineId
+    seal_height: SealHeight
+    not_before: SealTime
+    decided_by: DecidedBy
+
+
+class PendingChange(Record):
+    """The change of epoch that is decided; no record: none is."""
+
+    change: Inline[EpochChange]
+    by_members: ByMembers
+
+
+class NextValidator(Record):
+    """Validators of the change that is decided."""
+
+    operator: Operator
+    node_key: PublicKey
+
+
+class Pause(Record):
+    """Methods that are paused, or were."""
+
+    until: Annotated[Time, "when it ends, or ended"]
+
+
+class ContractVersion(Record):
+    """The version that a contract runs."""
+
+    contract: Uint16
+    version: Uint16
+
+
+ContractVersions: TypeAlias = Annotated[tuple[ContractVersion, ...], AtMost(UPGRADES_MAX)]
+
+
+class VersionsInForce(Record):
+    """Contracts that run another version than the chain began with, from the next block on."""
+
+    # Plain pairs, as `Registry.at` takes them for every block and admission.
+    versions: Annotated[Versions, shape_of(ContractVersions).kind, "ascending by contract"]
+
+
+class Upgrade(Record):
+    """A version of a contract, and from when it may run."""
+
+    version: Annotated[Uint16, "0: the contract is taken out"]
+    fingerprint: Fingerprint
+    first_height: Annotated[BlockHeight, "first block that runs it, when enough validators have it"]
+    not_before: Annotated[Time, "it waits until a block has this time"]
+    tries: Annotated[
+        int,
+        Integer("tries", 0, UPGRADE_RETRIES_MAX),
+        "how often too few validators had it, or the contract still held something",
+    ]
+    decided_by: DecidedBy
+    package: Annotated[Package, "that brings it; empty: this program"]
+
+
+class PendingUpgrade(Record):
+    """Versions that are decided and do not run yet."""
+
+    upgrade: Inline[Upgrade]
+    by_members: ByMembers
+
+
+class Installed(Record):
+    """Which versions validators say that they have."""
+
+    fingerprint: Hash32
+
+
+class Running(Record):
+    """The newest version of each contract that was upgraded or added; it stays when that is taken out."""
+
+    version: Uint16
+    fingerprint: Hash32
+    package: Package
+
+
+class TakenOver(Record):
+    """Methods of this contract that the council has no part in any more."""
+
+
+READY: Final = Table(ID, 1, "ready", (data_key("consensus_key", 33),), Ready)
+PENDING: Final = Table(ID, 2, "pending", (), PendingChange)
+NEXT: Final = Table(ID, 3, "next_validator", (data_key("consensus_key", 33),), NextValidator)
+PAUSES: Final = Table(ID, 4, "pause", (uint_key("contract", 16), uint_key("method", 16)), Pause)
+VERSIONS: Final = Table(ID, 7, "versions", (), VersionsInForce)
+UPGRADES: Final = Table(ID, 8, "upgrade", (uint_key("contract", 16),), PendingUpgrade)
+INSTALLED: Final = Table(
     ID,
     9,
     "installed",
     (uint_key("contract", 16), uint_key("version", 16), data_key("consensus_key", 33)),
-    (Field("fingerprint", HASH),),
-    doc="Which versions validators say that they have.",
+    Installed,
 )
 
-RUNNING: Final[Table[RunningRow]] = Table(
-    ID,
-    10,
-    "running",
-    (uint_key("contract", 16),),
-    (Field("version", U16), Field("fingerprint", HASH), Field("package", PACKAGE)),
-    doc="The newest version of each contract that was upgraded or added; it stays when that is taken out.",
-)
-TAKEN_OVER: Final[Table[TakenRow]] = Table(
-    ID,
-    11,
-    "taken_over",
-    (uint_key("method", 16),),
-    (),
-    doc="Methods of this contract that the council has no part in any more.",
-)
+RUNNING: Final = Table(ID, 10, "running", (uint_key("contract", 16),), Running)
+TAKEN_OVER: Final = Table(ID, 11, "taken_over", (uint_key("method", 16),), TakenOver)
 
-SAID_READY: Final = EventType(
-    ID,
-    1,
-    "ready",
-    (Field("consensus_key", PUBLIC_KEY), Field("operator", OPERATOR)),
-    "A validator could take part in a next epoch.",
-)
-DECIDED: Final = EventType(
-    ID,
-    2,
-    "epoch_decided",
-    (
-        Field("engine", ENGINE),
-        Field("validators", Integer("count", 1, VALIDATORS_MAX)),
-        CHANGE_FIELDS[1],
-        NOT_BEFORE_FIELD,
-    ),
-    "The epoch that runs ends with a block that is known.",
-)
-CANCELLED: Final = EventType(
-    ID, 3, "epoch_cancelled", (CHANGE_FIELDS[1],), "A decided change will not happen."
-)
-PAUSED: Final = EventType(
-    ID, 4, "paused", (*OF_METHOD, Field("until", SECONDS)), "A method cannot be called until a time."
-)
-RESUMED: Final = EventType(ID, 5, "resumed", OF_METHOD, "A pause has ended before its time.")
-VALUE_DECIDED: Final = EventType(
-    ID,
-    6,
-    "parameter_decided",
-    (Field("parameter", U16), Field("value", U63), Field("from_height", HEIGHT)),
-    "A parameter has another value from a block on.",
-)
-UPGRADE_DECIDED: Final = EventType(
-    ID,
-    7,
-    "upgrade_decided",
-    (Field("contract", U16), Field("version", U16), Field("first_height", HEIGHT)),
-    "A contract is to run another version.",
-)
-UPGRADE_CANCELLED: Final = EventType(
-    ID,
-    8,
-    "upgrade_cancelled",
-    (Field("contract", U16), Field("version", U16)),
-    "A decided upgrade will not happen.",
-)
-SAID_INSTALLED: Final = EventType(
-    ID,
-    9,
-    "installed",
-    (Field("consensus_key", PUBLIC_KEY), Field("contract", U16), Field("version", U16)),
-    "A validator has a version of a contract.",
-)
-TOOK_OVER: Final = EventType(
-    ID, 10, "taken_over", (Field("method", U16),), "From now on members alone decide what a method does."
-)
-EVENTS: Final = (
-    SAID_READY,
-    DECIDED,
-    CANCELLED,
-    PAUSED,
-    RESUMED,
-    VALUE_DECIDED,
-    UPGRADE_DECIDED,
-    UPGRADE_CANCELLED,
-    SAID_INSTALLED,
-    TOOK_OVER,
-)
+
+@event(ID, 1)
+class ReadyEvent(EventRecord):
+    """A validator could take part in a next epoch."""
+
+    consensus_key: PublicKey
+    operator: Operator
+
+
+@event(ID, 2)
+class EpochDecided(EventRecord):
+    """The epoch that runs ends with a block that is known."""
+
+    engine: EngineId
+    validators: Annotated[int, Integer("count", 1, VALIDATORS_MAX)]
+    seal_height: SealHeight
+    not_before: SealTime
+
+
+@event(ID, 3)
+class EpochCancelled(EventRecord):
+    """A decided change will not happen."""
+
+    seal_height: SealHeight
+
+
+@event(ID, 4)
+class Paused(EventRecord):
+    """A method cannot be called until a time."""
+
+    contract: Uint16
+    method: Uint16
+    until: Time
+
+
+@event(ID, 5)
+class Resumed(EventRecord):
+    """A pause has ended before its time."""
+
+    contract: Uint16
+    method: Uint16
+
+
+@event(ID, 6)
+class ParameterDecided(EventRecord):
+    """A parameter has another value from a block on."""
+
+    parameter: Uint16
+    value: Uint63
+    from_height: BlockHeight
+
+
+@event(ID, 7)
+class UpgradeDecided(EventRecord):
+    """A contract is to run another version."""
+
+    contract: Uint16
+    version: Uint16
+    first_height: BlockHeight
+
+
+@event(ID, 8)
+class UpgradeCancelled(EventRecord):
+    """A decided upgrade will not happen."""
+
+    contract: Uint16
+    version: Uint16
+
+
+@event(ID, 9)
+class InstalledEvent(EventRecord):
+    """A validator has a version of a contract."""
+
+    consensus_key: PublicKey
+    contract: Uint16
+    version: Uint16
+
+
+@event(ID, 10)
+class TakenOverEvent(EventRecord):
+    """From now on members alone decide what a method does."""
+
+    method: Uint16

@@ -1,11 +1,11 @@
-"""Which version of each contract a chain runs: decided, gated on the software of validators, then in force.
+"""Upgrades of contracts: decided, gated on the software of validators, then in force.
 
 *Rules*: 1. a block runs the versions that the state before it names. 2. the block before the first height of
 a decided upgrade counts who of the present validators has that very version; two thirds of them, and a
 quorum, put it in force from the next block on. 3. too few: it waits a day, five times, then it lapses. 4. a
 version is never taken back; what was wrong is repaired by a newer one. 5. the contract of a plugin can be
 taken out, as version 0: when it is decided, and again when it happens, it may have neither money nor jobs.
-Nobody needs its software from then on. Its records stay, and a later version may take them up.
+No node needs its software from then on. Its records stay, and a later version may take them up.
 
 So a node that lacks a version knows it from the state after that block, before it would run it. A record
 that an older version wrote is read by the newer one, by the schema version that it carries.
@@ -13,20 +13,30 @@ that an older version wrote is read by the newer one, by the schema version that
 *Source*: docs/internals/ledger.md#versions.
 """
 
+from typing import Annotated
+
 from protocol.chain.validators import EpochRecord
-from protocol.codec import Value
-from protocol.contracts.registry.authority import check_may_cancel, is_by_members
+from protocol.contracts.registry.authority import check_may_cancel, council_method, is_by_members
 from protocol.contracts.registry.epochs import check_own_key
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
+    ID,
     INSTALLED,
     RUNNING,
-    SAID_INSTALLED,
-    UPGRADE_CANCELLED,
-    UPGRADE_DECIDED,
     UPGRADES,
     VERSIONS,
-    UpgradeRow,
+    ContractVersion,
+    ContractVersions,
+    Fingerprint,
+    Installed,
+    InstalledEvent,
+    Package,
+    PendingUpgrade,
+    Running,
+    Upgrade,
+    UpgradeCancelled,
+    UpgradeDecided,
+    VersionsInForce,
 )
 from protocol.contracts.registry.values import check_height
 from protocol.errors import Code
@@ -37,18 +47,27 @@ from protocol.params import (
     UPGRADE_RETRIES_MAX,
     UPGRADE_RETRY_SECONDS,
     UPGRADES_MAX,
+    VALIDATORS_MAX,
 )
 from protocol.types import Address, Hash32, PublicKey
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import RETIRED, Contract, Registry, Versions
-from protocol.vm.tables import SCHEMA
+from protocol.vm.contract import RETIRED, Contract, Owner, Registry, Versions
+from protocol.vm.declare import method, query
+from protocol.vm.records import AtMost, Inline, Record, replace
+from protocol.vm.values import BlockHeight, Uint16
 from protocol.vm.view import View
 
 
+@council_method(7, gas=160)
 def upgrade(
-    ctx: Context, contract: int, version: int, fingerprint: Hash32, package: str, first_height: int
-) -> Value:
-    """Decide another version of a contract; returns the first block that may run it."""
+    ctx: Context,
+    contract: Uint16,
+    version: Annotated[Uint16, "higher than all that ran; 0: take the contract of a plugin out"],
+    fingerprint: Fingerprint,
+    package: Annotated[Package, "that brings it, such as coop-rosca 1.0; empty: this program"],
+    first_height: Annotated[BlockHeight, "first block that runs it; 0: as soon as may be"],
+) -> BlockHeight:
+    """Decide that a contract is to run another version when enough validators have it, or is taken out."""
     view, running = ctx.view, ctx.registry.by_id.get(contract)
     if version == RETIRED:
         _check_retirement(ctx, contract, running)
@@ -56,16 +75,16 @@ def upgrade(
         _check_newer(view, contract, running, version, fingerprint)
     pending = UPGRADES.get(view, UPGRADES.key(contract))
     if pending is not None:
-        fail(RegistryError.UPGRADE_PENDING, "registry.one_upgrade_a_contract", None, pending[1])
+        fail(RegistryError.UPGRADE_PENDING, "registry.one_upgrade_a_contract", None, pending.upgrade.version)
     count = len({number for number, _ in get_versions(view)} | {_of(key) for key, _ in UPGRADES.scan(view)})
     if count >= UPGRADES_MAX:
         fail(Code.LIMIT, "registry.upgrades", UPGRADES_MAX, count + 1)
     check_height(ctx, first_height, UPGRADE_DELAY_BLOCKS, UPGRADE_AHEAD_BLOCKS_MAX)
     first = first_height or ctx.environment.height + UPGRADE_DELAY_BLOCKS
     decided_by = Hash32(ctx.environment.program_id)
-    row = (SCHEMA, version, fingerprint, first, 0, 0, decided_by, package, is_by_members(ctx))
-    UPGRADES.put(view, UPGRADES.key(contract), row)
-    ctx.emit(UPGRADE_DECIDED, contract, version, first)
+    row = Upgrade(version, fingerprint, first, not_before=0, tries=0, decided_by=decided_by, package=package)
+    UPGRADES.put(view, UPGRADES.key(contract), PendingUpgrade(row, is_by_members(ctx)))
+    ctx.emit(UpgradeDecided(contract, version, first_height=first))
     return first
 
 
@@ -76,8 +95,10 @@ def _check_newer(
     if running is not None and version <= running.version:
         fail(RegistryError.SAME_VERSION, "registry.version", running.version, version)
     last = RUNNING.get(view, RUNNING.key(contract))
-    if last is not None and (version < last[1] or (version == last[1] and fingerprint != last[2])):
-        fail(RegistryError.SAME_VERSION, "registry.version", last[1], version)
+    if last is not None and (
+        version < last.version or (version == last.version and fingerprint != last.fingerprint)
+    ):
+        fail(RegistryError.SAME_VERSION, "registry.version", last.version, version)
 
 
 def _check_retirement(ctx: Context, number: int, running: Contract | None) -> None:
@@ -89,37 +110,40 @@ def _check_retirement(ctx: Context, number: int, running: Contract | None) -> No
         fail(RegistryError.STILL_HOLDS, holding.rule, holding.limit, holding.actual)
 
 
-def cancel_upgrade(ctx: Context, contract: int) -> Value:
-    """Cancel a decided upgrade."""
+@council_method(8, gas=40)
+def cancel_upgrade(ctx: Context, contract: Uint16) -> bool:
+    """Cancel a decided upgrade before it is in force."""
     row = UPGRADES.need(
         ctx.view, UPGRADES.key(contract), RegistryError.NO_UPGRADE, "registry.upgrade", contract
     )
-    check_may_cancel(ctx, decided_by_members=row[8])
+    check_may_cancel(ctx, decided_by_members=row.by_members)
     _clear(ctx.view, contract)
-    ctx.emit(UPGRADE_CANCELLED, contract, row[1])
+    ctx.emit(UpgradeCancelled(contract, row.upgrade.version))
     return True
 
 
+@method(ID, 9, Owner("node"), gas=100)
 def installed(
     ctx: Context,
-    node: Address,
+    node: Annotated[Address, "of the node key"],
     node_key: PublicKey,
-    contract: int,
-    version: int,
-    fingerprint: Hash32,
-) -> Value:
-    """Take note that a validator has a decided version."""
+    contract: Uint16,
+    version: Uint16,
+    fingerprint: Annotated[Hash32, "of the schema that the node has"],
+) -> bool:
+    """Say as a validator that the decided version of a contract is installed."""
     check_own_key(node, node_key)
     record = ctx.environment.epoch
     validators = () if record is None else record.validators
     consensus_key = next((one.consensus_key for one in validators if one.node_key == node_key), None)
     if consensus_key is None:
         fail(RegistryError.NO_VALIDATOR, "registry.validator", None, node_key)
-    row = UPGRADES.get(ctx.view, UPGRADES.key(contract))
-    if row is None or row[1] == RETIRED or row[1:3] != (version, fingerprint):
-        fail(RegistryError.NO_UPGRADE, "registry.upgrade", None if row is None else row[1], version)
-    INSTALLED.put(ctx.view, INSTALLED.key(contract, version, consensus_key), (SCHEMA, fingerprint))
-    ctx.emit(SAID_INSTALLED, consensus_key, contract, version)
+    pending = UPGRADES.get(ctx.view, UPGRADES.key(contract))
+    row = None if pending is None else pending.upgrade
+    if row is None or row.version == RETIRED or (row.version, row.fingerprint) != (version, fingerprint):
+        fail(RegistryError.NO_UPGRADE, "registry.upgrade", None if row is None else row.version, version)
+    INSTALLED.put(ctx.view, INSTALLED.key(contract, version, consensus_key), Installed(fingerprint))
+    ctx.emit(InstalledEvent(consensus_key, contract, version))
     return True
 
 
@@ -141,41 +165,43 @@ def _of(key: bytes) -> int:
 def get_versions(view: View) -> Versions:
     """Return the versions that the next block runs, besides the first ones of builtins."""
     row = VERSIONS.peek(view, VERSIONS.prefix)
-    return () if row is None else row[1]
+    return () if row is None else row.versions
 
 
-def get_running(view: View, contract: int) -> tuple[Hash32, str]:
-    """Return what the running version of a contract was decided for: its fingerprint, and its package."""
+def get_running(view: View, contract: int) -> Running:
+    """Return the running version of a contract that was upgraded or added."""
     row = RUNNING.peek(view, RUNNING.key(contract))
     assert row is not None, "what is in force was decided"
-    return row[2], row[3]
+    return row
 
 
 def put_in_force(view: View, contract: int, version: int, fingerprint: Hash32, package: str = "") -> None:
     """Let a version of a contract run from now on."""
-    others = [pair for pair in get_versions(view) if pair[0] != contract]
-    VERSIONS.put(view, VERSIONS.prefix, (SCHEMA, tuple(sorted([*others, (contract, version)]))))
+    versions = dict(get_versions(view)) | {contract: version}
+    VERSIONS.put(view, VERSIONS.prefix, VersionsInForce(tuple(sorted(versions.items()))))
     if version != RETIRED:
-        RUNNING.put(view, RUNNING.key(contract), (SCHEMA, version, fingerprint, package))
+        RUNNING.put(view, RUNNING.key(contract), Running(version, fingerprint, package))
 
 
 def settle_upgrades(view: View, height: int, time: int, record: EpochRecord, registry: Registry) -> None:
     """Put upgrades whose height is next in force, if enough validators have them."""
-    for key, row in list(UPGRADES.scan(view)):
-        if height + 1 < row[3] or time < row[4]:
+    for key, pending in list(UPGRADES.scan(view)):
+        row = pending.upgrade
+        if height + 1 < row.first_height or time < row.not_before:
             continue
         contract = _of(key)
         if _may_begin(view, contract, row, record, registry):
-            put_in_force(view, contract, row[1], row[2], row[7])
+            put_in_force(view, contract, row.version, row.fingerprint, row.package)
             _clear(view, contract)
-        elif row[5] == UPGRADE_RETRIES_MAX:
+        elif row.tries == UPGRADE_RETRIES_MAX:
             _clear(view, contract)
         else:
-            UPGRADES.put(view, key, (*row[:4], time + UPGRADE_RETRY_SECONDS, row[5] + 1, *row[6:]))
+            later = replace(row, not_before=time + UPGRADE_RETRY_SECONDS, tries=row.tries + 1)
+            UPGRADES.put(view, key, replace(pending, upgrade=later))
 
 
-def _may_begin(view: View, contract: int, row: UpgradeRow, record: EpochRecord, registry: Registry) -> bool:
-    if row[1] == RETIRED:
+def _may_begin(view: View, contract: int, row: Upgrade, record: EpochRecord, registry: Registry) -> bool:
+    if row.version == RETIRED:
         running = registry.by_id.get(contract)
         find = registry.find_holding
         return running is None or find is None or find(view, running.address) is None
@@ -183,24 +209,35 @@ def _may_begin(view: View, contract: int, row: UpgradeRow, record: EpochRecord, 
     return have >= record.quorum and 3 * have >= 2 * len(record.validators)
 
 
-def _count_installed(view: View, contract: int, row: UpgradeRow, record: EpochRecord) -> int:
-    keys = [INSTALLED.key(contract, row[1], validator.consensus_key) for validator in record.validators]
+def _count_installed(view: View, contract: int, row: Upgrade, record: EpochRecord) -> int:
+    keys = [INSTALLED.key(contract, row.version, validator.consensus_key) for validator in record.validators]
     return len([key for key in keys if INSTALLED.peek(view, key) is not None])
 
 
 # --- queries
 
 
-def query_versions(query: QueryContext) -> Value:
-    """List the versions that the next block runs."""
-    return get_versions(query.view)
+class UpgradeAnswer(Record):
+    """A decided upgrade with the validators that have it."""
+
+    contract: Uint16
+    upgrade: Inline[Upgrade]
+    installed: Annotated[tuple[PublicKey, ...], AtMost(VALIDATORS_MAX), "consensus keys of who has it"]
 
 
-def query_upgrades(query: QueryContext) -> Value:
-    """List the upgrades that are decided."""
-    found: list[Value] = []
-    for key, row in UPGRADES.scan(query.view):
+@query(ID)
+def query_versions(ctx: QueryContext) -> ContractVersions:
+    """List the contracts that run another version than the chain began with."""
+    return tuple([ContractVersion(contract, version) for contract, version in get_versions(ctx.view)])
+
+
+@query(ID)
+def query_upgrades(ctx: QueryContext) -> Annotated[tuple[UpgradeAnswer, ...], AtMost(UPGRADES_MAX)]:
+    """List the upgrades that are decided and not in force."""
+    found = []
+    for key, row in UPGRADES.scan(ctx.view):
         contract = _of(key)
-        keys = [INSTALLED.parts(k)[2] for k, _ in INSTALLED.scan(query.view, contract, row[1])]
-        found.append((contract, *row[1:8], tuple(keys)))
+        have = [INSTALLED.parts(one) for one, _ in INSTALLED.scan(ctx.view, contract, row.upgrade.version)]
+        keys = tuple([consensus_key for _, _, consensus_key in have])
+        found.append(UpgradeAnswer(contract, row.upgrade, installed=keys))
     return tuple(found)

@@ -1,16 +1,37 @@
 """Parameters: a new value inside the bounds, from a later block on; at the founding at once."""
 
-from protocol.codec import Value
-from protocol.contracts.parameters import BY_NAME, NEXT_VALUES, PARAMETERS, VALUES, get_value
+from typing import Annotated, TypeAlias
+
+from protocol.contracts.parameters import (
+    BY_NAME,
+    NEXT_VALUES,
+    PARAMETERS,
+    VALUES,
+    CurrentValue,
+    NextValue,
+    get_value,
+)
+from protocol.contracts.registry.authority import council_method
 from protocol.contracts.registry.errors import RegistryError
-from protocol.contracts.registry.records import VALUE_DECIDED
-from protocol.params import PARAMETER_AHEAD_BLOCKS_MAX, PARAMETER_DELAY_BLOCKS
+from protocol.contracts.registry.records import ID, ParameterDecided
+from protocol.params import PARAMETER_AHEAD_BLOCKS_MAX, PARAMETER_DELAY_BLOCKS, TEXT_BYTES_MAX
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.tables import SCHEMA
+from protocol.vm.declare import query
+from protocol.vm.kinds import Text
+from protocol.vm.records import AtMost, Record
+from protocol.vm.values import BlockHeight, Uint63
+
+Name: TypeAlias = Annotated[str, Text("name", TEXT_BYTES_MAX)]
 
 
-def set_value(ctx: Context, name: str, value: int, from_height: int) -> Value:
-    """Decide another value; returns the height from which it counts."""
+@council_method(6, gas=40)
+def set_parameter(
+    ctx: Context,
+    name: Name,
+    value: Annotated[Uint63, "inside the bounds of the parameter"],
+    from_height: Annotated[BlockHeight, "first block that uses it; 0: as soon as may be"],
+) -> BlockHeight:
+    """Decide another value of a parameter; returns the height from which it counts."""
     parameter, height = BY_NAME.get(name), ctx.environment.height
     if parameter is None:
         fail(RegistryError.NO_PARAMETER, "registry.parameter", None, name)
@@ -23,11 +44,11 @@ def set_value(ctx: Context, name: str, value: int, from_height: int) -> Value:
     if height:
         check_height(ctx, from_height, PARAMETER_DELAY_BLOCKS, PARAMETER_AHEAD_BLOCKS_MAX)
         from_height = from_height or height + PARAMETER_DELAY_BLOCKS
-        NEXT_VALUES.put(ctx.view, NEXT_VALUES.key(parameter.id), (SCHEMA, value, from_height))
+        NEXT_VALUES.put(ctx.view, NEXT_VALUES.key(parameter.id), NextValue(value, from_height))
     else:
         from_height = 1
-        VALUES.put(ctx.view, key, (SCHEMA, value))
-    ctx.emit(VALUE_DECIDED, parameter.id, value, from_height)
+        VALUES.put(ctx.view, key, CurrentValue(value))
+    ctx.emit(ParameterDecided(parameter=parameter.id, value=value, from_height=from_height))
     return from_height
 
 
@@ -42,21 +63,35 @@ def check_height(ctx: Context, chosen: int, delay: int, ahead_max: int) -> None:
         fail(RegistryError.HEIGHT_TERMS, "registry.first_height", first if chosen < first else last, chosen)
 
 
-def query_parameters(query: QueryContext) -> Value:
-    """List all parameters."""
-    found: list[Value] = []
+class ParameterAnswer(Record):
+    """A parameter with its bounds, its value and its decided change."""
+
+    name: Name
+    unit: Name
+    value: Uint63
+    default: Uint63
+    low: Uint63
+    high: Uint63
+    is_founding: Annotated[bool, "fixed since the founding"]
+    next: NextValue | None
+
+
+@query(ID)
+def query_parameters(ctx: QueryContext) -> Annotated[tuple[ParameterAnswer, ...], AtMost(len(PARAMETERS))]:
+    """List all parameters with their bounds, present values and decided changes."""
+    found = []
     for parameter in PARAMETERS:
-        following = NEXT_VALUES.get(query.view, NEXT_VALUES.key(parameter.id))
+        following = NEXT_VALUES.get(ctx.view, NEXT_VALUES.key(parameter.id))
         found.append(
-            (
+            ParameterAnswer(
                 parameter.name,
                 parameter.unit,
-                get_value(query.view, parameter),
+                get_value(ctx.view, parameter),
                 parameter.default,
                 parameter.low,
                 parameter.high,
                 parameter.is_founding,
-                None if following is None else following[1:],
+                next=following,
             )
         )
     return tuple(found)

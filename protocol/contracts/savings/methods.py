@@ -11,7 +11,7 @@ from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import Unit
-from protocol.contracts.registry.contract import DECIDERS
+from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total

@@ -10,7 +10,7 @@ from protocol.contracts.assets.records import get_moving
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import find_by_account
-from protocol.contracts.registry.contract import DECIDERS
+from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.events import Margin, Pledged, Valued
 from protocol.contracts.security.records import (

@@ -2,7 +2,8 @@
 
 from typing import Final
 
-from protocol.contracts.registry.authority import CANCELLED_BY, RETURN_METHODS, take_over
+from protocol.contracts.registry.authority import take_over
+from protocol.contracts.registry.contract import CANCELLED_BY, RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY_ID
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.voting.deadlines import set_calendar

@@ -7,10 +7,9 @@ import pytest
 from protocol.builtins import BUILTINS
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
-from protocol.contracts.registry.authority import CANCELLED_BY
-from protocol.contracts.registry.contract import DECIDERS
+from protocol.contracts.registry.contract import CANCELLED_BY
 from protocol.contracts.registry.errors import RegistryError
-from protocol.contracts.registry.records import COUNCIL
+from protocol.contracts.registry.records import COUNCIL, DECIDERS
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code

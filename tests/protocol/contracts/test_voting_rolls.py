@@ -7,7 +7,7 @@ from protocol.codec import encode
 from protocol.contracts.members import records as m
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import change
-from protocol.contracts.registry.authority import RETURN_METHODS
+from protocol.contracts.registry.contract import RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY
 from protocol.contracts.voting.contract import VERSION_2
 from protocol.contracts.voting.errors import VotingError

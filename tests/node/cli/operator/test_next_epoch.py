@@ -12,7 +12,7 @@ from node.cli.operator.next_epoch import (
     list_taken_over,
 )
 from node.cli.terminal import Failure
-from protocol.contracts.registry.contract import METHODS
+from protocol.contracts.registry.contract import CONTRACT
 
 
 def one(name: str, key: str = "") -> dict[str, Any]:
@@ -138,7 +138,7 @@ def test_so_many_digits_name_a_key_and_fewer_do_not(digits: int) -> None:
 
 def test_what_members_have_taken_over_is_refused_to_the_council_before_it_signs() -> None:
     change, way_back = (
-        {method.name: method.id for method in METHODS}[n] for n in ("propose", "return_to_raft")
+        {method.name: method.id for method in CONTRACT.methods}[n] for n in ("propose", "return_to_raft")
     )
     assert (change, way_back) == DOORS
     assert list_taken_over([], is_return=True) == list_taken_over([way_back], is_return=False) == []

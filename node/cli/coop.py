@@ -4,6 +4,7 @@ It never loads the database or the network, and it never believes a node about m
 against the chain that was pinned at `coop connect`.
 """
 
+import atexit
 import gc
 import hashlib
 import os
@@ -15,15 +16,14 @@ from typing import Annotated, Any
 from cyclopts import App, Parameter
 
 from node.cli.chinese.help_page import ChineseHelp
-from node.cli.member.epoch_chain import Fork
 from node.cli.member.language import recall_vocabulary
-from node.cli.member.member_home import REMINDERS, MemberHome
-from node.cli.member.member_session import session
+from node.cli.member.summaries import read_summary
 from node.cli.terminal import QUIET, Exit, Failure, Terminal, default_language, run_command
 from node.config import VERSION
 from node.messages.common import CHECK_THE_FILE, SENTENCE
 from node.messages.message import Bilingual
 from node.messages.translation import as_message
+from node.wallet.home import find_wallet
 
 PLUGINS = "COOP_PLUGINS"
 """In the environment: distributions of the co-op's own contracts, NAME==VERSION, separated by commas."""
@@ -80,6 +80,9 @@ COMMANDS = {
 SAME_WORDS = (("list", "ls", "show"), ("remove", "rm"), ("help", "--help"))
 """A group of commands that lacks one of these words takes the first of the others that it has."""
 
+_terminal = Terminal()
+"""Prints a failure; it is there ahead of the session, which the help does not load."""
+
 app = App(name="coop", help="Your account in a financial co-operative.", version=VERSION)
 for command_name, place in COMMANDS.items():
     app.command(f"node.cli.member.{place}", name=command_name)
@@ -114,7 +117,14 @@ def launch(
         account: Act for this account, for once: contact or address. See also coop key use.
         sponsor: Who pays for the gas: contact or address of somebody who has granted it to you.
     """
-    session.terminal = Terminal(json=json, quiet=quiet, yes=yes, language=lang or default_language())
+    from node.cli.member.epoch_chain import Fork
+    from node.cli.member.member_home import MemberHome
+    from node.cli.member.member_session import session
+
+    global _terminal
+    session.terminal = _terminal = Terminal(
+        json=json, quiet=quiet, yes=yes, language=lang or default_language()
+    )
     session.home = MemberHome(home)
     session.rpc, session.acts_as, session.sponsor = rpc, acts_as, sponsor
     tokens = _respell(tokens)
@@ -141,6 +151,9 @@ def launch(
 
 def _run(tokens: tuple[str, ...]) -> Any:
     """Run a command, and open the sealed ballots whose time has come."""
+    from node.cli.member.member_home import REMINDERS
+    from node.cli.member.member_session import session
+
     options = {token.partition("=")[0].replace("_", "-") for token in tokens}
     is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & options
     if is_excused or not any((session.home.path / REMINDERS).glob("*.json")):
@@ -162,20 +175,30 @@ def _run(tokens: tuple[str, ...]) -> Any:
 def choose_language(words: list[str]) -> None:
     """Take the language from a command line before it is read: help and its refusals need it, too."""
     options = dict(pairwise([part for word in words for part in word.split("=", 1)]))
-    session.terminal = Terminal(language=options.get("--lang") or default_language())
-    is_chinese = session.terminal.language == "zh"
+    global _terminal
+    _terminal = Terminal(language=options.get("--lang") or default_language())
+    is_chinese = _terminal.language == "zh"
     app.help_formatter = app.meta.help_formatter = ChineseHelp() if is_chinese else None
-    recall_vocabulary(MemberHome(Path(options["--home"]) if "--home" in options else None))
+    recall_vocabulary(Path(options["--home"]) if "--home" in options else find_wallet())
 
 
 def main() -> None:
     """Run `coop`."""
-    gc.freeze()  # else the end of the process walks over all modules once more
+    # Looking for cycles among the modules, as they load and at the exit, takes a fifth of a short command.
+    gc.set_threshold(100_000)
+    atexit.register(gc.freeze)
     if not any(word in app or word == "balance" for word in sys.argv[1:] if not word.startswith("-")):
-        for name in COMMANDS:
-            app[name]  # loads it: the help says what each does
+        _add_summaries()
     choose_language(sys.argv[1:])
-    run_command(lambda: session.terminal, lambda: app.meta(**QUIET))
+    run_command(lambda: _terminal, lambda: app.meta(**QUIET))
+
+
+def _add_summaries() -> None:
+    """Let the list of commands say what each one does, without loading it."""
+    app.help_format = app.meta.help_format = "plaintext"  # The page has no Markdown, which is slow to load.
+    for name, place in COMMANDS.items():
+        del app[name]
+        app.command(f"node.cli.member.{place}", name=name, help=read_summary(place))
 
 
 def _respell(tokens: tuple[str, ...]) -> tuple[str, ...]:

@@ -24,7 +24,6 @@ from protocol.chain.transaction import (
     make_signature,
 )
 from protocol.codec import Value
-from protocol.contracts.assets import contract as assets
 from protocol.crypto import SecretKey
 from protocol.params import HEARTBEAT_BLOCK_SECONDS, SEQUENCE_BITS
 from protocol.types import Address, Gas, Seconds
@@ -32,7 +31,6 @@ from protocol.types import Address, Gas, Seconds
 EXPIRY_SECONDS: Final = 120
 GAS_LIMIT: Final = 20_000
 """Above what a transfer takes, about 7,000."""
-TRANSFER: Final = next(method.id for method in assets.CONTRACT.methods if method.name == "transfer")
 WAIT_MS: Final = 15_000
 
 
@@ -75,20 +73,6 @@ def read_typed_amount(client: RpcClient, text: str, symbol: str | None) -> tuple
     """
     asset = find_asset(client, symbol, text)
     return read_amount(text, asset.decimals, asset.symbol), asset
-
-
-def build_transfer(
-    genesis: Genesis,
-    payer: Address,
-    payee: Address,
-    asset: int,
-    amount: int,
-    memo: bytes = b"",
-    now: int | None = None,
-) -> Transaction:
-    """Build the transaction that pays another account."""
-    call: Value = (assets.CONTRACT.id, TRANSFER, 0, (payer, payee, asset, amount, memo or None))
-    return build_transaction(genesis, payer, (call,), now=now)
 
 
 def read_time(client: RpcClient, genesis: Genesis) -> int:

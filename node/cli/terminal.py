@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 import msgspec
 
-from node.catalog import Entry, Outcome, by_code, by_slug, fill, label_of
 from node.errors import OperationError
 from node.messages.common import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.message import Bilingual, verbatim
@@ -23,6 +22,8 @@ from protocol.errors import Rejected
 
 if TYPE_CHECKING:
     from cyclopts import CycloptsError
+
+    from node.catalog import Entry
 
 QUIET: Final[dict[str, Any]] = {
     "exit_on_error": False, "print_error": False, "result_action": "return_value"
@@ -225,6 +226,8 @@ def render_failure(failure: Failure, language: str, *, is_coloured: bool = False
 
 def failure_of_error(error: OperationError) -> Failure:
     """Return the failure for something that our machine could not do."""
+    from node.catalog import label_of
+
     code = Exit.UNREACHABLE if error.slug in UNREACHABLE_SLUGS else Exit.REFUSED
     if isinstance(error, BadInput):
         code = Exit.USAGE
@@ -233,11 +236,15 @@ def failure_of_error(error: OperationError) -> Failure:
 
 def failure_of_rejection(rejected: Rejected, language: str) -> Failure:
     """Return the failure for data that was refused on this side."""
+    from node.catalog import by_code
+
     return failure_of_entry(by_code(rejected.code), language, {"detail": rejected.detail})
 
 
-def failure_of_entry(entry: Entry, language: str, params: dict[str, object]) -> Failure:
+def failure_of_entry(entry: "Entry", language: str, params: dict[str, object]) -> Failure:
     """Return the failure for an entry of the catalogue."""
+    from node.catalog import fill
+
     text = fill(entry, language, params)
     return Failure(
         verbatim(text.what), verbatim(text.why), verbatim(text.fix), f"E{entry.number} {entry.slug}"
@@ -246,6 +253,8 @@ def failure_of_entry(entry: Entry, language: str, params: dict[str, object]) -> 
 
 def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
     """Return the failure for an error object of JSON-RPC."""
+    from node.catalog import Outcome, by_slug, fill
+
     data = error.get("data") or {}
     slug = str(data.get("slug", "rpc.internal"))
     code = Exit.REFUSED

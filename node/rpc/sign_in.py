@@ -22,7 +22,7 @@ from protocol import codec, crypto
 from protocol.codec import Reader as Fields
 from protocol.contracts.auth import find_policy
 from protocol.contracts.policies import address_of_key, list_keys
-from protocol.crypto import Domain, SecretKey
+from protocol.crypto import Domain
 from protocol.errors import Rejected
 from protocol.types import Address, Hash32, PublicKey
 from protocol.vm.view import View
@@ -50,13 +50,6 @@ class Proof:
     address: Address
     public_key: PublicKey
     expires: int
-
-
-def sign_proof(secret: SecretKey, genesis_hash: Hash32, host: str, address: Address, expires: int) -> str:
-    """Return the text of a proof, as it stands behind `Member`."""
-    content = (genesis_hash, host.lower(), address, crypto.public_key_of(secret), expires)
-    signature = crypto.sign(secret, crypto.digest(Domain.SIGN_IN, codec.encode(content)))
-    return base64.urlsafe_b64encode(codec.encode((content, signature))).decode().rstrip("=")
 
 
 @lru_cache(_PROOFS_KEPT)

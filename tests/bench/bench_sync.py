@@ -14,7 +14,7 @@ from types import SimpleNamespace
 
 import trio
 
-from node.cli.payments import build_transfer, sign_transaction
+from node.cli.payments import sign_transaction
 from node.clock import SystemClock
 from node.consensus.block_builder import Builder, Pace
 from node.consensus.consensus_keys import Keychain
@@ -39,6 +39,7 @@ from protocol.merkle.tree import StateTree
 from protocol.transition import apply_genesis
 from protocol.types import Seconds
 from tests.node.small_chain import SmallChain
+from tests.node.transfers import build_transfer
 
 MEMBERS = 200
 

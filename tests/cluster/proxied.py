@@ -26,7 +26,7 @@ from cryptography.x509.oid import NameOID
 
 from node.localnet.cluster import LocalNet
 from node.localnet.demo_genesis import demo_address, demo_key
-from node.rpc.sign_in import sign_proof
+from node.wallet.sign_in_proof import sign_proof
 from protocol.chain.genesis import Genesis
 from tests.netns.namespaces import Namespaces
 from tests.system_tools import find_tool

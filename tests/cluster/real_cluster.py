@@ -11,13 +11,14 @@ from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
-from node.cli.payments import build_transfer, read_clock, send, sign_transaction
+from node.cli.payments import read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.ipc.messages import Status
 from node.localnet.cluster import NODES_MAX, LocalNet, LocalNode, find_ports
 from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.contracts.policies import address_of_key
+from tests.node.transfers import build_transfer
 from tests.patience import PATIENCE_SECONDS
 
 

@@ -14,13 +14,14 @@ import websockets
 
 from node.cli.operator.check_public import check_public
 from node.cli.operator.finding import Level
-from node.cli.payments import build_transfer, sign_transaction
+from node.cli.payments import sign_transaction
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
 from node.rpc.page_files import load_page
 from protocol.addresses import HRP_MAIN, format_address
 from tests.cluster.proxied import HERE, METRICS_PORT, NAME, PORTS, TOKEN, Proxied, enter, open_proxied
 from tests.cluster.real_cluster import wait_until
 from tests.netns.namespaces import missing
+from tests.node.transfers import build_transfer
 
 pytestmark = [pytest.mark.cluster, pytest.mark.skipif(missing() is not None, reason=missing() or "")]
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Final
 
-from node.cli.payments import build_transfer, send, sign_transaction
+from node.cli.payments import send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.localnet.demo_genesis import CURRENCY_NUMBER, LOAD_OPENING_MINOR, load_key
@@ -24,6 +24,7 @@ from protocol.contracts.policies import address_of_key
 from protocol.crypto import public_key_of
 from protocol.params import LANES_ORDERED
 from protocol.types import Address
+from tests.node.transfers import build_transfer
 
 WAIT_MS: Final = 2_000
 CLIENT_SECONDS: Final = 4.0

@@ -20,7 +20,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Final
 
-from node.cli.payments import build_transfer, sign_transaction
+from node.cli.payments import sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
@@ -30,6 +30,7 @@ from protocol.crypto import public_key_of
 from protocol.params import BFT_VALIDATORS_MIN
 from tests.nemesis.cluster import Cluster
 from tests.netns.namespaces import missing
+from tests.node.transfers import build_transfer
 
 DRIP_MS: Final = 10.0
 LOOK_SECONDS: Final = 0.001

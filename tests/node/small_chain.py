@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 
-from node.cli.payments import build_transaction, build_transfer, sign_transaction
+from node.cli.payments import build_transaction, sign_transaction
 from node.localnet.demo_coop import make_village
 from node.localnet.demo_genesis import (
     BOARD,
@@ -37,6 +37,7 @@ from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry.epochs import compute_ready_digest
 from protocol.crypto import SecretKey, public_key_of
 from protocol.types import BlockId, Hash32, Height, Seconds, TimeMs, View
+from tests.node.transfers import build_transfer
 from tests.protocol.accuse import double_vote_by
 from tests.protocol.calls import registry
 

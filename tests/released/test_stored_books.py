@@ -7,7 +7,7 @@ import pytest
 
 from node.cli.operator.export import write_books
 from node.cli.operator.money_check import find_money_faults
-from node.cli.payments import build_transfer, read_clock, send
+from node.cli.payments import read_clock, send
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.config import load
@@ -23,6 +23,7 @@ from protocol.chain.transaction import decode_signed
 from protocol.transition import answer_query
 from protocol.types import Seconds
 from tests.cluster.real_cluster import coop, coopd, own_port, wait_equal, wait_ready, wait_until
+from tests.node.transfers import build_transfer
 from tests.protocol.browser_keys import PASSKEY
 from tests.released.next_version import raise_version
 from tests.released.stored_books import ARCHIVES, REPORT_NAMES, read_report, unpack_books

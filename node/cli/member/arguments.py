@@ -39,7 +39,6 @@ from node.typed_input import (
     straighten,
 )
 from protocol import codec
-from protocol.builtins import NEWEST
 from protocol.codec import Value
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Rejected
@@ -380,6 +379,8 @@ def read_words(doc: str) -> dict[int, str]:
 
 def pin_program(calls: tuple[Value, ...]) -> bytes:
     """Return the bytes of a stored program that runs with today's versions of its contracts, or fails."""
+    from protocol.builtins import NEWEST
+
     used = sorted({call[0] for call in calls if isinstance(call, tuple) and isinstance(call[0], int)})
     versions = {number: known_contracts().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):

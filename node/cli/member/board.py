@@ -8,6 +8,7 @@ from cyclopts import App
 
 from node.cli.columns import pad
 from node.cli.council import Account
+from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NOTHING, Words
 from node.cli.member.call_words import list_calls
 from node.cli.member.calls import show_answer
@@ -15,7 +16,7 @@ from node.cli.member.decision_words import describe_program
 from node.cli.member.decisions import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.member_session import say, session
 from node.cli.member.names import add_contact
-from node.cli.member.submit import act, act_and_show, ask, ask_all, open_actor, open_words, show_receipt
+from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.files import write_whole

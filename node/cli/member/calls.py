@@ -4,10 +4,11 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words, explain_kind, find_contract, find_method
 from node.cli.member.call_words import say_method
 from node.cli.member.member_session import known_contracts, say, session
-from node.cli.member.submit import act, open_actor, open_words, show_receipt
+from node.cli.member.submit import open_actor, open_words
 from node.cli.member.value_words import show_field, show_value
 from node.cli.terminal import Exit, Failure
 from node.messages.common import NAME_ONE

@@ -2,20 +2,11 @@
 
 from cyclopts import App
 
+from node.cli.member.actions import act, act_and_show, describe_receipt
 from node.cli.member.arguments import NOTHING, Words, find_method, make_call, pin_program
 from node.cli.member.call_words import list_calls
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import (
-    Actor,
-    act,
-    act_and_show,
-    ask,
-    ask_all,
-    describe_receipt,
-    find_gas_terms,
-    open_actor,
-    try_out,
-)
+from node.cli.member.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
 from node.cli.member.value_words import name_of
 from node.cli.payments import read_typed_amount
 from node.cli.terminal import Exit, Failure, slug_of

@@ -7,8 +7,9 @@ from typing import Any, Final
 
 from cyclopts import App
 
+from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import act_and_show, open_words
+from node.cli.member.submit import open_words
 from node.cli.member.value_words import show_percent
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual

@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from cyclopts import App
 
+from node.cli.member.actions import act, act_and_show, describe_calls, show_receipt
 from node.cli.member.arguments import NOTHING, make_call, split_call
 from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
@@ -14,16 +15,7 @@ from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.outbox import calls_of
 from node.cli.member.papers import find_entries, open_vault
 from node.cli.member.printed_letter import PrintedLetter
-from node.cli.member.submit import (
-    Actor,
-    act,
-    act_and_show,
-    deliver,
-    describe_calls,
-    open_actor,
-    show_receipt,
-    warn_of_equal,
-)
+from node.cli.member.submit import Actor, deliver, open_actor, warn_of_equal
 from node.cli.payments import read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole

@@ -5,10 +5,11 @@ from typing import Any, Final
 
 from cyclopts import App
 
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import make_call, read_plain
 from node.cli.member.member_session import say, session
 from node.cli.member.signers import not_opened
-from node.cli.member.submit import Actor, act, open_actor, show_receipt
+from node.cli.member.submit import Actor, open_actor
 from node.cli.terminal import Exit, Failure
 from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual

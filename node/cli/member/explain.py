@@ -14,7 +14,8 @@ from node.cli.columns import pad
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_event, describe_told_call
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.submit import open_words, show_bound
+from node.cli.member.refusals import show_bound
+from node.cli.member.submit import open_words
 from node.cli.member.value_words import name_of, show_role
 from node.exports.memo_text import show_line
 from node.exports.wording import CODES

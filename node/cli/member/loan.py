@@ -12,19 +12,12 @@ from cyclopts import App
 
 from node.cli.exporting import save_export
 from node.cli.member import loan_words as told
+from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NoMember, Words, find_method
 from node.cli.member.cash import EACH_DAY, place_order
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import (
-    act,
-    act_and_show,
-    ask,
-    ask_all,
-    open_actor,
-    open_words,
-    show_bound,
-    show_receipt,
-)
+from node.cli.member.refusals import show_bound
+from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, in_language

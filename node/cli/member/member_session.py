@@ -8,13 +8,13 @@ from typing import Final
 
 from node.cli.member.gateways import Gateways
 from node.cli.member.language import learn_vocabulary
+from node.cli.member.lookups import try_asking
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.own_node import find_own_token
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
 from node.messages.vocabulary import reword
-from node.rpc.sign_in import sign_proof
-from protocol.builtins import NEWEST, REGISTRY
+from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 from protocol.vm.contract import Registry
@@ -55,7 +55,8 @@ class Session:
             urls = (connection.url, *connection.others)
             self._gateways[connection] = Gateways(urls, partial(self.open_client, connection), genesis_hash)
             if self.terminal.language == "zh":
-                learn_vocabulary(self.home, self._gateways[connection].client())
+                setup = try_asking(self._gateways[connection].client(), "page_getSetup")
+                learn_vocabulary(self.home.path, setup.get("chineseWords"))
         return self._gateways[connection].client()
 
     def open_client(self, connection: Connection, url: str) -> RpcClient:
@@ -126,6 +127,8 @@ class Session:
         Raises:
             Failure: the node does not answer; asked only when there are plugins.
         """
+        from protocol.builtins import NEWEST, REGISTRY
+
         if self._contracts is None:
             pairs = self.ask_versions() if self.has_plugins else list(NEWEST)
             self._contracts = REGISTRY.at(tuple([pair for pair in pairs if REGISTRY.find(*pair) is not None]))

@@ -7,11 +7,12 @@ from typing import Literal
 
 from cyclopts import App
 
+from node.cli.member.actions import act_and_show
 from node.cli.member.arguments import NOTHING
 from node.cli.member.member_session import say, session
 from node.cli.member.national_number import ask_national_number
 from node.cli.member.papers import open_vault
-from node.cli.member.submit import act_and_show, ask, ask_all, number_of_member, open_actor, open_words
+from node.cli.member.submit import ask, ask_all, number_of_member, open_actor, open_words
 from node.cli.member.value_words import show_role
 from node.exports.memo_text import show_line
 from node.files import write_whole

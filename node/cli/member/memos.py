@@ -4,8 +4,9 @@ from itertools import chain
 
 from cyclopts import App
 
+from node.cli.member.actions import act, describe_receipt
 from node.cli.member.member_session import session
-from node.cli.member.submit import act, describe_receipt, open_actor
+from node.cli.member.submit import open_actor
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.exports.memo_text import show_line, show_memo

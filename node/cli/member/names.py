@@ -7,12 +7,13 @@ from typing import TYPE_CHECKING, Any
 from cyclopts import App
 
 from node.cli.columns import pad
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import make_call
 from node.cli.member.devices import KEY_LEAF, list_leaves
 from node.cli.member.member_home import is_address
 from node.cli.member.member_session import say, session
 from node.cli.member.signers import ask_is_signer, is_unused, not_signer
-from node.cli.member.submit import act, open_actor, show_receipt
+from node.cli.member.submit import open_actor
 from node.cli.rpc_client import WRONG_KEY
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError

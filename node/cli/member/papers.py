@@ -12,10 +12,11 @@ from typing import Any
 
 from cyclopts import App
 
+from node.cli.member.actions import act_and_show
 from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
 from node.cli.member.national_number import ask_national_number
-from node.cli.member.submit import act_and_show, ask, number_of_member, open_words
+from node.cli.member.submit import ask, number_of_member, open_words
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.errors import OperationError, disk_errors

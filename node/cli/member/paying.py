@@ -5,7 +5,6 @@ from urllib.parse import quote, urlencode
 
 from node.cli.member.arguments import make_call, read_memo
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.memos import seal_for
 from node.cli.member.submit import Actor, find_gas_terms, open_actor, send_once, sign, try_out, warn_of_equal
 from node.cli.payments import GAS_LIMIT, Asset, read_typed_amount
 from node.cli.terminal import Exit, Failure
@@ -61,6 +60,8 @@ def pay(
     terminal, terms = session.terminal, find_gas_terms(actor, will_sign=not dry_run)
     terminal.note(_describe_payment(actor, payee, minor, asset, memo))
     if private:
+        from node.cli.member.memos import seal_for
+
         note = seal_for(actor.client, actor.name, memo, actor.address, payee, auditor)
     calls = (make_call("assets.transfer", actor.address, payee, asset.number, minor, note or None),)
     if dry_run:

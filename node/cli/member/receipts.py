@@ -14,7 +14,6 @@ import msgspec
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
 from node.messages.message import Bilingual
 from node.messages.translation import as_message
-from node.store.job_proof import JobProof, verify_run
 from node.typed_input import BadInput, decode_json, decode_text
 from protocol import crypto
 from protocol.chain.block import Header
@@ -168,7 +167,7 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     raw = read_hex(bundle.receipt, RECEIPT_BYTES_MAX)
     if bundle.job is not None:
         verify_header(trust, header, certificate)
-        run = verify_run(header, _read_run_proof(bundle.job), raw, bundle.job.runs, proof)
+        run = _verify_run(header, bundle.job, raw, proof)
         return Proven(None, run, header, certificate, trust.record)
     receipt = verify_receipt(trust, header, certificate, raw, proof)
     signed = decode_signed(read_hex(bundle.transaction, TX_SIGNED_BYTES_MAX), trust.genesis_hash)
@@ -183,7 +182,10 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     return Proven(signed, receipt, header, certificate, trust.record)
 
 
-def _read_run_proof(given: RunProof) -> JobProof:
+def _verify_run(header: Header, given: RunProof, receipt: bytes, path: ListProof) -> Receipt:
+    from node.store.job_proof import JobProof, verify_run
+
     page = read_hex(given.page, PAGE_BYTES_MAX)
     siblings = tuple(read_hex(level, SIBLINGS_BYTES) for level in given.siblings)
-    return JobProof(read_hex(given.value, STATE_VALUE_BYTES_MAX), StateProof.from_value((page, siblings)))
+    proof = JobProof(read_hex(given.value, STATE_VALUE_BYTES_MAX), StateProof.from_value((page, siblings)))
+    return verify_run(header, proof, receipt, given.runs, path)

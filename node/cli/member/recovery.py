@@ -4,11 +4,12 @@ from typing import Any
 
 from cyclopts import App
 
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import NOTHING, make_call
 from node.cli.member.member_session import say, session
 from node.cli.member.names import use_account
 from node.cli.member.signers import ask_is_signer, list_policy_keys, not_signer
-from node.cli.member.submit import Actor, act, ask, ask_all, find_gas_terms, open_actor, show_receipt, try_out
+from node.cli.member.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
 from node.cli.member.value_words import name_of
 from node.cli.rpc_client import NOT_YOURS
 from node.cli.terminal import Failure, slug_of

@@ -2,11 +2,12 @@
 
 from cyclopts import App
 
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import make_call, pin_program
 from node.cli.member.decision_words import describe_program
 from node.cli.member.decisions import find_vote_for
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import act, open_actor, show_receipt
+from node.cli.member.submit import open_actor
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.messages.common import NOTHING_PROPOSED

@@ -14,10 +14,11 @@ from typing import Any, Final
 
 import msgspec
 
+from node.cli.member.actions import act, describe_receipt, show_receipt
 from node.cli.member.arguments import make_call
 from node.cli.member.member_home import REMINDERS
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, act, describe_receipt, open_actor, open_words, show_receipt
+from node.cli.member.submit import Actor, open_actor, open_words
 from node.cli.member.value_words import quote
 from node.cli.member.vote_words import CHOICES, compute_closing
 from node.cli.terminal import Exit, Failure, slug_of

@@ -2,7 +2,6 @@
 
 from typing import Any, Final
 
-from node.catalog import by_slug
 from node.cli.member.arguments import read_plain
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.rpc_client import FIND_KEY, WRONG_KEY, RpcClient
@@ -20,6 +19,8 @@ _SET_KEYS: Final = {"auth.rotate": 0, "auth.set_policy": 0, "recovery.start": 1,
 
 def label_of_refusal(slug: str) -> str:
     """Return number and slug of a refusal that a node would give, too."""
+    from node.catalog import by_slug
+
     return f"E{by_slug(slug).number} {slug}"
 
 

@@ -4,9 +4,10 @@ from typing import Final, Literal
 
 from cyclopts import App
 
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import make_call
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import act, ask, ask_all, open_actor, show_receipt
+from node.cli.member.submit import ask, ask_all, open_actor
 from node.cli.member.value_words import name_of
 from node.typed_input import read_number
 from protocol.addresses import parse_address

@@ -5,38 +5,29 @@ it is signed, so a refusal costs nothing; what is shown afterwards is what the p
 """
 
 import time
-from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from node.cli.chinese.sentences import join
 from node.cli.member.arguments import Words
-from node.cli.member.call_words import describe_call, describe_event, describe_sums
 from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
-from node.cli.member.member_session import is_chinese, known_contracts, say, session
-from node.cli.member.outbox import Outbox, Record, Standing, Unanswered, calls_of
+from node.cli.member.member_session import say, session
+from node.cli.member.outbox import Outbox, Record, Standing, Unanswered
 from node.cli.member.proving import prove
 from node.cli.member.receipts import Proven
-from node.cli.member.signers import is_signer, not_opened, not_signer, note_new_keys
-from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes
+from node.cli.member.signers import is_signer, not_opened, not_signer
 from node.cli.payments import build_transaction, read_clock, read_time, send, sign_transaction
 from node.cli.rpc_client import WRONG_KEY, RpcClient
-from node.cli.terminal import Exit, Failure, failure_of_entry, failure_of_error, slug_of
+from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
 from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
-from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from protocol.addresses import format_address
 from protocol.chain.genesis import Genesis
-from protocol.chain.receipt import Receipt, decode_receipt
-from protocol.chain.transaction import SignedTransaction, Transaction
+from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
-
-BOOKS: Final = "ledger"
-"""Whose events say in accounts what the other contracts say in words."""
 
 LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 """Rows of one list that are fetched: a node that never ends it fills no memory."""
@@ -83,52 +74,14 @@ def number_of_member(words: Words, who: str) -> int:
     return words.member(who)
 
 
-def act(
-    actor: Actor,
-    calls: tuple[Value, ...],
-    *,
-    dry_run: bool = False,
-    keep: Callable[[], None] | None = None,
-    said: str = "",
-) -> dict[str, Any]:
-    """Run a program of one actor; returns the receipt as JSON-RPC writes it, with `proven` and its file.
-
-    Args:
-        keep: saves what the member must still have when no answer comes; called before anything is sent.
-        said: what will happen, in a sentence; without it the calls are described.
-
-    Raises:
-        Failure: refused with rule, limit and actual value; or the outcome is unknown.
-    """
-    terms = find_gas_terms(actor, will_sign=not dry_run)
-    if not dry_run:
-        warn_of_equal(actor, (actor.address,), calls)
-    trial = try_out(actor, calls, terms)
-    if said := said or _say_program(actor, calls, trial):
-        session.terminal.note(said)
-    if dry_run:
-        return {**trial, "proven": False}
-    signed = sign(actor, calls, terms, terms.choose_limit(int(trial["gas"])))
-    if keep is not None:
-        keep()
-    note_new_keys(actor.client, calls)
-    return deliver(actor, signed)
-
-
-def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
-    """Say what is about to be signed; in English to somebody who will be asked."""
-    if session.terminal.yes and not is_chinese():
-        return ""
-    lines = [join(say("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
-    return "\n".join([*lines, *describe_sums(trial["events"], actor.words)])
-
-
 def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
     """Return the receipt that a program would have.
 
     Raises:
         Failure: it would be refused.
     """
+
+    from node.cli.member.refusals import failure_of
 
     def simulate(now: int, **at: int) -> Any:
         tx = terms.apply(
@@ -216,6 +169,8 @@ def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Prov
     Raises:
         Failure: the program has failed; or there is no proof, and the transaction stays.
     """
+    from node.cli.member.refusals import failure_of
+
     outbox = Outbox(session.home)
     if not receipt["ok"]:
         outbox.remove(one.signed.id)
@@ -309,77 +264,6 @@ def say_fee(terms: GasTerms, gas_limit: int, words: Words) -> None:
             gas=gas_limit - terms.free,
         )
         session.terminal.note(said)
-
-
-def act_and_show(
-    calls: list[tuple[str, list[str]]],
-    *,
-    dry_run: bool = False,
-    keep: Callable[[], None] | None = None,
-    said: str = "",
-) -> dict[str, Any]:
-    """Read calls as they are typed, run them as one program, and show what happened."""
-    actor = open_actor()
-    program = tuple([actor.words.read_call(name, texts, actor.address) for name, texts in calls])
-    receipt = act(actor, program, dry_run=dry_run, keep=keep, said=said)
-    show_receipt(receipt, actor.words)
-    return receipt
-
-
-def describe_calls(tx: Transaction, words: Words) -> list[str]:
-    """Write the calls of a transaction, one a line."""
-    return [describe_call(call, words) for call in calls_of(tx) if isinstance(call, tuple) and call[0] != 0]
-
-
-def show_receipt(receipt: dict[str, Any], words: Words) -> None:
-    """Show what a program has done, or would do."""
-    session.terminal.show(receipt, lambda: "\n".join(describe_receipt(receipt, words)))
-
-
-def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
-    """Say in words what a program has done, or would do: its events, then where it stands."""
-    lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
-    if not receipt["proven"]:
-        would = say(
-            "It would be applied, for {gas:,} gas. Nothing was signed or sent.",
-            "试算可以办理；没有签名，也没有提交。",
-            gas=receipt["gas"],
-        )
-        return [*[say("", "（试算）") + line for line in lines], would]
-    returned = [value for value in receipt["results"] if value not in (True, None)]
-    if returned and not lines:
-        lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
-    done = Bilingual(
-        "Done in block {height:,}; the receipt is proven and saved.",
-        "已入账（区块 {height:,}），回执已核对并保存。",
-        height=receipt["height"],
-    )
-    return [*lines, session.terminal.translate(done)]
-
-
-def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
-    """Return the three lines for a receipt of a program that failed: rule, limit, actual value."""
-    decoded: Receipt = decode_receipt(bytes.fromhex(str(receipt["raw"])[2:]))
-    failure = failure_of_receipt(decoded, known_contracts())
-    params, reason = dict(failure.params), decoded.reason
-    if reason is not None:
-        shown = {"limit": show_bound(reason.rule, room_left(reason.limit), words)}
-        shown["actual"] = shown["asked"] = show_bound(reason.rule, reason.actual, words)
-        params.update(shown)
-    return failure_of_entry(failure.entry, session.terminal.language, params)
-
-
-def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
-    """Write the limit of a rule, or what was found instead, as people read it."""
-    if isinstance(value, bytes) and len(value) == len(Address(bytes(20))):
-        return name_of(Address(value))
-    if isinstance(value, bytes):
-        return show_bytes(value)
-    if said := say_bound(rule, value, words.show_amount):
-        return said.replace(" %", say(" %", "%"))
-    if isinstance(value, int) and value > SPAN_SECONDS_MAX:
-        return words.show_time(value)
-    return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)
 
 
 def ask(client: RpcClient, method: str, **params: Any) -> Any:

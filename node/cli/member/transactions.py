@@ -7,12 +7,13 @@ from typing import Any, Final
 
 from cyclopts import App
 
+from node.cli.member.actions import describe_calls
 from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
 from node.cli.member.outbox import FOLDER, Outbox, Standing, Unanswered
 from node.cli.member.receipts import load_bundle
 from node.cli.member.signers import label_of_refusal
-from node.cli.member.submit import describe_calls, leave_open, open_words, settle
+from node.cli.member.submit import leave_open, open_words, settle
 from node.cli.payments import send
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure

@@ -8,22 +8,14 @@ from typing import Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
+from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NOTHING, Words, explain_kind, find_method
 from node.cli.member.decision_words import title_of
 from node.cli.member.decisions import Asked, Values, find_vote, make_program, read_shown
 from node.cli.member.member_session import say, session
 from node.cli.member.sealed import open_ballot, read_choice, seal
 from node.cli.member.statement_proof import check_record_proof
-from node.cli.member.submit import (
-    Actor,
-    act,
-    act_and_show,
-    ask,
-    check_list_length,
-    open_actor,
-    open_words,
-    show_receipt,
-)
+from node.cli.member.submit import Actor, ask, check_list_length, open_actor, open_words
 from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection

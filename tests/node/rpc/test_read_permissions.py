@@ -15,8 +15,9 @@ from node.rpc.events import Cursor, EventFilter, parse_topic
 from node.rpc.failure import RpcFailure
 from node.rpc.methods.table import build_methods
 from node.rpc.read_permissions import BY_TOPIC, FOR_ACCOUNTS, FOR_ACTIVE_MEMBERS, OWN, PUBLIC
-from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX, sign_proof
+from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX
 from node.rpc.subscriptions import follow
+from node.wallet.sign_in_proof import sign_proof
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import REGISTRY

@@ -10,7 +10,7 @@ import pytest
 
 from node.cli.member.arguments import Words, find_method, pin_program, read_digest
 from node.cli.member.member_home import MemberHome
-from node.cli.member.submit import show_bound
+from node.cli.member.refusals import show_bound
 from node.cli.member.value_words import show_field
 from node.cli.terminal import Exit, Failure
 from node.localnet.demo_genesis import demo_address, make_genesis, make_operators

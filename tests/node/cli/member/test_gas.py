@@ -8,10 +8,11 @@ from typing import Any
 
 import pytest
 
+from node.cli.member.actions import act
 from node.cli.member.gas import GAS_SPARE, TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
 from node.cli.member.member_session import session
 from node.cli.member.sponsors import end, give, list_sponsored
-from node.cli.member.submit import act, find_gas_terms, open_actor, say_fee
+from node.cli.member.submit import find_gas_terms, open_actor, say_fee
 from node.cli.terminal import Failure
 from node.localnet import demo_genesis
 from node.localnet.demo_coop import call

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from node.cli.member import submit
+from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import session
 from node.cli.member.membership import apply_for_membership
 from node.cli.member.papers import erase, keep, list_papers, open_vault, pepper, show, tag
-from node.cli.member.submit import act_and_show
 from node.cli.terminal import Failure
 from node.errors import OperationError
 from node.localnet.demo_genesis import demo_phrase

@@ -1,0 +1,104 @@
+"""Run a program as a member and describe it: its calls ahead of the signature, its events afterwards."""
+
+from collections.abc import Callable
+from typing import Any, Final
+
+from node.cli.chinese.sentences import join
+from node.cli.member.arguments import Words
+from node.cli.member.call_words import describe_call, describe_event, describe_sums
+from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.outbox import calls_of
+from node.cli.member.signers import note_new_keys
+from node.cli.member.submit import Actor, deliver, find_gas_terms, open_actor, sign, try_out, warn_of_equal
+from node.messages.message import Bilingual
+from protocol.chain.transaction import Transaction
+from protocol.codec import Value
+
+BOOKS: Final = "ledger"
+"""Whose events say in accounts what the other contracts say in words."""
+
+
+def act(
+    actor: Actor,
+    calls: tuple[Value, ...],
+    *,
+    dry_run: bool = False,
+    keep: Callable[[], None] | None = None,
+    said: str = "",
+) -> dict[str, Any]:
+    """Run a program of one actor; returns the receipt as JSON-RPC writes it, with `proven` and its file.
+
+    Args:
+        keep: saves what the member must still have when no answer comes; called before anything is sent.
+        said: what will happen, in a sentence; without it the calls are described.
+
+    Raises:
+        Failure: refused with rule, limit and actual value; or the outcome is unknown.
+    """
+    terms = find_gas_terms(actor, will_sign=not dry_run)
+    if not dry_run:
+        warn_of_equal(actor, (actor.address,), calls)
+    trial = try_out(actor, calls, terms)
+    if said := said or _say_program(actor, calls, trial):
+        session.terminal.note(said)
+    if dry_run:
+        return {**trial, "proven": False}
+    signed = sign(actor, calls, terms, terms.choose_limit(int(trial["gas"])))
+    if keep is not None:
+        keep()
+    note_new_keys(actor.client, calls)
+    return deliver(actor, signed)
+
+
+def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
+    """Say what is about to be signed; in English to somebody who will be asked."""
+    if session.terminal.yes and not is_chinese():
+        return ""
+    lines = [join(say("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
+    return "\n".join([*lines, *describe_sums(trial["events"], actor.words)])
+
+
+def act_and_show(
+    calls: list[tuple[str, list[str]]],
+    *,
+    dry_run: bool = False,
+    keep: Callable[[], None] | None = None,
+    said: str = "",
+) -> dict[str, Any]:
+    """Read calls as they are typed, run them as one program, and show what happened."""
+    actor = open_actor()
+    program = tuple([actor.words.read_call(name, texts, actor.address) for name, texts in calls])
+    receipt = act(actor, program, dry_run=dry_run, keep=keep, said=said)
+    show_receipt(receipt, actor.words)
+    return receipt
+
+
+def describe_calls(tx: Transaction, words: Words) -> list[str]:
+    """Write the calls of a transaction, one a line."""
+    return [describe_call(call, words) for call in calls_of(tx) if isinstance(call, tuple) and call[0] != 0]
+
+
+def show_receipt(receipt: dict[str, Any], words: Words) -> None:
+    """Show what a program has done, or would do."""
+    session.terminal.show(receipt, lambda: "\n".join(describe_receipt(receipt, words)))
+
+
+def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
+    """Say in words what a program has done, or would do: its events, then where it stands."""
+    lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
+    if not receipt["proven"]:
+        would = say(
+            "It would be applied, for {gas:,} gas. Nothing was signed or sent.",
+            "试算可以办理；没有签名，也没有提交。",
+            gas=receipt["gas"],
+        )
+        return [*[say("", "（试算）") + line for line in lines], would]
+    returned = [value for value in receipt["results"] if value not in (True, None)]
+    if returned and not lines:
+        lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
+    done = Bilingual(
+        "Done in block {height:,}; the receipt is proven and saved.",
+        "已入账（区块 {height:,}），回执已核对并保存。",
+        height=receipt["height"],
+    )
+    return [*lines, session.terminal.translate(done)]

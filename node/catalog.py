@@ -77,7 +77,9 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
     text, values = entry.en, _Filling(params)
     if language == "zh":
         text = entry.zh
-        values = _Filling({k: _say_detail(as_message(v)) if k == "detail" else v for k, v in params.items()})
+        values.update({name: value.zh for name, value in params.items() if isinstance(value, Bilingual)})
+        if "detail" in params:
+            values["detail"] = _say_detail(as_message(params["detail"]))
     why = text.why
     if params.get("limit") in _NONE:
         why = (_ONLY_RULE if params.get("actual") in _NONE else _ONLY_ACTUAL).get(why, why)

@@ -434,14 +434,14 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
     text = entry["node_key"]
     if not re.fullmatch(r"[0-9a-f]{66}", text) or not is_public_key(bytes.fromhex(text)):
         _refuse(
-            Bilingual("{name}: node_key", "{name}：node_key", name=name),
+            f"{name}: node_key",
             text,
             origin,
             Bilingual("a compressed public key, 66 hexadecimal digits", "压缩公钥，66 位十六进制"),
         )
     if not 1 <= entry["port"] <= 65_535:
         _refuse(
-            Bilingual("{name}: port", "{name}：port", name=name),
+            f"{name}: port",
             entry["port"],
             origin,
             Bilingual("a port, 1 to 65535", "a port, 1 至 65535"),

@@ -104,7 +104,7 @@ def test_every_message_is_whole_in_both_languages_and_gets_its_values() -> None:
             assert gaps_of(shared.en) == gaps_of(shared.zh) == given, where
         if name in ("Bilingual", "Template") and path.stem not in ("message", "translation"):
             english, chinese = map(ast.literal_eval, call.args)
-            words = re.sub(r"\{.*?\}|\w+_\w+", "", english)
+            words = re.sub(r"\{.*?\}", "", english)
             assert english.isascii() and (is_chinese(chinese) or not re.search("[a-z]", words)), where
             if name == "Template":
                 assert gaps_of(english) == gaps_of(chinese), where

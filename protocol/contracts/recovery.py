@@ -80,7 +80,7 @@ class Guardians(Record):
 class Recovery(Record):
     """Key policies that wait."""
 
-    policy: Annotated[Value, auth.POLICY, "that will be in force"]
+    policy: Annotated[auth.PolicyValue, "that will be in force"]
     policy_version: Annotated[Uint32, "that it replaces"]
     begun_by: Address
     confirmed: Annotated[bool, "by the guardian, or by a second member of the board"]
@@ -140,7 +140,7 @@ def start(
     ctx: Context,
     guardian: Address,
     account: Address,
-    policy: Annotated[Value, auth.POLICY],
+    policy: auth.PolicyValue,
     document: Evidence,
 ) -> Time:
     """Recover an account as its guardian; returns the time from which the new policy counts."""
@@ -150,7 +150,7 @@ def start(
 
 
 @method(ID, 3, Role(BOARD), gas=200)
-def attest(ctx: Context, account: Address, policy: Annotated[Value, auth.POLICY], document: Evidence) -> Time:
+def attest(ctx: Context, account: Address, policy: auth.PolicyValue, document: Evidence) -> Time:
     """Recover an account as the board; a second member confirms. Returns the time of the new policy."""
     if not _get_guardians(ctx.view, account).board:
         fail(RecoveryError.NOT_GUARDIAN, "recovery.board", None, account)
@@ -178,7 +178,14 @@ def _begin(
     RECOVERIES.put(
         view,
         key,
-        Recovery(policy, policy_version=row[1], begun_by=by, confirmed=confirmed, ready_at=ready_at, job=job),
+        Recovery(
+            policy,
+            policy_version=row.policy_version,
+            begun_by=by,
+            confirmed=confirmed,
+            ready_at=ready_at,
+            job=job,
+        ),
     )
     ctx.emit(Begun(account, begun_by=by, ready_at=ready_at, document=document))
     return ready_at
@@ -218,7 +225,7 @@ def finish(ctx: Context, account: Address) -> bool:
     if now < row.ready_at:
         fail(RecoveryError.TOO_EARLY, "recovery.delay", row.ready_at, now)
     kept = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
-    is_recovered = row.confirmed and kept is not None and kept[1] == row.policy_version
+    is_recovered = row.confirmed and kept is not None and kept.policy_version == row.policy_version
     RECOVERIES.delete(view, RECOVERIES.key(account))
     if is_recovered:
         version = auth.replace_policy(view, account, row.policy)
@@ -240,7 +247,7 @@ def _get_guardians(view: View, account: Address) -> Guardians:
 def _list_old_keys(view: View, account: Address) -> tuple[Address, ...]:
     """List the accounts of the single keys of a policy, each enough to stop a recovery; and itself."""
     kept = auth.POLICIES.get(view, auth.POLICIES.key(account))
-    keys = () if kept is None else policies.list_keys(policies.read_policy(kept[1]))
+    keys = () if kept is None else policies.list_keys(policies.read_policy(kept.policy))
     return (account, *[policies.address_of_key(key) for key in keys])
 
 

@@ -1,4 +1,4 @@
-"""Approval voting: each paper names as many candidates as it likes; who is named most often is elected.
+"""Approval voting: each paper names any number of candidates, and those named most often are elected.
 
 *Source*: docs/internals/ledger.md#voting.
 """

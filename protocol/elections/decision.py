@@ -1,7 +1,6 @@
 """Whether a proposal has passed: quorum, majority and least yes, by integers multiplied crosswise.
 
-Votes come as weights; a weight is one for a member, or as many as the proposal's rules gave. This file does
-not know who votes, when a vote ends, or what a proposal does (`contracts/voting`).
+Votes come as weights; a weight is one for a member, or as many as the proposal's rules gave.
 
 *Source*: docs/internals/ledger.md#voting.
 """
@@ -35,7 +34,8 @@ def read_part(bp: int, *, is_exact: bool) -> Part:
 
 def count_least(part: Part, whole: int) -> int:
     """Count the fewest that are at least a part of a whole."""
-    return -(-part[0] * whole // part[1])
+    numerator, denominator = part
+    return -(-numerator * whole // denominator)
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,6 +141,7 @@ def _is_approved(tally: Tally, electorate: int, threshold: Threshold) -> bool:
     if not threshold.is_exact:
         return yes * WHOLE_BP > bp * decided
     part = AT_LEAST.get(bp) or MORE_THAN.get(bp) or (bp, WHOLE_BP)
-    lead = yes * part[1] - part[0] * decided
+    numerator, denominator = part
+    lead = yes * denominator - numerator * decided
     is_majority = lead >= 0 if bp in AT_LEAST else lead > 0
     return is_majority and yes >= count_least(part, threshold.count_quorum(electorate))

@@ -2,7 +2,7 @@
 
 A vote is `UNIT` = 100,000 parts, so every figure is an integer. A surplus moves all papers of its candidate
 at the value `surplus * value / total`, rounded down; an exclusion moves them at the value they have. Ties go
-to whoever led at the most recent earlier stage with a difference, then to the lot.
+to the candidate who led at the most recent earlier stage with a difference, then to the lot.
 
 Unlike the Order, a lot drawn ahead of the count breaks a tie between surpluses or between candidates to be
 excluded, so that a count has one result.
@@ -10,7 +10,7 @@ excluded, so that a count has one result.
 *Source*: The Scottish Local Government Elections Order 2007 (SSI 2007/42), rules 45 to 52.
 
 A count is a machine that moves some papers a step. Between two steps it is a `Progress` and its piles, so it
-may stop after any step and go on elsewhere; it does not know who keeps the piles, nor what a step costs.
+may stop after any step and go on elsewhere. The caller keeps the piles.
 """
 
 from collections.abc import Iterable, Sequence
@@ -204,7 +204,7 @@ class Counting:
         self._hand_on(bundle.count, UNIT, bundle.ranking, 0)
 
     def step(self) -> bool:
-        """Decide whose papers move, or move what one `take` gives of them; tells whether there was a step."""
+        """Decide whose papers move, or move what one `take` gives of them; returns whether it did."""
         if not self._stages:
             self._non_transferable = 0
             self._total = sum(self._votes)
@@ -267,7 +267,7 @@ class Counting:
             self._moving = (candidate, total - kept, total)
 
     def _exclude(self) -> None:
-        """Begin to move the papers of whoever has least (rule 50)."""
+        """Begin to move the papers of the candidate with the fewest votes (rule 50)."""
         candidate = max((c for c, is_in in enumerate(self._continuing) if is_in), key=self._rank)
         self._continuing[candidate] = False
         self._votes[candidate] = 0

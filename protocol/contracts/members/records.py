@@ -8,7 +8,7 @@ from protocol.params import ROLE_NAME_BYTES_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import fail
 from protocol.vm.keys import data_key, text_key, uint_key
-from protocol.vm.kinds import Choice, Data, Integer, Text
+from protocol.vm.kinds import Choice, Data, Integer
 from protocol.vm.records import Inline, Record
 from protocol.vm.tables import Index, Key, Table
 from protocol.vm.values import Amount, AssetId, BlockHeight, Hash, Time, Uint8, Uint16, Uint32
@@ -71,10 +71,9 @@ DUE_PER_BLOCK_MAX: Final = 100
 HEIGHT_LAST: Final = (1 << 40) - 1
 
 MEMBER: Final = Integer("member", 0, (1 << 32) - 1)
-ROLE: Final = Text("role", ROLE_NAME_BYTES_MAX)
 
 MemberId: TypeAlias = Annotated[int, MEMBER]
-RoleName: TypeAlias = Annotated[str, ROLE]
+RoleName: TypeAlias = auth.RoleName
 Status: TypeAlias = Annotated[
     int, Integer("status", MemberStatus.APPLICANT, MemberStatus.DECLINED), MemberStatus
 ]

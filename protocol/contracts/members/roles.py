@@ -36,7 +36,6 @@ from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.kinds import Integer
 from protocol.vm.records import Inline, replace
-from protocol.vm.tables import SCHEMA
 from protocol.vm.values import Time
 from protocol.vm.view import View
 
@@ -189,7 +188,7 @@ def settle_roles(view: View, time: int) -> list[RoleTurned]:
 
 def _begin(view: View, holder: Address, role: str, office: Office) -> None:
     OFFICES.put(view, OFFICES.key(holder, role), replace(office, in_effect=True))
-    auth.ROLES.put(view, auth.ROLES.key(holder, role), (SCHEMA, office.effective_at))
+    auth.ROLES.put(view, auth.ROLES.key(holder, role), auth.HeldRole(granted_at=office.effective_at))
 
 
 def _end(view: View, holder: Address, role: str) -> None:

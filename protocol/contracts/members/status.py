@@ -117,8 +117,8 @@ def freeze_free_balance(view: View, account: Address, on: bool) -> None:
     """Stop what leaves the free balance of an account in every asset, or let it leave again."""
     found = list(LEDGER_ACCOUNT.scan(view, account, MEMBER_FREE))
     for key, row in found:
-        flags = row[1] | FROZEN_OUT if on else row[1] & ~FROZEN_OUT
-        LEDGER_ACCOUNT.put(view, key, (row[0], flags, *row[2:]))
+        flags = row.flags | FROZEN_OUT if on else row.flags & ~FROZEN_OUT
+        LEDGER_ACCOUNT.put(view, key, replace(row, flags=flags))
 
 
 # --- admission

@@ -3,7 +3,6 @@
 from typing import Annotated
 
 from protocol import codec, crypto
-from protocol.codec import Value
 from protocol.contracts import auth, policies
 from protocol.contracts.members.roles import guards_delayed
 from protocol.contracts.multisig.errors import MultisigError
@@ -28,7 +27,7 @@ from protocol.contracts.multisig.records import (
 )
 from protocol.contracts.multisig.signers import check_signer, find_rule, get_policy, is_met, match_rule
 from protocol.contracts.policies import Policy
-from protocol.contracts.stored import PROGRAM, delete_program, load_program, read_template, save_program
+from protocol.contracts.stored import ProgramBytes, delete_program, load_program, read_template, save_program
 from protocol.errors import Code, Rejected
 from protocol.params import PENDING_APPROVALS_MAX, PENDING_SECONDS_MAX, PROGRAM_NESTING_MAX
 from protocol.types import Address, Hash32
@@ -119,7 +118,7 @@ def propose(
     ctx: Context,
     proposer: Address,
     account: Address,
-    program: Annotated[bytes, PROGRAM, "canonical bytes; actor 0 is the account"],
+    program: Annotated[ProgramBytes, "canonical bytes; actor 0 is the account"],
     expires: Annotated[Time, "last second"],
 ) -> NewPending:
     """Propose a program in an account's name and approve it; returns number and outcome."""
@@ -236,7 +235,7 @@ def set_rule(
     tier: Tier,
     most: Most,
     delay: Delay,
-    policy: Annotated[Annotated[Value, auth.POLICY] | None, "nil: no such tier any more"],
+    policy: Annotated[auth.PolicyValue | None, "nil: no such tier any more"],
 ) -> bool:
     """Set what programs need that call one method only; open ones become void."""
     if ctx.grant:
@@ -255,12 +254,12 @@ def set_rule(
         except Rejected as rejected:
             fail(rejected.code, "multisig.policy", None, rejected.detail)
         RULES.put(view, key, Rule(most, delay, policy))
-    ctx.emit(auth.PolicySet(account, auth.replace_policy(view, account, kept[1])))
+    ctx.emit(auth.PolicySet(account, auth.replace_policy(view, account, kept.policy)))
     return True
 
 
 @method(ID, 7, Signed(), gas=400)
-def reveal(ctx: Context, account: Address, policy: Annotated[Value, auth.POLICY]) -> bool:
+def reveal(ctx: Context, account: Address, policy: auth.PolicyValue) -> bool:
     """Show the policy that an address was made from, so that its signers are known."""
     try:
         policies.read_policy(policy)

@@ -16,7 +16,7 @@ from protocol.contracts.multisig.records import (
     Tier,
     get_settings,
 )
-from protocol.contracts.stored import PROGRAM, load_program
+from protocol.contracts.stored import ProgramBytes, load_program
 from protocol.types import Address
 from protocol.vm.context import QueryContext
 from protocol.vm.declare import query
@@ -46,7 +46,7 @@ def query_pending(ctx: QueryContext, pending: PendingId) -> PendingAnswer | None
 
 
 @query(ID)
-def query_program(ctx: QueryContext, pending: PendingId) -> Annotated[bytes, PROGRAM] | None:
+def query_program(ctx: QueryContext, pending: PendingId) -> ProgramBytes | None:
     """Return the bytes of an open program."""
     return load_program(ctx.view, PROGRAMS, pending) or None
 

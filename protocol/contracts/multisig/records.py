@@ -2,7 +2,6 @@
 
 from typing import Annotated, Final, TypeAlias
 
-from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.stored import program_table
 from protocol.params import PENDING_APPROVALS_MAX, PENDING_DELAY_SECONDS_MAX
@@ -69,7 +68,7 @@ class Rule(Record):
 
     most: Most
     delay: Delay
-    policy: Annotated[Value, auth.POLICY]
+    policy: auth.PolicyValue
 
 
 class UnderRule(Record):

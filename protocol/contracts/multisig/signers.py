@@ -20,7 +20,7 @@ def get_policy(view: View, account: Address) -> tuple[Policy, int]:
     kept = auth.POLICIES.get(view, auth.POLICIES.key(account))
     if kept is None:
         fail(MultisigError.POLICY_UNKNOWN, "multisig.policy", None, account)
-    return policies.read_policy(kept[1]), row[1]
+    return policies.read_policy(kept.policy), row.policy_version
 
 
 def find_rule(view: View, number: int, account: Address) -> Rule | None:

@@ -8,7 +8,7 @@ from typing import Annotated, Final, TypeAlias
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
 from protocol.contracts.ledger.books import compute_result, find_balance, list_balances
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import ROLE
+from protocol.contracts.members.records import RoleName
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
@@ -170,7 +170,7 @@ def allot(
     amount: Positive,
     year: Year,
     carry: Carry,
-    owner: Annotated[str, ROLE],
+    owner: RoleName,
     deficit: Deficit,
 ) -> LineId:
     """Make a budget line; returns its number."""

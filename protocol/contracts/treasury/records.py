@@ -4,18 +4,14 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key
-from protocol.contracts.members.records import BOARD, ROLE
+from protocol.contracts.members.records import BOARD, RoleName
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Role, Signed, compute_contract_address
 from protocol.vm.keys import data_key, uint_key
-from protocol.vm.kinds import (
-    Choice,
-    Integer,
-    Text,
-)
+from protocol.vm.kinds import Choice, Integer, Text
 from protocol.vm.records import AtMost, Record
 from protocol.vm.tables import Index, Table
 from protocol.vm.values import Amount, AssetId, Balance, Hash, Positive, Time, Uint8, Uint32, Uint48
@@ -87,7 +83,7 @@ class Line(Record):
     year: Year
     carry: Carry
     owner: Annotated[
-        str, ROLE, "role that may ask and approve up to the first tier; empty: any active member asks"
+        RoleName, "role that may ask and approve up to the first tier; empty: any active member asks"
     ]
 
     @property

@@ -147,7 +147,7 @@ def begin_leaving(ctx: Context, account: Address, number: int) -> tuple[int, byt
     for (_, share_class), holding in HOLDINGS.page_rows(view, member):
         left_key = LEFT_SHARES.key(number, share_class)
         left = LEFT_SHARES.get(view, left_key)
-        free = holding[1] - holding[3]
+        free = holding.count - holding.pledged  # queued shares leave, too
         LEFT_SHARES.put(view, left_key, LeftShares(free + (0 if left is None else left.shares)))
         shares += free
     LEAVING.put(view, LEAVING.key(number), Leaving(row.retention_bp, members=row.members + 1))

@@ -233,7 +233,7 @@ def countback(ctx: Context, proposal: ProposalId, candidate: CandidateId) -> Can
     if failure is not None:
         ctx.emit(RunFailed(proposal, code=int(failure.code), tries=0))
         return None
-    return found[0]
+    return found.pop()
 
 
 def _fill_seat(ctx: Context, number: int, leaver: int) -> int | None:
@@ -403,7 +403,7 @@ def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
 def close(ctx: Context, proposal: ProposalId) -> State:
     """Decide a vote that is over; returns the state. For anybody.
 
-    Rules: 1. a roll is finished first, a run at a time.
+    Rules: 1. a roll is finished first, a run at a time. 2. a draft whose time is over lapses.
     """
     view, now = ctx.view, int(ctx.environment.time)
     row, policy = get_proposal(view, proposal), get_frozen(view, proposal)
@@ -437,14 +437,12 @@ def close(ctx: Context, proposal: ProposalId) -> State:
 
 def _wait(ctx: Context, proposal: Proposal, instruction: Value, due: int) -> int:
     """Refuse a call that is not due; a job that came early, as the vote was extended, is scheduled again."""
+    goes_on = proposal.is_undecided or proposal.state == ProposalState.PASSED
     if ctx.environment.job is None:
-        if proposal.state in (ProposalState.DRAFT, ProposalState.OPEN, ProposalState.PASSED):
+        if goes_on:
             fail(VotingError.TOO_EARLY, "voting.due", due, ctx.environment.time)
         fail(VotingError.STATE, "voting.close", ProposalState.OPEN, proposal.state)
-    if (
-        proposal.state in (ProposalState.DRAFT, ProposalState.OPEN, ProposalState.PASSED)
-        and due > ctx.environment.time
-    ):
+    if goes_on and due > ctx.environment.time:
         call_later(ctx, instruction, due)
     return proposal.state
 

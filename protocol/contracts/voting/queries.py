@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from protocol.contracts.members.records import MemberId
-from protocol.contracts.stored import PROGRAM, load_program
+from protocol.contracts.stored import ProgramBytes, load_program
 from protocol.contracts.voting import counting, dissent, elections, hearings, priorities, vetoes, weights
 from protocol.contracts.voting.counting import StoredStage
 from protocol.contracts.voting.dissent import Leaving
@@ -130,7 +130,7 @@ def query_by_state(
 
 
 @query(ID)
-def query_program(ctx: QueryContext, proposal: ProposalId) -> Annotated[bytes, PROGRAM] | None:
+def query_program(ctx: QueryContext, proposal: ProposalId) -> ProgramBytes | None:
     """Return what would run."""
     return load_program(ctx.view, PROGRAMS, proposal) or None
 

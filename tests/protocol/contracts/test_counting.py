@@ -199,7 +199,7 @@ def test_an_office_that_is_full_after_the_count_is_tried_again_without_counting_
     number = held(hall, 1, FEW)
     for _ in range(40):
         hall.run()
-    assert hall.state_of(number) == ProposalState.PASSED and hall.field(number, 17) == 1
+    assert hall.state_of(number) == ProposalState.PASSED and hall.proposal(number).tries == 1
     hall.wait(2_000)
     hall.run(seconds=2_000)
     assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)

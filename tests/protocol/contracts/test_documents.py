@@ -3,7 +3,7 @@
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.documents import DocumentsError
+from protocol.contracts.documents import Document, DocumentAnswer, DocumentsError, query_document
 from protocol.params import QUERY_ITEMS_MAX
 from tests.protocol.calls import docs
 from tests.protocol.ledger_world import ALICE, BOB, Person, World
@@ -50,7 +50,17 @@ def test_a_document_is_erased_after_its_time_and_not_a_second_before(world: Worl
     assert world.time == keep
     refused(world, erase, DocumentsError.RETAINED)
     world.ok(world.tx(erase))
-    assert world.ask("docs", "document", 1) == (1, ALICE.address, PAPER, "bylaws", keep - 2, keep, keep + 1)
+    assert world.read(query_document.question(1)) == DocumentAnswer(
+        document=1,
+        record=Document(
+            ALICE.address,
+            commitment=PAPER,
+            kind="bylaws",
+            registered=keep - 2,
+            keep_until=keep,
+            erased=keep + 1,
+        ),
+    )
     refused(world, erase, DocumentsError.ERASED)
     refused(world, docs.keep_longer(ALICE, document=1, keep_until=keep + 9), DocumentsError.ERASED)
 

@@ -208,7 +208,7 @@ def test_an_office_that_is_full_is_tried_again() -> None:
     hall = Assembly(seats_of_role=1)
     hall.gov(calls.members.grant_role(EVE, "auditor", term_seconds=2_000))
     number = held(hall, 1, {ALICE: (1,), BOB: (1,), CAROL: (1,)})
-    assert hall.state_of(number) == ProposalState.PASSED and hall.field(number, 17) == 1
+    assert hall.state_of(number) == ProposalState.PASSED and hall.proposal(number).tries == 1
     hall.wait(2_000)
     hall.run(seconds=2_000)
     assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)

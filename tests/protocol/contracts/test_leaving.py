@@ -5,9 +5,12 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.voting.dissent import LEFT_SHARES, Leaving, LeftShares
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.queries import query_leaving
 from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
+from protocol.vm.view import View
 from tests.protocol.calls import shares, voting
 from tests.protocol.contracts.coop_world import check_books
 from tests.protocol.contracts.test_shares import PAR, create
@@ -51,7 +54,7 @@ def test_who_voted_against_leaves_at_once_ahead_of_the_queue_and_its_cap() -> No
         assert hall.do(who, leave(who, number)) == (ProposalState.PASSED,)
         assert hall.free(who) == 1_000
         assert hall.member(hall.numbers[who]).status == MemberStatus.EXITING
-    assert hall.ask("voting", "leaving", number) == (4_000, 2)
+    assert hall.read(query_leaving.question(number)) == Leaving(retention_bp=4_000, members=2)
     assert hall.free(CAROL) == 1_000 - 10 * PAR
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.EXECUTED
@@ -105,7 +108,7 @@ def test_a_second_reading_has_the_terms_of_the_first() -> None:
     number = hall.pass_against((ALICE, NO))
     hall.gov(set_retention(0))
     hall.run(seconds=101)
-    assert hall.ask("voting", "leaving", number + 1) == (4_000, 0)
+    assert hall.read(query_leaving.question(number + 1)) == Leaving(retention_bp=4_000, members=0)
 
 
 def test_pledged_shares_stay_and_a_queued_request_is_paid_with_the_rest() -> None:
@@ -118,6 +121,8 @@ def test_pledged_shares_stay_and_a_queued_request_is_paid_with_the_rest() -> Non
     assert hall.free(ALICE) == 1_000 - 3 * PAR
     assert hall.ask("shares", "requests", hall.numbers[ALICE]) == ()
     check_books(hall)
+    left = LEFT_SHARES.peek(View(hall.state), LEFT_SHARES.key(number, 1))
+    assert left == LeftShares(7), "queued shares count towards the limit, pledged ones do not"
 
 
 @pytest.mark.parametrize(
@@ -131,7 +136,7 @@ def test_a_vote_never_lets_more_leave_before_it_fails(asked: int, code: int) -> 
     hall.vote(number, *[(who, YES) for who in PEOPLE])
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.field(number, 18) == code
+    assert hall.proposal(number).code == code
     assert (hall.state_of(number) == ProposalState.EXECUTED) == (code == Code.OK)
 
 

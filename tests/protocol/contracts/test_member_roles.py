@@ -6,6 +6,8 @@ from protocol.codec import Value, encode
 from protocol.contracts import auth
 from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.queries import query_role
+from protocol.contracts.members.records import DefinedRole, RoleTerms
 from protocol.contracts.members.status import settle_due
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import PendingState
@@ -139,7 +141,17 @@ def test_holders_at_the_limit_and_one_beyond(coop: Coop) -> None:
     assert coop.code(BOARD1, grant(REGISTRAR, "clerk")) == MembersError.ROLE_FULL
     coop.do(BOARD1, revoke(BOB, "clerk"))
     coop.do(BOARD1, grant(REGISTRAR, "clerk"))
-    assert coop.ask("members", "role", "clerk") == ("board", "registrar", 0, 0, 3, False, 3)
+    assert coop.read(query_role.question("clerk")) == DefinedRole(
+        RoleTerms(
+            admin="board",
+            guardian="registrar",
+            delay_seconds=0,
+            term_seconds_max=0,
+            holders_max=3,
+            members_only=False,
+        ),
+        holders=3,
+    )
     assert coop.ask("members", "role", "nothing") is None
 
 

@@ -9,7 +9,8 @@ from protocol.codec import Value
 from protocol.contracts.members import records as m
 from protocol.contracts.members import status as standing
 from protocol.contracts.members.errors import MembersError
-from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.members.queries import Obligation, query_hearing, query_obligations, query_rules
+from protocol.contracts.members.records import Hearing, MemberStatus, Rules
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.program import acted_by
@@ -48,7 +49,7 @@ def test_whoever_meets_the_rule_is_admitted(coop: Coop) -> None:
     assert coop.do(REGISTRAR, attest(number, tag_of(ALICE))) == (MemberStatus.APPLICANT,)
     receipt = coop.ok(coop.tx(members.pay_fee(ALICE)))[0]
     assert receipt.results == (10,)
-    changed = [e.fields for e in receipt.events if (e.contract, e.event) == (members.id, 3)]
+    changed = [(e.member, e.from_, e.to) for e in standing.Changed.find_all(receipt.events)]
     assert changed == [(number, MemberStatus.APPLICANT, MemberStatus.ACTIVE)]
     member = coop.member(1)
     assert (member.status, member.joined_height, member.fee_paid) == (MemberStatus.ACTIVE, coop.height, 10)
@@ -273,7 +274,7 @@ def test_expulsion_after_its_hearing(coop: Coop) -> None:
     coop.join(ALICE)
     assert coop.gov_outcome(members.expel(member=1)).code == MembersError.TOO_EARLY
     (from_time,) = coop.do(BOARD1, members.announce_expulsion(member=1, document=HASH))
-    assert coop.ask("members", "hearing", 1) == (from_time, HASH)
+    assert coop.read(query_hearing.question(1)) == Hearing(from_time, document=HASH)
     assert type(from_time) is int
     coop.run(seconds=from_time - coop.time - 1)
     assert coop.gov_outcome(members.expel(member=1)).code == MembersError.TOO_EARLY
@@ -293,7 +294,7 @@ def test_obligations_keep_a_member(coop: Coop) -> None:
     standing.bind(view, 1, 31)
     standing.bind(view, 1, 31)
     coop.state.apply(view.collect_writes())
-    assert coop.ask("members", "obligations", 1) == ((31, 2),)
+    assert coop.read(query_obligations.question(1, after=None)) == (Obligation(contract=31, count=2),)
     receipt = coop.failed(coop.tx(members.leave(member=1)))
     assert receipt.code == MembersError.OBLIGED and receipt.reason is not None and receipt.reason.actual == 31
     view = View(coop.state)
@@ -407,7 +408,9 @@ def test_lists_and_absences(coop: Coop) -> None:
     assert coop.ask("members", "member", 1) is None
     assert coop.ask("members", "by_account", ALICE.address) is None
     assert coop.ask("members", "hearing", 1) is None
-    assert coop.ask("members", "rules") == (COOP, 10, 0, 1, 0, True)
+    assert coop.read(query_rules.question()) == Rules(
+        asset=COOP, entry_fee=10, shares=0, kyc_level=1, probation_days=0, by_itself=True
+    )
     assert World().ask("members", "rules") is None
     for number in range(QUERY_ITEMS_MAX + 2):
         coop.gov(members.apply(kind=1, account=person(f"m{number}").address, kyc_commit=HASH, referrer=None))
@@ -474,7 +477,7 @@ def test_invariants(drafts: list[tuple[Person, list[Value]]], pause: int) -> Non
 def check_members(coop: Coop) -> None:
     """Check tags, accounts, the count of voters and the newest checkpoints against the records."""
     view = View(coop.state)
-    found = {m.MEMBERS.parts(key)[0]: m.Member(*row[1:]) for key, row in m.MEMBERS.scan(view)}  # type: ignore[arg-type]
+    found = {m.MEMBERS.parts(key)[0]: row for key, row in m.MEMBERS.scan(view)}
     active = [member for member in found.values() if member.status == MemberStatus.ACTIVE]
     assert standing.count_eligible(view, coop.height) == len(active)
     opened = [member for member in found.values() if member.status in m.OPEN_STATUSES]

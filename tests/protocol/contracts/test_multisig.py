@@ -11,7 +11,8 @@ from protocol.chain.receipt import Receipt
 from protocol.codec import Value, encode
 from protocol.contracts.multisig import methods
 from protocol.contracts.multisig.errors import MultisigError
-from protocol.contracts.multisig.records import PendingState
+from protocol.contracts.multisig.queries import query_settings
+from protocol.contracts.multisig.records import PendingState, Settings
 from protocol.contracts.policies import compute_address
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -124,8 +125,9 @@ def test_the_last_approval_runs_it() -> None:
     assert world.ask("multisig", "program", 1) == PAY
     (receipt,) = world.ok(approve(world, BOB))
     assert receipt.results == ((PendingState.EXECUTED, 0),)
-    names = [(e.contract, e.event) for e in receipt.events]
-    assert names == [(calls.multisig.id, 2), (calls.multisig.id, 6), (assets.id, 6), (calls.multisig.id, 4)]
+    events = {(c.id, e.id): f"{c.name}.{e.name}" for c in world.running.contracts for e in c.events}
+    names = [events[e.contract, e.event] for e in receipt.events]
+    assert names == ["multisig.approved", "multisig.met", "assets.transferred", "multisig.closed"]
     assert (balance(world, CLUB.address), balance(world, CAROL.address)) == (900, 100)
     assert world.ask("multisig", "open", CLUB.address) == ()
     assert world.ask("multisig", "program", 1) is None
@@ -326,7 +328,9 @@ def test_the_author_alone_is_not_enough_where_the_account_says_so() -> None:
 def test_the_delay_at_the_limit_and_one_below() -> None:
     world = club_world()
     configure(world, delay=100)
-    assert world.ask("multisig", "settings", CLUB.address) == (False, False, 100)
+    assert world.read(query_settings.question(CLUB.address)) == Settings(
+        veto=False, needs_another=False, delay=100
+    )
     world.ok(propose(world))
     assert result(world.ok(approve(world, BOB))) == (PendingState.OPEN, 0)
     early = world.failed(simple(world, calls.multisig.execute, CAROL), seconds=99)
@@ -377,7 +381,9 @@ def test_a_failed_run_leaves_no_trace_and_can_be_tried_again() -> None:
     world.ok(propose(world, raw))
     (receipt,) = world.ok(approve(world, BOB, raw=raw))
     assert receipt.results == ((PendingState.OPEN, int(Code.FUNDS)),)
-    assert receipt.events[-1].event == 5 and receipt.events[-1].fields == (1, CLUB.address, 51, 1)
+    assert methods.RunFailed.find_all(receipt.events[-1:]) == [
+        methods.RunFailed(pending=1, account=CLUB.address, code=51, failed_instruction=1)
+    ]
     assert not any(e.contract == assets.id for e in receipt.events)
     assert (balance(world, CLUB.address), state_of(world)) == (1_000, PendingState.OPEN)
     world.ok(world.cash_in(CLUB, 500))
@@ -416,9 +422,7 @@ def test_nesting_at_the_limit_and_one_beyond(levels: int) -> None:
     paid = balance(world, CAROL.address)
     if levels > PROGRAM_NESTING_MAX:
         assert receipt.is_ok and paid == 0
-        assert Code.LIMIT in [
-            e.fields[2] for e in receipt.events if e.event == 5 and e.contract == calls.multisig.id
-        ]
+        assert Code.LIMIT in [failed.code for failed in methods.RunFailed.find_all(receipt.events)]
     else:
         assert receipt.results == ((1, PendingState.EXECUTED, 0),) and paid == 100
 

@@ -25,7 +25,7 @@ def test_the_last_signature_starts_the_discussion_by_itself() -> None:
     square = make_square()
     number = square.propose(program=b"")
     assert [square.add_signature(who, number) for who in (ALICE, BOB)] == [0, 0]
-    assert square.state_of(number) == ProposalState.DRAFT and square.field(number, 11) == 2
+    assert square.state_of(number) == ProposalState.DRAFT and square.proposal(number).sponsors == 2
     assert square.add_signature(CAROL, number) == 0
     assert square.state_of(number) == ProposalState.OPEN
     assert square.code(ALICE, vote(ALICE, number, YES)) == VotingError.TOO_EARLY
@@ -45,7 +45,7 @@ def test_who_joins_while_it_is_signed_decides_on_it_and_who_comes_later_does_not
     for who in (ALICE, early, BOB):
         assert square.add_signature(who, number) == 0
     square.join(late)
-    assert square.field(number, 8) == len(PEOPLE) + 1
+    assert square.proposal(number).electorate == len(PEOPLE) + 1
     square.run(seconds=50)
     assert square.code(early, vote(early, number, YES)) == 0
     assert square.code(late, vote(late, number, YES)) == VotingError.NOT_ELIGIBLE
@@ -67,7 +67,7 @@ def test_one_member_signs_once_and_nobody_else_signs() -> None:
     assert square.add_signature(EVE, number) == 0
     assert square.add_signature(EVE, number) == VotingError.SPONSORED
     assert square.code(BOARD1, voting.sponsor(BOARD1, number)) != 0
-    assert square.field(number, 11) == 1
+    assert square.proposal(number).sponsors == 1
 
 
 def test_too_few_signatures_end_with_the_time_for_them() -> None:

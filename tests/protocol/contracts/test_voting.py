@@ -87,7 +87,7 @@ def test_a_program_that_cannot_run_lapses_with_its_window() -> None:
     tries = []
     for _ in range(4):
         hall.run(seconds=3_601)
-        tries.append((hall.field(number, 17), hall.field(number, 18)))
+        tries.append((hall.proposal(number).tries, hall.proposal(number).code))
     assert [count for count, _ in tries] == [1, 2, 3, 3]
     assert {code for _, code in tries} == {int(Code.ASSET)}
     assert hall.do(EVE, voting.execute(number)) == (ProposalState.LAPSED,)
@@ -100,7 +100,7 @@ def test_after_the_chains_own_tries_anybody_may_run_it() -> None:
     hall.run(seconds=1_000)
     for _ in range(4):
         hall.run(seconds=3_601)
-    assert hall.field(number, 17) == v.TRIES_MAX
+    assert hall.proposal(number).tries == v.TRIES_MAX
     hall.gov(assets.create("NEW", "New", decimals=2, kind=1, cap=1_000))
     assert hall.do(EVE, voting.execute(number)) == (ProposalState.EXECUTED,)
 
@@ -155,7 +155,7 @@ def test_two_readings_are_two_votes_of_those_who_are_members_then() -> None:
     hall.run(seconds=200)
     assert hall.state_of(first) == ProposalState.EXECUTED and not hall.has_role()
     second = first + 1
-    assert hall.field(second, 19) == 2 and hall.field(second, 8) == 6
+    assert hall.proposal(second).reading == 2 and hall.proposal(second).electorate == 6
     hall.vote(second, (ALICE, YES), (person("frank"), YES), (EVE, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
@@ -203,16 +203,16 @@ def test_it_ends_early_when_nothing_can_change_it() -> None:
 def test_the_last_second_brings_more_time_once() -> None:
     hall = Hall(quiet=100)
     number = hall.propose()
-    ends = hall.field(number, 13)
+    ends = hall.proposal(number).ends
     assert type(ends) is int
     hall.vote(number, (ALICE, NO))
     hall.run(seconds=ends - int(hall.time) - 10)
     hall.vote(number, (BOB, YES), (CAROL, YES))
-    assert hall.field(number, 13) == ends + 100
+    assert hall.proposal(number).ends == ends + 100
     hall.run(seconds=80)
     assert hall.state_of(number) == ProposalState.OPEN
     hall.vote(number, (DAN, NO), (EVE, NO))
-    assert hall.field(number, 13) == ends + 100
+    assert hall.proposal(number).ends == ends + 100
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.REJECTED
 
@@ -223,7 +223,7 @@ def make_tied_hall() -> tuple[Hall, int, int]:
     hall.do(EVE, delegate(EVE, DAN))
     hall.run()
     number = hall.propose()
-    ends = hall.field(number, 13)
+    ends = hall.proposal(number).ends
     assert type(ends) is int
     hall.vote(number, (ALICE, YES), (BOB, YES), (DAN, NO))
     hall.run(seconds=ends - int(hall.time) - 10)
@@ -236,7 +236,7 @@ def test_a_vote_that_is_changed_or_taken_back_in_the_last_second_brings_more_tim
 ) -> None:
     hall, number, ends = make_tied_hall()
     hall.vote(number, (who, YES))
-    assert hall.tally(number) == tally and hall.field(number, 13) == ends + 100
+    assert hall.tally(number) == tally and hall.proposal(number).ends == ends + 100
 
 
 def test_how_many_yes_are_missing() -> None:
@@ -462,7 +462,7 @@ def test_no_vote_loosens_what_binds_itself(weaker: dict[str, Any]) -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
-    assert hall.field(number, 18) == VotingError.WEAKENS_ITSELF
+    assert hall.proposal(number).code == VotingError.WEAKENS_ITSELF
     other = hall.propose(BOB, stored(set_policy(2, **{**own, "methods": (auth.grant_role.key,)})))
     hall.vote(other, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
@@ -478,7 +478,7 @@ def test_no_vote_walks_around_what_binds_it_by_an_easier_type(weaker: dict[str, 
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=200)
-    assert hall.field(number, 18) == (VotingError.WEAKENS_ITSELF if weaker else Code.OK)
+    assert hall.proposal(number).code == (VotingError.WEAKENS_ITSELF if weaker else Code.OK)
 
 
 def test_an_old_defeat_stays_one_when_the_quorum_is_lowered() -> None:
@@ -503,7 +503,7 @@ def test_what_proposing_costs_does_not_grow_with_the_members() -> None:
         hall.run()
         (receipt,) = hall.ok(hall.tx(propose(ALICE, make_auditor()), actors=(ALICE,), gas=400_000))
         costs.append(receipt.gas)
-        assert hall.field(1, 8) == len(PEOPLE) + more
+        assert hall.proposal(1).electorate == len(PEOPLE) + more
     assert abs(costs[0] - costs[1]) <= 2, "every read, write and byte costs gas"
 
 
@@ -536,7 +536,7 @@ def test_the_program_that_runs_is_the_one_that_was_voted_on() -> None:
     number = hall.propose()
     raw = hall.ask("voting", "program", number)
     assert raw == make_auditor()
-    assert hall.field(number, 4) == crypto.sha256(make_auditor())
+    assert hall.proposal(number).program_hash == crypto.sha256(make_auditor())
 
 
 votes = st.lists(st.tuples(st.sampled_from(PEOPLE), st.sampled_from((YES, NO, ABSTAIN))), max_size=8)

@@ -18,7 +18,6 @@ from protocol.elections.stv import CANDIDATES_MAX
 from protocol.params import JOB_GAS_MAX
 from protocol.types import Address
 from protocol.vm.records import replace
-from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.contracts.test_elections import Assembly, rank, stand
@@ -36,8 +35,8 @@ def populate(hall: Hall, count: int) -> None:
     for number in range(1_000, 1_000 + count - len(PEOPLE)):
         account = b"many" + number.to_bytes(16, "big")
         m.put_member(view, number, replace(known, account=Address(account), tag=b""))
-        m.STANDINGS.put(view, m.STANDINGS.key(number, height), (SCHEMA, MemberStatus.ACTIVE))
-    m.ELIGIBLE.put(view, m.ELIGIBLE.key(height), (SCHEMA, count))
+        m.STANDINGS.put(view, m.STANDINGS.key(number, height), m.Standing(MemberStatus.ACTIVE))
+    m.ELIGIBLE.put(view, m.ELIGIBLE.key(height), m.Eligible(count))
     hall.write(view.collect_writes())
     hall.run()
 
@@ -46,8 +45,8 @@ def cast_many(hall: Hall, number: int, count: int) -> None:
     """Write so many ballots of others, with their sum."""
     view = View(hall.state)
     for member in range(1_000, 1_000 + count):
-        v.BALLOTS.put(view, v.BALLOTS.key(number, member), (SCHEMA, YES, 1, 0))
-    v.TALLIES.put(view, v.TALLIES.key(number), (SCHEMA, count, 0, 0, 0, 0, 0))
+        v.BALLOTS.put(view, v.BALLOTS.key(number, member), v.Ballot(YES, own=1, carried=0))
+    v.TALLIES.put(view, v.TALLIES.key(number), v.CastWeights(yes=count))
     hall.write(view.collect_writes())
 
 
@@ -61,7 +60,7 @@ def compute_costs(members: int) -> tuple[int, ...]:
     hall = Hall(early=True, replace=False, timelock=0, methods=())
     populate(hall, members)
     proposing = cost(hall, ALICE, propose(ALICE, b""))
-    assert hall.field(1, 8) == members
+    assert hall.proposal(1).electorate == members
     cast_many(hall, 1, members * 6 // 10)
     decides = hall.tx(vote(BOB, 1, YES), actors=(BOB,), gas=400_000)
     closes = hall.tx(calls.voting.close(proposal=1), actors=(CAROL,), gas=400_000)
@@ -109,8 +108,8 @@ def count_runs(candidates: int, names: int) -> tuple[int, list[int]]:
     view = View(hall.state)
     row = e.get_election(view, number)
     for at in range(candidates):
-        e.CANDIDATES.put(view, e.CANDIDATES.key(number, at), (SCHEMA, hall.numbers[ALICE], False))
-    e.ELECTIONS.put(view, e.ELECTIONS.key(number), (*row[:5], candidates, *row[6:]))
+        e.CANDIDATES.put(view, e.CANDIDATES.key(number, at), e.Candidate(hall.numbers[ALICE], has_left=False))
+    e.ELECTIONS.put(view, e.ELECTIONS.key(number), replace(row, candidates=candidates))
     different = PAPERS
     if names == e.PREFERENCES_MAX:
         draw_full_papers(view, number, PAPERS)

@@ -30,11 +30,11 @@ def test_no_vote_ends_on_a_day_of_rest() -> None:
     weekday = (today + 3) % 7
     hall.gov(rest((weekday,), today + 1, today + 2))
     number = hall.propose()
-    assert hall.field(number, 13) == hall.field(number, 12) + 1_000 + 3 * DAY  # type: ignore[operator]
+    assert hall.proposal(number).ends == hall.proposal(number).starts + 1_000 + 3 * DAY  # type: ignore[operator]
     hall.gov(rest(()))
-    assert hall.field(number, 13) == hall.field(number, 12) + 1_000 + 3 * DAY  # type: ignore[operator]
+    assert hall.proposal(number).ends == hall.proposal(number).starts + 1_000 + 3 * DAY  # type: ignore[operator]
     other = hall.propose(BOB, b"")
-    assert hall.field(other, 13) == hall.field(other, 12) + 1_000  # type: ignore[operator]
+    assert hall.proposal(other).ends == hall.proposal(other).starts + 1_000  # type: ignore[operator]
 
 
 def test_a_day_of_rest_is_one_of_the_calendar_of_the_co_op() -> None:

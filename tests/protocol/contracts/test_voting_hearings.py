@@ -51,8 +51,8 @@ def test_a_hearing_is_kept_and_the_vote_comes_after_it() -> None:
     time = int(hall.time) + NOTICE + 10
     (number,) = hall.do(ALICE, accuse(time))
     assert type(number) is int and hall.ask("voting", "hearing", number) == time
-    assert hall.field(number, 3) == HASH, "the document stands with the proposal"
-    starts = hall.field(number, 12)
+    assert hall.proposal(number).document == HASH, "the document stands with the proposal"
+    starts = hall.proposal(number).starts
     assert type(starts) is int and starts >= time
     assert hall.code(BOB, vote(BOB, number, YES)) == VotingError.TOO_EARLY
     hall.run(seconds=DISCUSSION)
@@ -106,4 +106,4 @@ def test_no_vote_shortens_the_notice_that_binds_it() -> None:
         hall.vote(number, (ALICE, YES), (BOB, YES))
         hall.run(seconds=1_000)
         hall.run(seconds=200)
-        assert hall.field(number, 18) == code
+        assert hall.proposal(number).code == code

@@ -160,7 +160,7 @@ def test_all_weights_together_are_within_the_electorate(
             hall.do(who, delegate(who, to))
     hall.run()
     number = hall.propose(program=b"")
-    electorate = hall.field(number, 8)
+    electorate = hall.proposal(number).electorate
     assert electorate == (len(CROWD) if weight == Weight.A_MEMBER_ONE_VOTE else sum(held))
     for who, count in bought:
         hall.code(who, shares.buy(who, class_=1, shares=count))

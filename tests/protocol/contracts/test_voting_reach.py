@@ -24,9 +24,8 @@ from tests.protocol.contracts.voting_world import PEOPLE, Hall, set_policy, stor
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE
 
 BFT = int(EngineKind.BFT)
-MOVE: Value = registry.propose(
-    BFT, consensus_keys=(0, *[who.key for who in VALIDATORS[:4]]), seal_height=0, not_before=0, actor=NONE
-)
+KEYS: Value = (0, *[who.key for who in VALIDATORS[:4]])
+MOVE: Value = registry.propose(BFT, KEYS, seal_height=0, not_before=0, actor=NONE)
 
 
 def make_hall(*methods: tuple[int, int], **changes: Any) -> Hall:
@@ -67,7 +66,10 @@ def test_a_move_waits_for_validators_who_are_not_ready() -> None:
     hall = make_hall(registry.propose.key)
     get_ready(hall, 3)
     number = decide(hall, MOVE)
-    assert hall.state_of(number) == ProposalState.PASSED and hall.field(number, 18) == RegistryError.NOT_READY
+    assert (
+        hall.state_of(number) == ProposalState.PASSED
+        and hall.proposal(number).code == RegistryError.NOT_READY
+    )
     get_ready(hall, 4)
     hall.run(seconds=3_600)
     assert hall.state_of(number) == ProposalState.EXECUTED
@@ -77,7 +79,7 @@ def test_members_cancel_a_move_before_its_seal() -> None:
     hall = make_hall(registry.propose.key, registry.cancel.key)
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)
+    far: Value = registry.propose(BFT, KEYS, seal_height=hall.height + 500, not_before=0, actor=NONE)
     decide(hall, far)
     number = hall.propose(BOB, stored(registry.cancel(actor=NONE)))
     hall.vote(number, (ALICE, 1), (BOB, 1))
@@ -93,7 +95,7 @@ def test_no_council_cancels_what_members_decided() -> None:
     )
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
-    far: Value = registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0, actor=NONE)
+    far: Value = registry.propose(BFT, KEYS, seal_height=hall.height + 500, not_before=0, actor=NONE)
     decide(
         hall,
         far,
@@ -110,7 +112,7 @@ def test_members_cancel_what_the_council_decided_and_so_does_the_council() -> No
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
     for by_members in (True, False):
-        hall.do(BOB, registry.propose(*MOVE[3][:2], seal_height=hall.height + 500, not_before=0))
+        hall.do(BOB, registry.propose(BFT, KEYS, seal_height=hall.height + 500, not_before=0))
         if by_members:
             decide(hall, registry.cancel(actor=NONE))
         else:
@@ -325,7 +327,7 @@ def test_a_vote_opens_every_door_that_is_made_for_it() -> None:
             hall.gov(set_policy(methods=(*decided_by.get(door, ()), door), **BACK_TERMS))
             values = [literal(sample(field.kind)) for field in method.arguments]
             number = decide(hall, (contract.id, method.id, NONE, tuple(values)))
-            code = hall.field(number, 18)
+            code = hall.proposal(number).code
             assert code or hall.state_of(number) == ProposalState.EXECUTED
             found[f"{contract.name}.{method.name}"] = code
     assert not {Code.ROLE, Code.POLICY_UNMET} & set(found.values()), "nothing asks for another authority"

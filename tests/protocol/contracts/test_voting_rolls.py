@@ -14,15 +14,12 @@ from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import ProposalState
 from protocol.contracts.voting.rolls import FIRST_RUN_MEMBERS, RUN_MEMBERS
 from protocol.errors import Code
-from protocol.vm.tables import SCHEMA
 from tests.protocol.calls import auth, voting
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.test_voting_reach import BACK_TERMS
 from tests.protocol.contracts.test_voting_shares import MATTER, Holders, new_terms, veto
 from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, YES, Hall, propose, set_policy
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, person
-
-ELECTORATE = 8
 
 
 def open_matter(hall: Holders) -> int:
@@ -33,7 +30,7 @@ def open_matter(hall: Holders) -> int:
 def add_applicants(hall: Hall, newest: int) -> None:
     """Let the numbers of members go so far; none of the new ones can vote."""
     with hall.context() as ctx:
-        m.COUNTER.put(ctx.view, m.COUNTER.key(), (SCHEMA, newest))
+        m.COUNTER.put(ctx.view, m.COUNTER.key(), m.Counter(members=newest))
 
 
 def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() -> None:
@@ -43,8 +40,8 @@ def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() ->
         hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
         assert hall.tally(number) == (15, 0, 0)
     hall.run(seconds=1_000)
-    assert (hall.field(old, ELECTORATE), hall.state_of(old)) == (100, ProposalState.NO_QUORUM)
-    assert (hall.field(new, ELECTORATE), hall.state_of(new)) == (15, ProposalState.PASSED)
+    assert (hall.proposal(old).electorate, hall.state_of(old)) == (100, ProposalState.NO_QUORUM)
+    assert (hall.proposal(new).electorate, hall.state_of(new)) == (15, ProposalState.PASSED)
 
 
 @pytest.mark.parametrize("status", [one for one in m.OPEN_STATUSES if one != MemberStatus.ACTIVE])
@@ -53,7 +50,7 @@ def test_shares_of_who_is_not_active_do_not_count(status: int) -> None:
     with hall.context() as ctx:
         change(ctx, 1, hall.member(1), status)
     hall.run()
-    assert hall.field(open_matter(hall), ELECTORATE) == 40
+    assert hall.proposal(open_matter(hall)).electorate == 40
 
 
 def test_who_is_too_new_counts_neither_for_the_quorum_nor_for_a_veto() -> None:
@@ -65,7 +62,7 @@ def test_who_is_too_new_counts_neither_for_the_quorum_nor_for_a_veto() -> None:
     number = hall.propose()
     hall.vote(number, *[(who, YES) for who in PEOPLE])
     hall.run(seconds=1_000)
-    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (5, ProposalState.PASSED)
+    assert (hall.proposal(number).electorate, hall.state_of(number)) == (5, ProposalState.PASSED)
     assert [hall.do(who, veto(who, number)) for who in (BOB, CAROL)] == [(False,), (True,)]
 
 
@@ -74,7 +71,7 @@ def test_a_vote_without_any_voter_has_no_quorum() -> None:
     hall.take(VERSION_2)
     number = hall.propose()
     hall.run(seconds=1_000)
-    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (0, ProposalState.NO_QUORUM)
+    assert (hall.proposal(number).electorate, hall.state_of(number)) == (0, ProposalState.NO_QUORUM)
 
 
 @pytest.mark.parametrize(("more", "runs"), [(0, 0), (1, 1), (RUN_MEMBERS, 1), (RUN_MEMBERS + 1, 2)])
@@ -83,9 +80,9 @@ def test_a_long_roll_is_counted_in_runs_while_members_vote(more: int, runs: int)
     add_applicants(hall, FIRST_RUN_MEMBERS + more)
     number = open_matter(hall)
     for _ in range(runs):
-        assert hall.field(number, ELECTORATE) == 100
+        assert hall.proposal(number).electorate == 100
         hall.vote(number, (ALICE, YES))
-    assert hall.field(number, ELECTORATE) == 15
+    assert hall.proposal(number).electorate == 15
     hall.vote(number, (BOB, YES))
     hall.run(seconds=1_000)
     assert hall.state_of(number) == ProposalState.PASSED
@@ -98,10 +95,10 @@ def test_who_votes_and_is_suspended_before_the_roll_reaches_him_still_counts() -
     hall.vote(number, (ALICE, YES))
     with hall.context() as ctx:
         change(ctx, 1, hall.member(1), MemberStatus.SUSPENDED)
-    assert hall.field(number, ELECTORATE) == 100
+    assert hall.proposal(number).electorate == 100
     for seconds in (1, 1, 1_000):
         hall.run(seconds=seconds)
-    assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, ProposalState.PASSED)
+    assert (hall.proposal(number).electorate, hall.state_of(number)) == (15, ProposalState.PASSED)
 
 
 def test_each_reading_waits_for_its_roll() -> None:
@@ -113,7 +110,7 @@ def test_each_reading_waits_for_its_roll() -> None:
         hall.run(seconds=1_000)
         assert hall.state_of(number) == ProposalState.OPEN
         hall.run()
-        assert (hall.field(number, ELECTORATE), hall.state_of(number)) == (15, ProposalState.PASSED)
+        assert (hall.proposal(number).electorate, hall.state_of(number)) == (15, ProposalState.PASSED)
         hall.run(seconds=100)
 
 
@@ -123,7 +120,7 @@ def test_proposals_of_one_block_share_their_roll() -> None:
     hall.take(VERSION_2)
     hall.do(ALICE, hall.ask_for(), hall.ask_for())
     hall.run()
-    assert hall.field(1, ELECTORATE) == hall.field(2, ELECTORATE) == 15
+    assert hall.proposal(1).electorate == hall.proposal(2).electorate == 15
 
 
 def test_a_petition_gets_its_roll_when_it_opens() -> None:
@@ -131,7 +128,7 @@ def test_a_petition_gets_its_roll_when_it_opens() -> None:
     number = hall.propose(BOB, new_terms(1), MATTER)
     hall.take(VERSION_2)
     hall.do(BOB, voting.sponsor(BOB, number))
-    assert hall.field(number, ELECTORATE) == 15
+    assert hall.proposal(number).electorate == 15
 
 
 @pytest.mark.parametrize(

@@ -7,13 +7,12 @@ import pytest
 from protocol import transition
 from protocol.builtins import BUILTINS, REGISTRY
 from protocol.contracts import auth
-from protocol.contracts.registry.records import VERSIONS
+from protocol.contracts.registry.records import VERSIONS, VersionsInForce
 from protocol.contracts.voting import proposals
 from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
 from protocol.vm.contract import Contract, Registry
-from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.calls import assets, voting
@@ -29,7 +28,7 @@ def put_in_force(hall: Coop, monkeypatch: pytest.MonkeyPatch, newer: Contract) -
     installed = Registry(BUILTINS, REGISTRY.has_role, REGISTRY.grants, REGISTRY.paused_until, (newer,))
     monkeypatch.setattr(transition, "REGISTRY", installed)
     view = View(hall.state)
-    VERSIONS.put(view, VERSIONS.prefix, (SCHEMA, ((newer.id, newer.version),)))
+    VERSIONS.put(view, VERSIONS.prefix, VersionsInForce(((newer.id, newer.version),)))
     hall.write(view.collect_writes())
 
 
@@ -44,7 +43,7 @@ def test_a_program_that_uses_up_the_gas_leaves_its_reason_and_is_tried_again(
     with monkeypatch.context() as patched:
         patched.setattr(proposals, "AFTERWARDS_GAS", JOB_GAS_MAX - 5_000)
         hall.run(seconds=101)
-        assert (hall.field(number, 17), hall.field(number, 18)) == (1, Code.GAS)
+        assert (hall.proposal(number).tries, hall.proposal(number).code) == (1, Code.GAS)
         assert hall.state_of(number) == ProposalState.PASSED and not hall.has_role(role="role 0")
     hall.run(seconds=3_601)
     assert hall.state_of(number) == ProposalState.EXECUTED and hall.has_role(role="role 39")
@@ -56,7 +55,7 @@ def test_what_is_kept_back_pays_for_writing_how_a_run_ended() -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     (receipt,) = hall.run(hall.tx(voting.execute(number), actors=(EVE,)), seconds=101).receipts
-    assert hall.field(number, 17) > 0  # type: ignore[operator]
+    assert hall.proposal(number).tries > 0  # type: ignore[operator]
     assert receipt.is_ok and receipt.gas < proposals.AFTERWARDS_GAS
 
 
@@ -69,5 +68,5 @@ def test_a_program_whose_contract_was_swapped_after_the_vote_does_not_run(
     put_in_force(hall, monkeypatch, replace(auth.CONTRACT, version=2))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.field(number, 18) == Code.VERSION_PIN
+    assert hall.proposal(number).code == Code.VERSION_PIN
     assert hall.state_of(number) == ProposalState.PASSED and not hall.has_role()

@@ -8,6 +8,7 @@ from hypothesis import strategies as st
 
 from protocol.codec import Value
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.queries import ObjectionsAnswer, query_objections
 from protocol.contracts.voting.records import ProposalState, Weight
 from protocol.errors import Code
 from tests.protocol import calls
@@ -69,7 +70,7 @@ def veto(who: Person, number: int) -> Value:
 def test_shares_vote_as_they_were_at_the_snapshot_and_up_to_the_cap() -> None:
     hall = Holders()
     (number,) = hall.do(ALICE, hall.ask_for())
-    assert type(number) is int and hall.field(number, 8) == 100
+    assert type(number) is int and hall.proposal(number).electorate == 100
     hall.do(CAROL, calls.shares.buy(CAROL, class_=1, shares=90))
     hall.vote(number, (ALICE, YES), (BOB, NO), (CAROL, NO))
     assert hall.tally(number) == (40, 40, 0)
@@ -108,7 +109,7 @@ def test_no_vote_of_members_makes_itself_one_of_shares() -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.field(number, 18) == VotingError.WEAKENS_ITSELF
+    assert hall.proposal(number).code == VotingError.WEAKENS_ITSELF
 
 
 def test_enough_members_stop_what_holders_decided_each_with_one_vote() -> None:
@@ -119,7 +120,7 @@ def test_enough_members_stop_what_holders_decided_each_with_one_vote() -> None:
     late = person("late")
     hall.join(late)
     assert hall.code(late, veto(late, number)) == VotingError.NOT_ELIGIBLE
-    assert hall.ask("voting", "objections", number) == (1, 2)
+    assert hall.read(query_objections.question(number)) == ObjectionsAnswer(members=1, needed=2)
     assert hall.do(EVE, veto(EVE, number)) == (True,)
     hall.run(seconds=101)
     assert hall.state_of(number) == ProposalState.VETOED
@@ -138,7 +139,7 @@ def test_too_few_objections_stop_nothing() -> None:
 def test_members_object_only_where_the_policy_says_so_and_after_the_vote() -> None:
     hall = Holders()
     assert hall.code(DAN, veto(DAN, hall.pass_matter())) == Code.ROLE
-    assert hall.ask("voting", "objections", 1) == (0, 0)
+    assert hall.read(query_objections.question(1)) == ObjectionsAnswer(members=0, needed=0)
     hall = Holders(veto_bp=1)
     (number,) = hall.do(ALICE, hall.ask_for())
     assert type(number) is int and hall.code(DAN, veto(DAN, number)) == VotingError.STATE
@@ -166,7 +167,7 @@ def test_no_vote_makes_itself_harder_to_stop(asked: int, code: int) -> None:
     hall.vote(number, (ALICE, YES), (BOB, YES))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
-    assert hall.field(number, 18) == code
+    assert hall.proposal(number).code == code
 
 
 cast = st.lists(st.tuples(st.sampled_from(PEOPLE), st.integers(YES, 3)), max_size=8)
@@ -189,7 +190,7 @@ def test_weights_cast_are_each_within_the_cap_and_together_within_the_electorate
     hall.run()
     (number,) = hall.do(ALICE, hall.ask_for())
     assert type(number) is int
-    electorate = hall.field(number, 8)
+    electorate = hall.proposal(number).electorate
     assert electorate == 100 + sum(shares)
     for who, choice in votes:
         hall.code(who, vote(who, number, choice))
@@ -198,5 +199,5 @@ def test_weights_cast_are_each_within_the_cap_and_together_within_the_electorate
     cap = max(1, electorate * cap_bp // 10_000)  # type: ignore[operator]
     ballots = [hall.ask("voting", "ballot", number, hall.numbers[who]) for who in PEOPLE]
     cast_by = [row for row in ballots if isinstance(row, tuple)]
-    assert all(own <= cap and carried <= 4 * cap for _, own, carried in cast_by)  # type: ignore[operator]
-    assert sum([own + carried for _, own, carried in cast_by]) == sum(tally)  # type: ignore
+    assert all(ballot.own <= cap and ballot.carried <= 4 * cap for ballot in cast_by)
+    assert sum([ballot.own + ballot.carried for ballot in cast_by]) == sum(tally)  # type: ignore

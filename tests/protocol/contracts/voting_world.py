@@ -4,7 +4,8 @@ from typing import Any
 
 from protocol.codec import Value, encode
 from protocol.contracts import auth
-from protocol.contracts.voting.records import Weight
+from protocol.contracts.voting.queries import query_proposal
+from protocol.contracts.voting.records import Proposal, Vote, Weight
 from protocol.vm.program import literal
 from protocol.vm.view import View
 from tests.protocol import calls
@@ -15,7 +16,7 @@ from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 TYPE = 1
 PEOPLE = (ALICE, BOB, CAROL, person("dan"), person("eve"))
 DAN, EVE = PEOPLE[3:]
-YES, NO, ABSTAIN = 1, 2, 3
+YES, NO, ABSTAIN = Vote.YES, Vote.NO, Vote.ABSTAIN
 SECRET = b"a salt of sixteen"
 
 POLICY: dict[str, Any] = {
@@ -82,12 +83,12 @@ class Hall(Coop):
             self.do(who, vote(who, number, choice))
 
     def state_of(self, number: int) -> Value:
-        return self.field(number, 10)
+        return self.proposal(number).state
 
-    def field(self, number: int, place: int) -> Value:
-        row = self.ask("voting", "proposal", number)
-        assert isinstance(row, tuple)
-        return row[place]
+    def proposal(self, number: int) -> Proposal:
+        answer = self.read(query_proposal.question(number))
+        assert answer is not None
+        return answer.record
 
     def tally(self, number: int) -> Value:
         row = self.ask("voting", "tally", number)

@@ -257,7 +257,7 @@ def _treasury_cases() -> list[Case]:
         by(
             BOARD1,
             treasury.allot(
-                fund=1, name="AccessPolicy", amount=50, year=YEAR, carry=False, owner="", deficit=False
+                fund=1, name="Door", amount=50, year=YEAR, carry=False, owner="", deficit=False
             ),
         ),
         by(BOARD1, treasury.change_line(line=1, amount=850, deficit=False)),

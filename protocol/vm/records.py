@@ -78,7 +78,7 @@ _KIND_OF_TYPE: Final[dict[Any, Kind]] = {bool: BOOL, Address: ADDRESS, Hash32: H
 
 
 @dataclass_transform(frozen_default=True)
-class Record(Struct, frozen=True):
+class Record(Struct, frozen=True, gc=False):
     """A row of a table, an answer, an event or a part of one; `replace` makes a changed copy."""
 
     def __getitem__(self, at: Any) -> Any:  # TRANSITION
@@ -119,6 +119,11 @@ class Shape:
     def is_plain(self) -> bool:
         """Return whether there is no record in it, so that nothing is converted."""
         return self.read is _same
+
+    @property
+    def is_flat(self) -> bool:
+        """Return whether it is a record all of whose fields are plain."""
+        return self.write is astuple
 
     @property
     def fields(self) -> tuple[Field, ...]:

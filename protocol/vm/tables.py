@@ -29,7 +29,8 @@ Key: TypeAlias = tuple[Any, ...]
 SCHEMA: Final = 1
 """Schema version of every record so far; a record of an older one is upgraded when it is read."""
 
-INDEX_ROW: Final[Row] = (SCHEMA,)
+_VERSION: Final[Row] = (SCHEMA,)
+INDEX_ROW: Final = _VERSION
 
 
 def pack_record(record: Any) -> tuple[Value, ...]:
@@ -77,6 +78,13 @@ class Table(Generic[R]):
         doc: str = "",
     ) -> None:
         self._shape = None if isinstance(record, tuple) else shape_of(record)  # TRANSITION
+        # A record without nested ones is made straight from its row: every transfer reads several.
+        shape = self._shape
+        self._make: Callable[..., R] = cast(Any, record)
+        if shape is None:  # TRANSITION
+            self._make = lambda *values: cast(R, (SCHEMA, *values))
+        elif not shape.is_flat:
+            self._make = lambda *values: shape.read(values)
         self.contract: Final = contract
         self.number: Final = number
         self.name: Final = name
@@ -96,13 +104,14 @@ class Table(Generic[R]):
 
     def read(self, row: Row) -> R:
         """Return the record of a row."""
-        return row if self._shape is None else self._shape.read(row[1:])  # type: ignore[return-value]
+        return self._make(*row[1:])
 
     def write(self, record: R) -> Row:
         """Return the row of a record."""
-        if self._shape is None or isinstance(record, tuple):  # TRANSITION
+        if self._shape is None or type(record) is tuple:  # TRANSITION
             return cast(Row, record)
-        return (SCHEMA, *self._shape.write(record))
+        values: Row = self._shape.write(record)
+        return _VERSION + values
 
     def key(self, *parts: KeyPart) -> bytes:
         """Return the state key of a record, or the prefix of a scan when parts are left out."""
@@ -116,7 +125,7 @@ class Table(Generic[R]):
         """Return a record by its state key, or None."""
         view.charge(self.read_gas)
         row = view.get(key)
-        return None if row is None else self.read(row)
+        return None if row is None else self._make(*row[1:])
 
     def need(self, view: View, key: bytes, code: int, rule: str, actual: int | str | bytes) -> R:
         """Return a record that a program names.
@@ -128,12 +137,12 @@ class Table(Generic[R]):
         row = view.get(key)
         if row is None:
             raise CallFailed(code, Reason(rule, None, actual))
-        return self.read(row)
+        return self._make(*row[1:])
 
     def peek(self, view: View, key: bytes) -> R | None:
         """Return a record without counting gas: for the kernel's own checks, whose price is elsewhere."""
         row = view.get(key)
-        return None if row is None else self.read(row)
+        return None if row is None else self._make(*row[1:])
 
     def put(self, view: View, key: bytes, record: R) -> None:
         """Add or replace a record, and its index rows."""

@@ -2,6 +2,8 @@
 
 It does all of it, or changes nothing and leaves the call to the general way, which alone says why something
 fails. tests/protocol/test_shortcuts.py and the drawn programs hold both ways to the same bytes.
+
+For speed it takes raw rows apart: those of `Account`, `Total`, `OpenMonth` and `Asset`.
 """
 
 from functools import lru_cache
@@ -65,7 +67,10 @@ def transfer_plainly(
         or not d_flags == c_flags == NONNEG_CREDIT
         or left < d_dp
         or owned < c_dp
-        or max(d_cp + d_c, c_cp + c_c, t_d, t_c) > AMOUNT_MAX
+        or d_cp + d_c > AMOUNT_MAX
+        or c_cp + c_c > AMOUNT_MAX
+        or t_d > AMOUNT_MAX
+        or t_c > AMOUNT_MAX
     ):
         return None
     d_raw = encode((time, height, index, credit, Side.DEBIT, amount, CODE_TRANSFER, b"", left))

@@ -2,6 +2,7 @@
 
 The rules of `legs.py` and `holds.py` say the same in another way; here they are looked at from outside, after
 a program, so that a mistake in a contract above aborts the program that would use it.
+Those of accounts run after every payment, so they take raw rows of `Account` apart.
 
 *Source*: docs/internals/ledger.md#books, #d7.
 """

@@ -4,9 +4,10 @@
 totals and the journal in step with the accounts. Pending money is `holds.py`.
 """
 
-from typing import Final
+from hashlib import sha256
+from typing import Any, Final
 
-from protocol import codec, crypto
+from protocol import codec
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     CLOSED,
@@ -33,7 +34,7 @@ from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm import gas
 from protocol.vm.context import Context, Environment, fail
-from protocol.vm.records import replace
+from protocol.vm.tables import SCHEMA
 from protocol.vm.view import JournalRow, View
 
 # Two accounts, two totals, two journal rows: what every leg costs, counted at once.
@@ -42,7 +43,8 @@ LEG_GAS: Final = (
 )
 
 
-_JOURNAL: Final = Domain.JOURNAL
+_JOURNAL: Final = Domain.JOURNAL.prefix
+_NO_TOTAL: Final = TOTAL.write(Total())
 
 
 def leg(
@@ -185,10 +187,19 @@ def _post_side(
         balance = compute_balance(account, debits, credits)
         time, height, index = environment.time, environment.height, environment.index
         raw = codec.encode((time, height, index, contra, side, amount, code, ref, balance))
-        sequence, journal_hash = sequence + 1, crypto.digest(_JOURNAL, journal_hash, raw)
+        sequence, journal_hash = sequence + 1, sha256(_JOURNAL + journal_hash + raw).digest()
         view.journal.append(JournalRow(account, sequence, raw))
-    new = Account(row.flags, row.debits_pending, debits, row.credits_pending, credits, sequence, journal_hash)
-    view.put(ACCOUNT.prefix + account, ACCOUNT.write(new))
+    new = (
+        SCHEMA,
+        row.flags,
+        row.debits_pending,
+        debits,
+        row.credits_pending,
+        credits,
+        sequence,
+        journal_hash,
+    )
+    view.put(ACCOUNT.prefix + account, new)  # a raw row of `Account`: every leg comes here
 
 
 def add_totals(view: View, debit: bytes, credit: bytes, pending: int, posted: int) -> None:
@@ -202,21 +213,22 @@ def add_totals(view: View, debit: bytes, credit: bytes, pending: int, posted: in
     """
     prefix, asset = TOTAL.prefix, debit[22:26]
     key = prefix + asset + debit[20:22]
-    total = TOTAL.peek(view, key) or Total()
-    debits_pending, debits = total.debits_pending + pending, total.debits_posted + posted
+    row: Any = view.get(key) or _NO_TOTAL
+    schema, debits_pending, debits, credits_pending, credits = row  # a raw `Total`: every leg comes here
+    debits_pending, debits = debits_pending + pending, debits + posted
     if debits > AMOUNT_MAX:
         debits = _begin_again(view, key, debits, debits=1)
     if debit[20:22] != credit[20:22]:
-        view.put(key, TOTAL.write(replace(total, debits_pending=debits_pending, debits_posted=debits)))
+        view.put(key, (schema, debits_pending, debits, credits_pending, credits))
         key = prefix + asset + credit[20:22]
-        total = TOTAL.peek(view, key) or Total()
-        debits_pending, debits = total.debits_pending, total.debits_posted
-    credits_pending, credits = total.credits_pending + pending, total.credits_posted + posted
+        row = view.get(key) or _NO_TOTAL
+        schema, debits_pending, debits, credits_pending, credits = row
+    credits_pending, credits = credits_pending + pending, credits + posted
     if credits > AMOUNT_MAX:
         credits = _begin_again(view, key, credits, credits=1)
     if pending > 0 and max(debits_pending, credits_pending) > AMOUNT_MAX:
         fail(Code.OVERFLOW, "ledger.total_pending", AMOUNT_MAX)
-    view.put(key, TOTAL.write(Total(debits_pending, debits, credits_pending, credits)))
+    view.put(key, (schema, debits_pending, debits, credits_pending, credits))
 
 
 def _begin_again(view: View, total_key: bytes, posted: int, *, debits: int = 0, credits: int = 0) -> int:

@@ -5,7 +5,9 @@ import pytest
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.assets.cash import CashedIn
 from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.payments import Transferred
 from protocol.contracts.ledger import accounts as ledger
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -122,7 +124,7 @@ def test_unknown_asset(world: World) -> None:
 def test_cash_in_opens_the_member_and_counts_what_is_issued(world: World) -> None:
     (receipt,) = world.ok(world.cash_in(STRANGER, 7))
     assert receipt.results == (0,)
-    assert receipt.events[-1].fields == (TILL.address, STRANGER.address, COOP, 7)
+    assert CashedIn.find_all(receipt.events[-1:]) == [CashedIn(TILL.address, STRANGER.address, COOP, 7)]
     assert world.ask("auth", "account", STRANGER.address) is not None
     asset = world.ask("assets", "asset", COOP)
     assert asset.issued == 1_007
@@ -241,8 +243,8 @@ def test_cash_out_limits(world: World) -> None:
 def test_transfer_says_what_it_did(world: World) -> None:
     memo = b"m" * MEMO_BYTES_MAX
     (receipt,) = world.ok(world.tx(assets.transfer(ALICE, BOB, COOP, amount=5, memo=memo)))
-    assert [(e.contract, e.event) for e in receipt.events] == [(assets.id, 6)]
-    assert receipt.events[0].fields == (ALICE.address, BOB.address, COOP, 5, memo)
+    assert len(receipt.events) == 1
+    assert Transferred.find_all(receipt.events) == [Transferred(ALICE.address, BOB.address, COOP, 5, memo)]
     too_long = world.tx(assets.transfer(ALICE, BOB, COOP, amount=5, memo=memo + b"m"))
     with pytest.raises(Rejected) as failure:
         world.run(too_long)

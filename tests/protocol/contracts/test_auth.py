@@ -6,7 +6,7 @@ from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.policies import compute_address, single_key_policy
+from protocol.contracts.policies import LeafTag, compute_address, single_key_policy
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import QUERY_ITEMS_MAX, ROLE_NAME_BYTES_MAX, SEEN_PRUNED_PER_BLOCK_MAX
 from protocol.transition import check_admission
@@ -62,7 +62,9 @@ def test_open_tells_whether_it_is_new() -> None:
     world = World((*founding(), program(calls.auth.grant_role(ALICE, auth.REGISTRAR))))
     (receipt,) = world.ok(world.tx(calls.auth.open(STRANGER), calls.auth.open(BOB)))
     assert receipt.results == (True, False)
-    assert [e.fields for e in receipt.events] == [(STRANGER.address,)]
+    assert (
+        auth.Opened.find_all(receipt.events) == [auth.Opened(STRANGER.address)] and len(receipt.events) == 1
+    )
     assert world.failed(world.tx(calls.auth.open(TILL), actors=(BOB,))).code == Code.ROLE
 
 
@@ -179,8 +181,9 @@ def test_accounts_that_only_name_each_other_can_never_act() -> None:
     world = World()
     view = View(world.state)
     for one, other in ((ALICE, BOB), (BOB, ALICE)):
-        view.put(auth.ACCOUNT.key(one.address), (1, 1, (), 0, 0))
-        view.put(auth.POLICIES.key(one.address), (1, (1, ((1, other.address, 1),))))
+        view.put(auth.ACCOUNT.key(one.address), auth.ACCOUNT.write(auth.Account(policy_version=1)))
+        stored = auth.StoredPolicy((1, ((LeafTag.ACCOUNT, other.address, 1),)))
+        view.put(auth.POLICIES.key(one.address), auth.POLICIES.write(stored))
     actors = tuple(sorted((ALICE.address, BOB.address)))
     with pytest.raises(Rejected) as failure:
         auth.check_actors(view, actors, (), ())
@@ -217,7 +220,8 @@ def test_rotation_keeps_the_address() -> None:
 def test_set_policy_replaces_it_and_counts_versions() -> None:
     world = club_world()
     (receipt,) = world.ok(world.tx(calls.auth.set_policy(ALICE, policy=(0, 2, _tagged(TWO_OF_THREE)))))
-    assert receipt.results == (1,) and receipt.events[0].fields == (ALICE.address, 1)
+    assert receipt.results == (1,) and len(receipt.events) == 1
+    assert auth.PolicySet.find_all(receipt.events) == [auth.PolicySet(ALICE.address, version=1)]
     tx = world.pay(ALICE, BOB, 1)
     assert code_of(world, tx) == Code.POLICY_UNMET
     world.ok(world.sign(tx.tx, (0, BOB.key), (0, CAROL.key)))
@@ -257,7 +261,7 @@ def test_pruning_stops_at_its_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(auth, "SEEN_PRUNED_PER_BLOCK_MAX", 3)
     view = View(MemoryState())
     for n in range(5):
-        view.put(auth.SEEN.key(100 + n, bytes([n]) * 16), (1,))
+        view.put(auth.SEEN.key(100 + n, bytes([n]) * 16), auth.SEEN.write(auth.Seen()))
     assert auth.prune_seen(view, Seconds(100)) == 0
     assert auth.prune_seen(view, Seconds(103)) == 3
     assert auth.prune_seen(view, Seconds(999)) == 2

@@ -87,8 +87,8 @@ def settle(world: World, amount: int = 600, ref: bytes = b"s1") -> None:
 
 def test_cash_goes_to_the_custodian_and_comes_back(world: World) -> None:
     settle(world)
-    ((_, tolerance, _, _, _, _, _, books),) = world.ask("assets", "custodians", COOP)  # type: ignore[misc]
-    assert (tolerance, books) == (10, 600)
+    (bank,) = world.ask("assets", "custodians", COOP)
+    assert (bank.tolerance, bank.books) == (10, 600)
     assert done(world, TILL, calls.assets.draw(TILL, BANK, COOP, amount=100, ref=b"d1")) == 100
     cashier = world.ask("assets", "cashier", TILL.address, COOP)
     assert cashier.float == 500
@@ -284,7 +284,7 @@ def test_a_payee_has_to_exist(world: World) -> None:
 def flags(world: World, who: Person) -> int:
     row = get_account(View(world.state), account_key(who.address, 2010, COOP))
     assert row is not None
-    return row[1]
+    return row.flags
 
 
 def test_an_order_stops_what_leaves_and_ends_by_itself(world: World) -> None:

@@ -330,10 +330,10 @@ def free_gas(world: World, person: Person) -> int:
 
 def test_sponsor_pays_the_gas_and_the_signer_keeps_the_nonce() -> None:
     world = granted(methods=(), gas=120_000)
-    before = free_gas(world, BOB), free_gas(world, ALICE)
+    of_bob, of_alice = free_gas(world, BOB), free_gas(world, ALICE)
     tx = world.pay(BOB, CAROL, 1, payer=ALICE.address, gas=50_000, lane=2, sequence=1)
     (receipt,) = world.ok(tx)
-    assert free_gas(world, BOB) >= before[0] and before[1] - receipt.gas + 3 >= free_gas(world, ALICE)
+    assert free_gas(world, BOB) >= of_bob and of_alice - receipt.gas + 3 >= free_gas(world, ALICE)
     answer = world.ask("auth", "account", BOB.address)
     assert answer.lanes == (0, 0, 1)
     assert code_of(world, tx) == Code.NONCE_USED
@@ -398,7 +398,7 @@ def fee_world(caps: Value) -> World:
 
 
 def auth_row(debt: int, time: int) -> bytes:
-    return encode((1, 0, (), debt, time))
+    return encode(auth.ACCOUNT.write(auth.Account(debt=debt, debt_time=time)))
 
 
 def test_fee_of_a_sponsor_counts_against_the_caps_at_the_limit_and_one_beyond() -> None:

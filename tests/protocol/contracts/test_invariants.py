@@ -13,6 +13,9 @@ from protocol.contracts.ledger.accounts import (
     MEMBER_FREE,
     NONNEG_CREDIT,
     NONNEG_DEBIT,
+    Account,
+    Hold,
+    HoldState,
     account_key,
 )
 from protocol.contracts.ledger.invariants import (
@@ -27,6 +30,7 @@ from protocol.types import Address, ContractId
 from protocol.vm.context import Context
 from protocol.vm.contract import Contract, Method, Registry, Signed
 from protocol.vm.kinds import ADDRESS, AMOUNT, BOOL, Field
+from protocol.vm.records import replace
 from tests.protocol.calls import Calls, assets
 from tests.protocol.ledger_world import ALICE, BOB, COOP, World
 
@@ -36,7 +40,7 @@ THIEF = ContractId(901)
 def _print_money(ctx: Context, owner: Address, amount: int) -> Value:
     key = ACCOUNT.prefix + account_key(owner, MEMBER_FREE, COOP)
     row: Any = ACCOUNT.get(ctx.view, key)
-    ACCOUNT.put(ctx.view, key, (*row[:5], row[5] + amount, *row[6:]))
+    ACCOUNT.put(ctx.view, key, replace(row, credits_posted=row.credits_posted + amount))
     return True
 
 
@@ -77,7 +81,17 @@ def test_a_contract_with_a_mistake_loses_its_program(
 def account(
     flags: int = 0, dp: int = 0, d: int = 0, cp: int = 0, c: int = 0, n: int = 1, h: bytes = b"h"
 ) -> Any:
-    return (1, flags, dp, d, cp, c, n, h)
+    return ACCOUNT.write(
+        Account(
+            flags,
+            debits_pending=dp,
+            debits_posted=d,
+            credits_pending=cp,
+            credits_posted=c,
+            sequence=n,
+            journal_hash=h,
+        )
+    )
 
 
 KEY = ACCOUNT.prefix + account_key(ALICE.address, MEMBER_FREE, COOP)
@@ -133,19 +147,21 @@ def test_journals(new: Any, holds: bool) -> None:
 
 
 def hold(state: int, amount: int = 9) -> Any:
-    return (1, 16, b"d", b"c", amount, 0, state, 0, 1, b"")
+    return HOLDS.write(
+        Hold(assets.id, b"d", b"c", amount, closing=0, state=state, expires=0, code=1, ref=b"")
+    )
 
 
 @pytest.mark.parametrize(
     "old, new, holds",
     [
-        (None, hold(0), True),
-        (hold(0), hold(1), True),
-        (hold(1), hold(1), True),
-        (hold(1), hold(2), False),
-        (hold(2), hold(0), False),
-        (hold(0), hold(1, 8), False),
-        (hold(0), None, False),
+        (None, hold(HoldState.PENDING), True),
+        (hold(HoldState.PENDING), hold(HoldState.CAPTURED), True),
+        (hold(HoldState.CAPTURED), hold(HoldState.CAPTURED), True),
+        (hold(HoldState.CAPTURED), hold(HoldState.RELEASED), False),
+        (hold(HoldState.RELEASED), hold(HoldState.PENDING), False),
+        (hold(HoldState.PENDING), hold(HoldState.CAPTURED, 8), False),
+        (hold(HoldState.PENDING), None, False),
     ],
 )
 def test_holds(old: Any, new: Any, holds: bool) -> None:

@@ -8,6 +8,7 @@ from protocol.builtins import REGISTRY
 from protocol.codec import Value, decode
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger import holds, legs
+from protocol.contracts.ledger.accounts import Total
 from protocol.errors import CallFailed, Code
 from protocol.params import (
     AMOUNT_MAX,
@@ -23,6 +24,7 @@ from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import acted_by, parse_program
 from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
+from tests.protocol.answers import name_fields
 from tests.protocol.calls import auth
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, World, founding, program
 
@@ -50,12 +52,12 @@ class Book:
         return self.run(call).code
 
     def set(self, name: bytes, flags: int = 0, counters: tuple[int, int, int, int] = (0, 0, 0, 0)) -> None:
-        self.view.put(ledger.ACCOUNT.prefix + name, (1, flags, *counters, 0, bytes(32)))
+        self.view.put(ledger.ACCOUNT.prefix + name, ledger.ACCOUNT.write(ledger.Account(flags, *counters)))
 
     def get(self, name: bytes) -> tuple[int, ...]:
         row = ledger.get_account(self.view, name)
         assert row is not None
-        return row[1:6]
+        return row.flags, row.debits_pending, row.debits_posted, row.credits_pending, row.credits_posted
 
 
 def said(name: bytes) -> Value:
@@ -186,17 +188,22 @@ def test_turnover_of_a_class_begins_again(credit_class: int) -> None:
     ledger.open_account(book.view, other, 0)
     keys = [ledger.TOTAL.key(1, 2010), ledger.TOTAL.key(1, credit_class)]
     for key in keys:
-        book.view.put(key, (1, 0, AMOUNT_MAX - 1, 0, AMOUNT_MAX - 1))
+        book.view.put(
+            key, ledger.TOTAL.write(Total(debits_posted=AMOUNT_MAX - 1, credits_posted=AMOUNT_MAX - 1))
+        )
     for amount in (1, 1, 5):
         assert book.run(leg(A, other, amount)).code == Code.OK
-    found = {row[1]: row for row in ask(book, "totals", 1)}
-    assert (found[2010][3], found[2010][6]) == (5, 1)
-    assert (found[credit_class][5], found[credit_class][7]) == (5, 1)
+    found = {row.class_: row for row in ask(book, "totals", 1)}
+    assert (found[2010].debits_posted, found[2010].debits) == (5, 1)
+    assert (found[credit_class].credits_posted, found[credit_class].credits) == (5, 1)
 
 
 def test_pending_of_a_class_at_the_largest_amount_and_one_beyond() -> None:
     book = Book()
-    book.view.put(ledger.TOTAL.key(1, 2010), (1, AMOUNT_MAX - 9, 0, AMOUNT_MAX - 9, 0))
+    book.view.put(
+        ledger.TOTAL.key(1, 2010),
+        ledger.TOTAL.write(Total(debits_pending=AMOUNT_MAX - 9, credits_pending=AMOUNT_MAX - 9)),
+    )
     assert book.run(hold(10)).code == Code.OVERFLOW
     assert book.run(hold(9)).code == Code.OK
     assert book.run(calls.ledger.capture(hold=1, amount=None)).code == Code.OK
@@ -208,7 +215,7 @@ def test_account_without_history() -> None:
     book.run(leg(A, B, 5))
     assert [row.account for row in book.view.journal] == [B]
     row = ledger.get_account(book.view, A)
-    assert row is not None and row[6:] == (0, bytes(32))
+    assert row is not None and (row.sequence, row.journal_hash) == (0, bytes(32))
 
 
 def context(book: Book, contract: str, actor: Person | None) -> Context:
@@ -355,15 +362,19 @@ def test_freeze_and_close() -> None:
 def ask(book: Book, query: str, *arguments: Value) -> Any:
     state = MemoryState()
     state.apply(book.view.collect_writes())
-    return answer_query(state, Seconds(0), "ledger", query, arguments, None)
+    answer = answer_query(state, Seconds(0), "ledger", query, arguments, None)
+    return name_fields(REGISTRY.find_query("ledger", query).result, answer)
 
 
 def test_queries() -> None:
     book = Book()
     book.run(leg(A, B, 5), hold(3))
-    assert ask(book, "account", ledger.read_account_key(B))[:6] == (5, 0, 0, 0, 3, 5)
+    found = ask(book, "account", ledger.read_account_key(B))
+    assert (found.balance, found.credits_pending, found.credits_posted) == (5, 3, 5)
+    assert found.flags == found.debits_pending == found.debits_posted == 0
     assert ask(book, "account", (ALICE.address, 2010, 9, 0)) is None
-    assert [row[:4] for row in ask(book, "accounts", BOB.address)] == [(2010, 1, 0, 5)]
+    (owned,) = ask(book, "accounts", BOB.address)
+    assert (owned.class_, owned.asset, owned.sub, owned.balance) == (2010, 1, 0, 5)
     assert ask(book, "totals", COOP) == ((1, 2010, 3, 5, 3, 5, 0, 0),)
     assert ask(book, "hold", 1) == (calls.ledger.id, A, B, 3, 0, 0, 0, 9, b"")
     assert ask(book, "hold", 2) is None
@@ -373,5 +384,5 @@ def test_queries() -> None:
 def test_totals_query_is_bounded() -> None:
     book = Book()
     for n in range(QUERY_ITEMS_MAX + 1):
-        book.view.put(ledger.TOTAL.key(COOP, 1_000 + n), (1, 0, 0, 0, 0))
+        book.view.put(ledger.TOTAL.key(COOP, 1_000 + n), ledger.TOTAL.write(Total()))
     assert len(ask(book, "totals", COOP)) == QUERY_ITEMS_MAX

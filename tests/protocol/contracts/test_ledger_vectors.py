@@ -24,6 +24,7 @@ from protocol.types import Address, Height, Seconds
 from protocol.vm.context import Environment
 from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import parse_program
+from protocol.vm.records import replace
 from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
 
@@ -80,8 +81,8 @@ class Ledger:
         key = ledger.ACCOUNT.key(owner(step["id"]), ledger.MEMBER_FREE, ASSET, 0)
         row = ledger.ACCOUNT.peek(self.view, key)
         assert row is not None
-        counters = [int(step[f.name]) for f in TOTAL.fields]
-        self.view.put(key, (*row[:2], *counters, *row[6:]))
+        counters = {f.name: int(step[f.name]) for f in TOTAL.fields}
+        self.view.put(key, ledger.ACCOUNT.write(replace(row, **counters)))
 
     def tick(self, step: dict[str, Any]) -> None:
         self.time += step["seconds"]
@@ -90,8 +91,9 @@ class Ledger:
     def lookup_account(self, step: dict[str, Any]) -> None:
         row = ledger.get_account(self.view, ledger.account_key(owner(step["id"]), ledger.MEMBER_FREE, ASSET))
         assert row is not None
-        assert list(row[2:6]) == [int(step[f.name]) for f in TOTAL.fields], step
-        assert bool(row[1] & ledger.CLOSED) == step["closed"], step
+        for counter in TOTAL.fields:
+            assert getattr(row, counter.name) == int(step[counter.name]), step
+        assert bool(row.flags & ledger.CLOSED) == step["closed"], step
 
     def lookup_transfer(self, step: dict[str, Any]) -> None:
         if "exists" in step:
@@ -149,7 +151,7 @@ class Ledger:
                 self.holds[step["id"]] = result
                 row = ledger.HOLDS.peek(self.view, ledger.HOLDS.key(result))
                 assert row is not None
-                result = row[4]
+                result = row.amount
             self.amounts[step["id"]] = result
 
 
@@ -171,8 +173,8 @@ def test_case(case: dict[str, Any]) -> None:
     assert run.checked, "the adapter has left everything out"
     totals = [row for _, row in ledger.TOTAL.scan(run.view, ASSET)]
     if not any(step["op"] == "setup" for step in case["steps"]):
-        assert sum(r[1] for r in totals) == sum(r[3] for r in totals)
-        assert sum(r[2] for r in totals) == sum(r[4] for r in totals)
+        assert sum(r.debits_pending for r in totals) == sum(r.credits_pending for r in totals)
+        assert sum(r.debits_posted for r in totals) == sum(r.credits_posted for r in totals)
 
 
 def test_the_adapter_leaves_out_only_what_cannot_be_said() -> None:

@@ -113,7 +113,9 @@ def call(method_name: str, argument: str, value: Value) -> Value:
 
 
 @pytest.mark.parametrize(
-    ("limit", "method", "argument", "make"), LIMITS, ids=[f"{row[1]}.{row[2]}={row[0]}" for row in LIMITS]
+    ("limit", "method", "argument", "make"),
+    LIMITS,
+    ids=[f"{method}.{name}={limit}" for limit, method, name, _ in LIMITS],
 )
 def test_an_argument_at_its_limit_and_one_above(limit: int, method: str, argument: str, make: Make) -> None:
     parse_program(call(method, argument, make(limit)), REGISTRY, 0)

@@ -1,5 +1,7 @@
 """ledger, months: closings are what the totals were, whatever moved since, silent months or not."""
 
+from typing import Any
+
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -11,12 +13,8 @@ from tests.protocol.ledger_world import ALICE, BOB, COOP
 CUSTOMERS, FLOAT, FEES = 2010, 1020, 4020
 
 
-def moved(coop: Coop, account_class: int, month: int) -> tuple[int, int, int]:
-    row = coop.ask("ledger", "period", COOP, account_class, month)
-    assert isinstance(row, tuple)
-    debits, credits, balance = row
-    assert type(debits) is int and type(credits) is int and type(balance) is int
-    return debits, credits, balance
+def moved(coop: Coop, account_class: int, month: int) -> Any:
+    return coop.ask("ledger", "period", COOP, account_class, month)
 
 
 def test_a_month_is_the_difference_of_two_closings() -> None:
@@ -59,7 +57,7 @@ def test_months_sum_to_the_totals(steps: list[tuple[int, int]]) -> None:
         coop.run(seconds=days * DAY)
         coop.ok(coop.cash_in(ALICE, amount))
     months = [year * 100 + month for year in (2026, 2027) for month in range(1, 13)]
-    assert sum(moved(coop, FLOAT, month)[0] for month in months) == sum(a for _, a in steps)
+    assert sum(moved(coop, FLOAT, month).debits for month in months) == sum(a for _, a in steps)
     opening = 0
     for month in months:
         row = coop.ask("treasury", "cash_flow", COOP, month, month)

@@ -307,10 +307,10 @@ def test_the_delay_of_the_way_back_binds_a_program_that_waited_as_well() -> None
 # --- members and the council
 
 
-COUNCIL_DOORS = (2, 3, 4, 5, 6, 7, 8, 10, 11, 16)
+COUNCIL_METHODS = (2, 3, 4, 5, 6, 7, 8, 10, 11, 16)
 
 
-@pytest.mark.parametrize("method", COUNCIL_DOORS)
+@pytest.mark.parametrize("method", COUNCIL_METHODS)
 def test_what_members_took_over_the_council_has_no_part_in_for_good(method: int) -> None:
     keys = (0, VALIDATORS[0].key)
     of_council = (
@@ -333,8 +333,8 @@ def test_what_members_took_over_the_council_has_no_part_in_for_good(method: int)
     council = program(auth.grant_role(ALICE, registry.COUNCIL))
     world = World((*founding(), council, taken))
     assert _one(world, call, ALICE).code == RegistryError.FOR_MEMBERS
-    others = [door for door in COUNCIL_DOORS if door != method]
-    codes = [_one(world, by_method[door], ALICE).code for door in others]
+    others = [other for other in COUNCIL_METHODS if other != method]
+    codes = [_one(world, by_method[other], ALICE).code for other in others]
     assert RegistryError.FOR_MEMBERS not in codes
     assert _one(world, calls.registry.take_over(method, actor=0), ALICE).code == Code.ROLE
     assert world.ask("registry", "taken_over") == (method,)
@@ -351,7 +351,7 @@ def test_only_doors_of_the_council_can_be_taken_over(method: int) -> None:
 
 def test_every_door_of_the_council_can_be_taken_over() -> None:
     doors = [m.id for m in CONTRACT.methods if Role(registry.COUNCIL) in m.capabilities]
-    assert sorted(doors) == list(COUNCIL_DOORS)
+    assert sorted(doors) == list(COUNCIL_METHODS)
 
 
 def test_queries_show_what_comes() -> None:

@@ -19,8 +19,10 @@ from protocol.transition import find_package, list_missing_versions
 from protocol.types import ContractId, Height
 from protocol.vm.context import Context, Environment, QueryContext
 from protocol.vm.contract import RETIRED, Contract, Method, Query, Registry, Signed
-from protocol.vm.kinds import U63, Field
+from protocol.vm.kinds import U63
+from protocol.vm.records import Record
 from protocol.vm.tables import Table
+from protocol.vm.values import Uint63
 from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.calls import Calls, auth
@@ -28,19 +30,27 @@ from tests.protocol.ledger_world import ALICE, COOP, NONE, Person, World, foundi
 
 JAR = ContractId(PLUGIN_ID_MIN)
 NORTH = person("node")
-COUNTS: Table[tuple[int, int]] = Table(JAR, 1, "count", (), (Field("count", U63),), doc="The count.")
+
+
+class Count(Record):
+    """The count."""
+
+    count: Uint63
+
+
+COUNTS = Table(JAR, 1, "count", (), Count)
 
 
 def _jar(version: int, code: bytes = b"one") -> Contract:
     def count(ctx: Context) -> Value:
         row = COUNTS.get(ctx.view, COUNTS.key())
-        value = (0 if row is None else row[1]) + version
-        COUNTS.put(ctx.view, COUNTS.key(), (1, value))
+        value = (0 if row is None else row.count) + version
+        COUNTS.put(ctx.view, COUNTS.key(), Count(value))
         return value
 
     def show(query: QueryContext) -> Value:
         row = COUNTS.get(query.view, COUNTS.key())
-        return 0 if row is None else row[1]
+        return 0 if row is None else row.count
 
     methods = (Method(1, "count", (), U63, (Signed(),), 10, count, "Count."),)
     queries = (Query("show", (), U63, show, "Show."),)

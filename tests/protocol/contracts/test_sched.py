@@ -106,10 +106,10 @@ def only(execution: Execution) -> Receipt:
     return receipt
 
 
-def told(receipt: Receipt) -> tuple[int, tuple[Value, ...]]:
-    """Return number and fields of what sched says of a run."""
-    assert receipt.events[-1].contract == calls.sched.id
-    return receipt.events[-1].event, receipt.events[-1].fields
+def told(receipt: Receipt) -> Any:
+    """Return the last event of a run, which is that of sched."""
+    (last,) = [found for kind in (Ran, Failed, Quarantined) for found in kind.find_all(receipt.events[-1:])]
+    return last
 
 
 def balance(world: World, person: Person) -> int:
@@ -129,7 +129,7 @@ def test_a_job_runs_once_when_it_is_due() -> None:
     execution = at(world, START + 100)
     run = only(execution)
     assert run.is_ok and run.results == (10,) and run.index == JOB_INDEX_FIRST
-    assert told(run) == (Ran.TYPE.id, (1, ALICE.address, 0))
+    assert told(run) == Ran(1, ALICE.address, next_due=0)
     assert execution.job_touched == ((ALICE.address, CAROL.address),)
     assert tuple(decode_receipt(raw) for raw in execution.job_receipt_bytes) == execution.job_receipts
     assert balance(world, CAROL) == 10
@@ -158,7 +158,7 @@ def test_order_is_due_time_then_number() -> None:
         world.ok(world.tx(create(ALICE, transfer(ALICE), due=due)))
     assert world.ask("sched", "due") == ((START + 50, 2), (START + 60, 1), (START + 60, 3))
     execution = at(world, START + 60)
-    assert [told(r)[1][0] for r in execution.job_receipts] == [2, 1, 3]
+    assert [told(r).job for r in execution.job_receipts] == [2, 1, 3]
     assert [r.index - JOB_INDEX_FIRST for r in execution.job_receipts] == [0, 1, 2]
     assert len({r.tx_id for r in execution.job_receipts}) == 3
 
@@ -219,7 +219,7 @@ def test_the_31st_is_the_last_day_of_shorter_months() -> None:
     at(world, due(1, 1))
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=due(1, 31), unit=Unit.MONTHS)))
     for now, following in (((1, 31), (2, 29)), ((2, 29), (3, 31)), ((3, 31), (4, 30)), ((4, 30), (5, 31))):
-        assert told(only(at(world, due(*now))))[1][2] == due(*following)
+        assert told(only(at(world, due(*now)))).next_due == due(*following)
     assert balance(world, CAROL) == 40
 
 
@@ -228,7 +228,7 @@ def test_due_days_follow_the_calendar_of_the_co_op() -> None:
     world.rules = replace(world.rules, utc_offset_seconds=3_600)
     midnight = days_from_date(2026, 1, 31) * DAY - 3_600  # 31 Jan begins at 23:00 UTC of the 30th
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=midnight, unit=Unit.MONTHS)))
-    assert told(only(at(world, midnight)))[1][2] == days_from_date(2026, 2, 28) * DAY - 3_600
+    assert told(only(at(world, midnight))).next_due == days_from_date(2026, 2, 28) * DAY - 3_600
 
 
 @pytest.mark.parametrize("catches_up, runs, following", [(True, 4, 4), (False, 1, 4)])
@@ -240,14 +240,14 @@ def test_missed_days_are_caught_up_or_collapse(catches_up: bool, runs: int, foll
     receipts = [r for e in executions for r in e.job_receipts]
     assert len(receipts) == runs and balance(world, CAROL) == 10 * runs
     assert all(len(e.job_receipts) <= 1 for e in executions), "one run a block"
-    assert told(receipts[-1])[1][2] == first + following * DAY
+    assert told(receipts[-1]).next_due == first + following * DAY
 
 
 def test_the_end_at_the_limit_and_one_beyond() -> None:
     for ends, following in ((START + 100 + DAY, START + 100 + DAY), (START + 99 + DAY, 0)):
         world = saver_world()
         world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 100, unit=Unit.DAYS, ends=ends)))
-        assert told(only(at(world, START + 100)))[1][2] == following
+        assert told(only(at(world, START + 100))).next_due == following
         assert (world.ask("sched", "job", 1) is None) == (following == 0)
 
 
@@ -269,8 +269,8 @@ def test_back_off_then_quarantine_then_help() -> None:
         run = only(at(world, now))
         assert (run.code, run.failed_instruction, run.results) == (9_007, 1, ())
         now += wait
-        assert told(run) == (Failed.TYPE.id, (1, ALICE.address, tries, now)) and len(run.events) == 1
-    assert told(only(at(world, now))) == (Quarantined.TYPE.id, (1, ALICE.address, 8))
+        assert told(run) == Failed(1, ALICE.address, tries, next_due=now) and len(run.events) == 1
+    assert told(only(at(world, now))) == Quarantined(1, ALICE.address, tries=8)
     assert next_due_time(world.state) is None
     assert at(world, now + 30 * DAY).job_receipts == ()
     retry = calls.sched.retry(ALICE, job=1)
@@ -278,7 +278,7 @@ def test_back_off_then_quarantine_then_help() -> None:
     world.ok(world.tx(retry, actors=(CAROL,)))
     run = only(world.run())
     assert world.failed(world.tx(retry)).code == SchedError.NOT_QUARANTINED
-    assert told(run)[0] == Failed.TYPE.id and told(run)[1][2] == 1
+    assert isinstance(told(run), Failed) and told(run).tries == 1
     assert balance(world, ALICE) == 10_000
 
 
@@ -309,7 +309,7 @@ def test_a_success_ends_the_count_of_failures() -> None:
     assert only(at(world, START + 100)).code == Code.FUNDS
     world.ok(world.pay(BOB, ALICE, 1_000))
     run = only(at(world, START + 103))
-    assert told(run) == (Ran.TYPE.id, (1, ALICE.address, START + 100 + DAY))
+    assert told(run) == Ran(1, ALICE.address, next_due=START + 100 + DAY)
     job = world.ask("sched", "job", 1)
     assert (job.tries, job.runs) == (0, 3)
 
@@ -325,7 +325,13 @@ def test_a_member_pays_with_free_gas_at_the_limit_and_one_beyond() -> None:
         world = saver_world()
         world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 50)))
         debt = (auth.QUOTA_CAPACITY - GAS + short) * auth.QUOTA_UNIT
-        world.state.apply({auth.ACCOUNT.key(ALICE.address): encode((1, 0, (), debt, START + 50))})
+        world.state.apply(
+            {
+                auth.ACCOUNT.key(ALICE.address): encode(
+                    auth.ACCOUNT.write(auth.Account(debt=debt, debt_time=START + 50))
+                )
+            }
+        )
         run = only(at(world, START + 50))
         assert run.code == (Code.NO_QUOTA if short else Code.OK)
         answer = world.ask("auth", "account", ALICE.address)
@@ -423,10 +429,9 @@ def test_ill_formed_programs_and_parameters() -> None:
     assert world.failed(world.tx(create(ALICE, transfer(ALICE), due=START + 90, pins=()))).code == (
         Code.VERSION_PIN
     )
-    call = create(ALICE, transfer(ALICE), due=START + 90)
-    assert isinstance(call, tuple) and isinstance(call[3], tuple)
+    *call, (owner, stored, _, *terms) = create(ALICE, transfer(ALICE), due=START + 90)
     for parameters in (b"\xc1", encode(7)):
-        wrong = (*call[:3], (*call[3][:2], parameters, *call[3][3:]))
+        wrong = (*call, (owner, stored, parameters, *terms))
         assert world.failed(world.tx(wrong)).code == Code.MALFORMED
 
 
@@ -533,7 +538,7 @@ def test_a_contracts_recurring_job_follows_its_upgrade_and_a_members_stays_pinne
     registry = Registry((*newer, second), REGISTRY.has_role, REGISTRY.grants)
     monkeypatch.setattr(transition, "REGISTRY", registry)
     of_robot, of_alice = at(world, START + 2 * DAY).job_receipts
-    assert of_robot.code == Code.OK and told(of_robot) == (3, (1, second.address, START + 3 * DAY))
+    assert of_robot.code == Code.OK and told(of_robot) == Ran(1, second.address, next_due=START + 3 * DAY)
     assert of_alice.code == Code.VERSION_PIN
 
 

@@ -23,27 +23,38 @@ from protocol.transition import list_missing_versions
 from protocol.types import ContractId
 from protocol.vm.context import Context, QueryContext
 from protocol.vm.contract import Contract, Method, Query, Registry, Signed
-from protocol.vm.kinds import U63, Field
+from protocol.vm.kinds import U63
+from protocol.vm.records import Record
 from protocol.vm.tables import Table
+from protocol.vm.values import Uint63
 from tests.protocol import calls
 from tests.protocol.calls import Calls, auth
 from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, person, program
 
 COUNTER = ContractId(1_000)
 NORTH = person("node")
-COUNTS: Table[tuple[int, int]] = Table(COUNTER, 1, "count", (), (Field("count", U63),), doc="The count.")
+
+
+class Count(Record):
+    """The count."""
+
+    count: Uint63
+
+
+COUNTS = Table(COUNTER, 1, "count", (), Count)
 
 
 def _counter(version: int, step: int) -> Contract:
     def count(ctx: Context) -> Value:
         row = COUNTS.get(ctx.view, COUNTS.key())
-        value = (0 if row is None else row[1]) + step
-        COUNTS.put(ctx.view, COUNTS.key(), (version, value))
+        value = (0 if row is None else row.count) + step
+        ctx.view.charge(COUNTS.write_gas)
+        ctx.view.put(COUNTS.key(), (version, value))  # each version writes its own schema version
         return value
 
     def show(query: QueryContext) -> Value:
         row = COUNTS.get(query.view, COUNTS.key())
-        return 0 if row is None else row[1]
+        return 0 if row is None else row.count
 
     methods = [Method(1, "count", (), U63, (Signed(),), 10, count, "Count.")]
     if version > 1:

@@ -11,7 +11,7 @@ from node.exports.model import ALL_DAYS, AccountExport, Days, Place, show_ref, w
 from node.exports.postings import Posting, asset_of, format_day
 from node.exports.wording import name_party, tell_purpose
 from protocol.addresses import format_address
-from protocol.contracts.ledger.accounts import compute_balance, read_account_key
+from protocol.contracts.ledger.accounts import AccountName, compute_balance
 from protocol.money import compute_day
 
 _ROOTS: Final = {1: "Assets", 2: "Liabilities", 3: "Equity", 4: "Income", 5: "Expenses", 9: "Equity"}
@@ -77,8 +77,10 @@ def write_account(export: AccountExport, place: Place) -> str:
 
 def name_account(account: bytes, place: Place) -> str:
     """Return the name of an account, as beancount can read it."""
-    owner, account_class, _, sub = read_account_key(account)
-    return f"{_ROOTS[account_class // 1_000]}:C{account_class}:M-{format_address(owner, place.hrp)}:S{sub}"
+    name = AccountName.from_key(account)
+    return (
+        f"{_ROOTS[name.class_ // 1_000]}:C{name.class_}:M-{format_address(name.owner, place.hrp)}:S{name.sub}"
+    )
 
 
 def name_asset(number: int, place: Place) -> str:

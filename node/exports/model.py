@@ -13,7 +13,7 @@ from typing import Final, Protocol
 from node.exports.postings import Posting, format_day
 from node.messages.vocabulary import reword
 from protocol.addresses import format_address
-from protocol.contracts.ledger.accounts import read_account_key
+from protocol.contracts.ledger.accounts import AccountName
 from protocol.money import SECONDS_PER_DAY, compute_day
 from protocol.types import Address
 
@@ -136,8 +136,8 @@ class Place:
 
     def account(self, account: bytes) -> str:
         """Write an account: address/class/sub."""
-        owner, account_class, _, sub = read_account_key(account)
-        return f"{_format_address(owner, self.hrp)}/{account_class}/{sub}"
+        name = AccountName.from_key(account)
+        return f"{_format_address(name.owner, self.hrp)}/{name.class_}/{name.sub}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,9 +13,9 @@ from protocol.codec import Reader
 from protocol.contracts.ledger.accounts import (
     ACCOUNT_BYTES,
     REF_BYTES_MAX,
+    AccountName,
     Side,
     compute_balance,
-    read_account_key,
 )
 from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
@@ -153,17 +153,17 @@ def check_statement(account: bytes, raws: Sequence[bytes], record: AccountRecord
 
 def owner_of(account: bytes) -> Address:
     """Return the owner of an account."""
-    return read_account_key(account)[0]
+    return AccountName.from_key(account).owner
 
 
 def class_of(account: bytes) -> int:
     """Return the class of an account."""
-    return read_account_key(account)[1]
+    return AccountName.from_key(account).class_
 
 
 def asset_of(account: bytes) -> int:
     """Return the asset of an account."""
-    return read_account_key(account)[2]
+    return AccountName.from_key(account).asset
 
 
 def format_day(days: int) -> str:

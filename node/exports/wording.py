@@ -9,7 +9,7 @@ from typing import Final
 from node.exports.memo_text import show_memo
 from node.exports.model import Place, show_ref
 from node.exports.postings import Posting, class_of, owner_of
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, read_account_key
+from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, AccountName
 from protocol.vm.contract import compute_contract_address
 
 PAYMENT: Final = 1606
@@ -107,7 +107,7 @@ def describe(posting: Posting, place: Place) -> str:
         *_choose_words(posting),
         code=posting.code,
         loan=int.from_bytes(posting.ref, "big"),
-        savings=read_account_key(savings)[3],
+        savings=AccountName.from_key(savings).sub,
     )
 
 

@@ -193,7 +193,7 @@ def _check_grantable(registry: Registry, contract_id: int, method_id: int) -> No
 
 @method(ID, 2, Owner("account"), gas=20)
 def revoke(ctx: Context, account: Annotated[Address, "grantor or grantee"], grant: GrantId) -> bool:
-    """End a grant, by whoever gave it or has it."""
+    """End a grant, as its grantor or its grantee."""
     view, key = ctx.view, GRANTS.key(grant)
     row = GRANTS.get(view, key)
     if row is None or account not in (row.terms.grantor, row.terms.grantee):

@@ -120,15 +120,15 @@ def check_books(world: World) -> None:
         if not key.startswith(ledger.ACCOUNT.prefix):
             continue
         _, flags, dp, d, cp, c, sequence, journal_hash = row
-        _, account_class, asset, _ = ledger.read_account_key(key[3:])
-        total = sums.setdefault((asset, account_class), [0, 0, 0, 0])
+        name = ledger.AccountName.from_key(key[3:])
+        total = sums.setdefault((name.asset, name.class_), [0, 0, 0, 0])
         for at, value in enumerate((dp, d, cp, c)):
             assert 0 <= value <= AMOUNT_MAX
             total[at] += value
         assert not flags & ledger.NONNEG_CREDIT or dp + d <= c
         assert not flags & ledger.NONNEG_DEBIT or cp + c <= d
-        if account_class // 1_000 == 2:
-            claims[asset] = claims.get(asset, 0) + c - d
+        if name.class_ // 1_000 == 2:
+            claims[name.asset] = claims.get(name.asset, 0) + c - d
         rows = world.journal.get(key[3:], [])
         assert [r.sequence for r in rows] == list(range(1, sequence + 1))
         rolled = bytes(32)

@@ -24,7 +24,7 @@ from protocol.addresses import format_address
 from protocol.chain.block import Header
 from protocol.chain.receipt import RECEIPT_BYTES_MAX, Receipt
 from protocol.contracts.assets.records import ASSETS
-from protocol.contracts.ledger.accounts import ACCOUNT, read_account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
 from protocol.errors import Code, Rejected
 from protocol.light import verify_receipt, verify_state
 from protocol.merkle.proof import PAGE_BYTES_MAX, SIBLINGS_BYTES, ListProof, StateProof
@@ -51,12 +51,17 @@ class ProvenStatement:
 
 def open_pages(client: RpcClient, account: bytes, hrp: str) -> Callable[..., Any]:
     """Return the call that answers with pages of an account's statement."""
-    owner, account_class, asset, sub = read_account_key(account)
-    if account_class in SAVINGS_CLASSES:  # It is the contract's: a gateway knows its member by the number.
-        return partial(client.call, "savings_getStatement", account=sub)
-    address = format_address(owner, hrp)
+    name = AccountName.from_key(account)
+    if name.class_ in SAVINGS_CLASSES:  # It is the contract's: a gateway knows its member by the number.
+        return partial(client.call, "savings_getStatement", account=name.sub)
+    address = format_address(name.owner, hrp)
     return partial(
-        client.call, "member_getStatement", address=address, accountClass=account_class, asset=asset, sub=sub
+        client.call,
+        "member_getStatement",
+        address=address,
+        accountClass=name.class_,
+        asset=name.asset,
+        sub=name.sub,
     )
 
 

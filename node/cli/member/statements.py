@@ -33,7 +33,7 @@ from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
-from protocol.contracts.ledger.accounts import MEMBER_FREE, Side, account_key, read_account_key
+from protocol.contracts.ledger.accounts import MEMBER_FREE, AccountName, Side, account_key
 from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX, MEMO_BYTES_MAX
@@ -276,15 +276,15 @@ def _is_own(account: bytes) -> bool:
 
 def _row_json(posting: Posting, place: Place) -> dict[str, Any]:
     """Return a row as the query `ledger.statement` has it, with its words."""
-    owner, contra_class, _, sub = read_account_key(posting.contra)
+    contra = AccountName.from_key(posting.contra)
     return {
         "sequence": posting.sequence,
         "time": posting.time,
         "height": posting.height,
         "index": posting.index,
-        "contraOwner": format_address(owner, place.hrp),
-        "contraClass": contra_class,
-        "contraSub": sub,
+        "contraOwner": format_address(contra.owner, place.hrp),
+        "contraClass": contra.class_,
+        "contraSub": contra.sub,
         "side": Side.CREDIT if posting.is_credit else Side.DEBIT,
         "amount": str(posting.amount),
         "code": posting.code,

@@ -12,13 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from protocol import codec
-from protocol.contracts.ledger.accounts import (
-    ACCOUNT,
-    NONNEG_CREDIT,
-    NONNEG_DEBIT,
-    TOTAL,
-    read_account_key,
-)
+from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_CREDIT, NONNEG_DEBIT, TOTAL, AccountName
 from protocol.params import STATE_VALUE_BYTES_MAX
 from protocol.vm.view import StateReader
 
@@ -32,9 +26,9 @@ def find_money_faults(state: StateReader) -> Iterator[str]:
     by_class: dict[tuple[int, int], Counters] = defaultdict(lambda: [0, 0, 0, 0])
     for key, raw in state.scan(ACCOUNT.prefix):
         account = key[len(ACCOUNT.prefix) :]
-        _, account_class, asset, _ = read_account_key(account)
+        name = AccountName.from_key(account)
         flags, counters = _read_row(raw)
-        for sums in (by_asset[asset], by_class[asset, account_class]):
+        for sums in (by_asset[name.asset], by_class[name.asset, name.class_]):
             for at, number in enumerate(counters):
                 sums[at] += number
         debits_pending, debits, credits_pending, credits = counters

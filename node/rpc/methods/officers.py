@@ -22,7 +22,7 @@ from protocol.contracts import auth, recovery
 from protocol.contracts.assets import cash
 from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
-from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, read_account_key
+from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
@@ -276,10 +276,10 @@ def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
         row = get_hold(view, int(number))
         assert row is not None, "the index names it"
         _, keeper, debit, credit, amount, _, _, expires, code, ref = row
-        (debtor, _, of_asset, _), (creditor, *_) = read_account_key(debit), read_account_key(credit)
-        if (keeper, of_asset) == (ASSETS_ID, asset) and code in (cash.CODE_CASH_IN, cash.CODE_CASH_OUT):
+        debtor, creditor = AccountName.from_key(debit), AccountName.from_key(credit)
+        if (keeper, debtor.asset) == (ASSETS_ID, asset) and code in (cash.CODE_CASH_IN, cash.CODE_CASH_OUT):
             is_in = code == cash.CODE_CASH_IN
-            member, cashier = (creditor, debtor) if is_in else (debtor, creditor)
+            member, cashier = (creditor.owner, debtor.owner) if is_in else (debtor.owner, creditor.owner)
             parties = call.name(member), find_by_account(view, member), call.name(cashier)
             yield Cash(int(number), *parties, str(amount), is_in, to_hex(ref), expires)
 

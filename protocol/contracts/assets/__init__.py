@@ -6,8 +6,7 @@ somebody holds. Above a cashier's own limit the movement is a hold that a second
 says what really lies with him; when that is less than the books say, nothing more is issued until an auditor
 has seen that it is enough.
 
-Every account may receive, member or not, and a cashier opens accounts for
-those who bring cash.
+Every account may receive, member or not, and a cashier opens accounts for those who bring cash.
 
 Money is issued by cashing in. An escrow is a hold with an arbiter, so its deadline releases it without a job.
 A frozen balance still receives.

@@ -21,10 +21,10 @@ from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import (
     CASHIER_FLOAT,
     MEMBER_FREE,
+    AccountName,
     account_key,
     get_account,
     open_account,
-    read_account_key,
 )
 from protocol.contracts.ledger.legs import leg
 from protocol.errors import Code
@@ -165,11 +165,11 @@ def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
     if row is None or row.keeper != ID or not row.is_pending or row.code not in (CODE_CASH_IN, CODE_CASH_OUT):
         fail(Code.HOLD_STATE, "assets.cash_hold", None, hold)
     amount = row.amount
-    debtor, debit_class, asset, _ = read_account_key(row.debit)
-    creditor = read_account_key(row.credit)[0]
+    debit, credit = AccountName.from_key(row.debit), AccountName.from_key(row.credit)
+    debtor, creditor, asset = debit.owner, credit.owner, debit.asset
     actor = ctx.actor
     assert actor is not None, "the capability asks for an actor"
-    if debit_class == CASHIER_FLOAT:
+    if debit.class_ == CASHIER_FLOAT:
         if actor == debtor:
             fail(AssetsError.SECOND_CASHIER, "assets.second_cashier", None, actor)
         get_cashier(view, actor, asset)

@@ -82,6 +82,12 @@ class AccountName(Record):
     asset: AssetId
     sub: Uint32 = 0
 
+    @classmethod
+    def from_key(cls, key: bytes) -> "AccountName":
+        """Take the 30 bytes of an account apart."""
+        tail = int.from_bytes(key[20:], "big")
+        return cls(Address(key[:20]), class_=tail >> 64, asset=tail >> 32 & 0xFFFFFFFF, sub=tail & 0xFFFFFFFF)
+
     @property
     def key(self) -> bytes:
         """Return its 30 bytes."""
@@ -188,12 +194,6 @@ def account_key(owner: bytes, account_class: int, asset: int, sub: int = 0) -> b
 @lru_cache(TAILS_KEPT_MAX)
 def _account_tail(account_class: int, asset: int, sub: int) -> bytes:
     return (account_class << 64 | asset << 32 | sub).to_bytes(10, "big")
-
-
-def read_account_key(account: bytes) -> tuple[Address, int, int, int]:
-    """Return owner, class, asset and sub of an account."""
-    tail = int.from_bytes(account[20:], "big")
-    return Address(account[:20]), tail >> 64, tail >> 32 & 0xFFFFFFFF, tail & 0xFFFFFFFF
 
 
 def compute_balance(account: bytes, debits: int, credits: int) -> int:

@@ -33,7 +33,8 @@ def are_flags_kept(changes: list[Change]) -> bool:
 
 def are_books_balanced(changes: list[Change]) -> bool:
     """Return whether as much was debited as credited of each asset, pending and posted."""
-    asset = changes[0][0][25:29]  # prefix 3, owner 20, class 2
+    first, _, _ = changes[0]
+    asset = first[25:29]  # prefix 3, owner 20, class 2
     pending = posted = 0
     others: list[Change] = []
     old: Any

@@ -206,7 +206,7 @@ def add_totals(view: View, debit: bytes, credit: bytes, pending: int, posted: in
     """Add to the sums of both classes: a hold to what is pending (its release takes away), a leg to posted.
 
     Rules: 1. a posted sum that passes 2^63-1 begins again and counts the turn: the turnover of a class has no
-        end, and nobody may stop an asset by moving it to and fro.
+        end, and moving money to and fro must not stop an asset.
 
     Raises:
         CallFailed: OVERFLOW when more would be pending than an amount can say.

@@ -20,7 +20,6 @@ from protocol.contracts.ledger.accounts import (
     account_key,
     compute_balance,
     get_account,
-    read_account_key,
 )
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.ledger.months import Month, find_closing, month_before
@@ -177,6 +176,8 @@ def _compute_balance(account: bytes, row: Account) -> int:
 def _read_entry(row: JournalRow) -> StatementEntry:
     fields = Reader(codec.decode(row.raw, JOURNAL_ROW_BYTES_MAX), "journal row", 9)
     time, height, index = fields.any(), fields.any(), fields.any()
-    owner, class_, _, sub = read_account_key(fields.data(ACCOUNT_BYTES))
+    contra = AccountName.from_key(fields.data(ACCOUNT_BYTES))
     rest = [fields.any() for _ in range(5)]
-    return from_value(StatementEntry, (row.sequence, time, height, index, owner, class_, sub, *rest))
+    return from_value(
+        StatementEntry, (row.sequence, time, height, index, contra.owner, contra.class_, contra.sub, *rest)
+    )

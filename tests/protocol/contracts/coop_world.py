@@ -125,11 +125,11 @@ def check_books(world: World) -> None:
     """Check that every asset's debits equal its credits, that totals are sums, and that no flag is broken."""
     totals: dict[tuple[int, int], list[int]] = {}
     for key, row in ledger.ACCOUNT.scan(View(world.state)):
-        _, account_class, asset, _ = ledger.read_account_key(key[3:])
+        name = ledger.AccountName.from_key(key[3:])
         _, flags, dp, d, cp, c, _, _ = row
         assert not flags & ledger.NONNEG_CREDIT or dp + d <= c
         assert not flags & ledger.NONNEG_DEBIT or cp + c <= d
-        sums = totals.setdefault((asset, account_class), [0, 0, 0, 0])
+        sums = totals.setdefault((name.asset, name.class_), [0, 0, 0, 0])
         for place, amount in enumerate((dp, d, cp, c)):
             sums[place] += amount
     for (asset, account_class), sums in totals.items():

@@ -22,6 +22,7 @@ from protocol.types import Height, Seconds
 from protocol.vm.context import Context, Environment
 from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import acted_by, parse_program
+from protocol.vm.records import to_value
 from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
 from tests.protocol.answers import name_fields
@@ -61,7 +62,7 @@ class Book:
 
 
 def said(name: bytes) -> Value:
-    return (0, *ledger.read_account_key(name))
+    return (0, *to_value(ledger.AccountName.from_key(name)))
 
 
 def leg(debit: bytes, credit: bytes, amount: int, at_most: int = 0) -> Value:
@@ -80,7 +81,7 @@ def hold(amount: int, expires: int = 0, debit: bytes = A, credit: bytes = B) -> 
 def test_account_key_round_trip() -> None:
     key = ledger.account_key(ALICE.address, 2010, 0xFFFFFFFF, 0xFFFFFFFE)
     assert len(key) == ledger.ACCOUNT_BYTES
-    assert ledger.read_account_key(key) == (ALICE.address, 2010, 0xFFFFFFFF, 0xFFFFFFFE)
+    assert ledger.AccountName.from_key(key) == ledger.AccountName(ALICE.address, 2010, 0xFFFFFFFF, 0xFFFFFFFE)
     assert ledger.ACCOUNT.key(ALICE.address, 2010, 1, 2) == ledger.ACCOUNT.prefix + ledger.account_key(
         ALICE.address, 2010, 1, 2
     )
@@ -369,7 +370,7 @@ def ask(book: Book, query: str, *arguments: Value) -> Any:
 def test_queries() -> None:
     book = Book()
     book.run(leg(A, B, 5), hold(3))
-    found = ask(book, "account", ledger.read_account_key(B))
+    found = ask(book, "account", to_value(ledger.AccountName.from_key(B)))
     assert (found.balance, found.credits_pending, found.credits_posted) == (5, 3, 5)
     assert found.flags == found.debits_pending == found.debits_posted == 0
     assert ask(book, "account", (ALICE.address, 2010, 9, 0)) is None
@@ -378,7 +379,7 @@ def test_queries() -> None:
     assert ask(book, "totals", COOP) == ((1, 2010, 3, 5, 3, 5, 0, 0),)
     assert ask(book, "hold", 1) == (calls.ledger.id, A, B, 3, 0, 0, 0, 9, b"")
     assert ask(book, "hold", 2) is None
-    assert ask(book, "statement", ledger.read_account_key(A), None, 9) == ()
+    assert ask(book, "statement", to_value(ledger.AccountName.from_key(A)), None, 9) == ()
 
 
 def test_totals_query_is_bounded() -> None:

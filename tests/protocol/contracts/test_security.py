@@ -9,10 +9,10 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import (
     MEMBER_FREE,
+    AccountName,
     account_key,
     get_account,
     open_account,
-    read_account_key,
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.savings.errors import SavingsError
@@ -401,7 +401,7 @@ def test_so_many_valuations_are_kept_and_the_oldest_gives_way() -> None:
 
 def test_the_accounts_of_a_loan_are_named_by_the_last_four_bytes_of_its_number() -> None:
     last = r.escrow_key(r.SUB_MAX, COOP)
-    assert read_account_key(last)[3] == r.SUB_MAX
+    assert AccountName.from_key(last).sub == r.SUB_MAX
     assert r.escrow_key(r.SUB_MAX + 1, COOP) == r.escrow_key(0, COOP) != last
 
 

@@ -1,5 +1,5 @@
 # One operator's node with Docker or Podman. From a checkout: docker compose -f docs/compose.yaml up --detach
-# What has to be done before the first start stands in docs/install.md.
+# What has to be done before the first start stands in docs/operators.md.
 services:
   coopd:
     image: coopd

@@ -1,6 +1,6 @@
 """The code of a letter, its key, and the claim: the transaction by which letter and desk let a new key sign.
 
-The key of a letter counts only together with somebody who holds the office `desk` (docs/desk.md).
+The key of a letter counts only together with a holder of the office `desk` (docs/operators.md).
 `node/web/letter.js` is the twin of the codes.
 """
 

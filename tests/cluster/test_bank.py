@@ -1,9 +1,4 @@
-"""Every command of the pages on the bank, run as it stands there on a village whose clocks move by years.
-
-At the end a real reader finds the books in balance.
-
-To write the outputs anew, set WRITE_WALKTHROUGH=1; then read what differs.
-"""
+"""Years of savings and loans, typed on a cluster of real nodes; beancount then finds the books in balance."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,25 +7,20 @@ import pytest
 
 from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import assert_same_chain, assert_sound
-from tests.cluster.walkthrough import ROOT, make_programs, start_village, walk
+from tests.cluster.transcript import FOUNDED, TRANSCRIPTS, make_programs, run_village, walk
 
 pytestmark = pytest.mark.cluster
 
-PAGES = (ROOT / "docs" / "bank-walkthrough.md", ROOT / "docs" / "bank-walkthrough-2.md")
+PAGES = (TRANSCRIPTS / "savings.txt", TRANSCRIPTS / "loans.txt")
 """In this order, on one cluster."""
 
 
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
-    home = tmp_path / "ln"
-    start_village(PAGES[0], home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
+    yield from run_village(tmp_path / "ln", *FOUNDED)
 
 
-def test_the_bank_does_what_its_pages_show(village: LocalNet, tmp_path: Path) -> None:
+def test_the_bank_does_what_its_transcripts_show(village: LocalNet, tmp_path: Path) -> None:
     folder, programs = tmp_path / "here", make_programs(tmp_path / "bin")
     folder.mkdir()
     for page in PAGES:

@@ -35,7 +35,7 @@ def run_example(name: str, code: str) -> str:
 
 def test_a_translation_has_the_outline_of_its_page(texts: dict[Path, str]) -> None:
     translations = [path for path in texts if path.name.endswith(".zh.md")]
-    assert {Path("README.zh.md"), Path("docs/operator-guide.zh.md")} <= set(translations)
+    assert {Path("README.zh.md"), Path("docs/operators.zh.md")} <= set(translations)
     for path in translations:
         page = path.with_name(path.name.replace(".zh.md", ".md"))
         assert outline(texts[path]) == outline(texts[page]), f"translate what changed in {page} or {path}"

@@ -2,7 +2,7 @@
 
 from node.localnet.demo_genesis import demo_phrase
 from protocol.contracts.recovery import DELAY_SECONDS
-from tests.cluster.walkthrough import ROOT, check_page, read_steps
+from tests.cluster.transcript import TRANSCRIPTS, check_page, read_steps
 from tests.node.cli.member.typing_member import Village
 
 BROWSER = "0x136b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296"
@@ -80,7 +80,7 @@ def test_what_the_old_key_sealed_opens_after_a_rotation(typed_at_node: Village) 
     assert typed.ok("--as next papers pepper") == pepper
 
 
-def test_the_chapter_shows_what_its_commands_show(typed_at_node: Village) -> None:
+def test_the_transcript_shows_what_its_commands_show(typed_at_node: Village) -> None:
     def run(command: str) -> str:
         if command.startswith("coopd localnet advance 7d"):
             typed_at_node.advance(DELAY_SECONDS)
@@ -88,5 +88,5 @@ def test_the_chapter_shows_what_its_commands_show(typed_at_node: Village) -> Non
         line, _, file = command.removeprefix("coop ").partition(" < ")
         return typed_at_node(line, demo_phrase(file).reveal().encode()).text
 
-    page = ROOT / "docs" / "keys.md"
+    page = TRANSCRIPTS / "keys.txt"
     check_page(page, {step.line: run(step.command) for step in read_steps(page.read_text(encoding="utf-8"))})

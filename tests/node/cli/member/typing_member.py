@@ -29,6 +29,23 @@ class Ran(NamedTuple):
     text: str
 
 
+def type_command(words: list[str], stdin: bytes = b"", *, is_terminal: bool = False) -> Ran:
+    """Run `coop` with a fresh session."""
+    typed = io.TextIOWrapper(io.BytesIO(stdin))
+    typed.isatty = lambda: is_terminal  # type: ignore[method-assign]
+    with (
+        pytest.MonkeyPatch.context() as patch,
+        redirect_stdout(io.StringIO()) as out,
+        redirect_stderr(out),
+    ):
+        patch.setattr("sys.stdin", typed)
+        for name, value in vars(Session()).items():
+            patch.setattr(session, name, value)
+        with pytest.raises(SystemExit) as ended:
+            run_command(lambda: session.terminal, lambda: app.meta(words, **QUIET))
+    return Ran(int(ended.value.code or 0), out.getvalue())
+
+
 class Village:
     """Runs what a member types; `is_lost` says of which requests a proxy loses the answer."""
 
@@ -56,19 +73,7 @@ class Village:
 
     def __call__(self, line: str | list[str], stdin: bytes = b"", *, is_terminal: bool = False) -> Ran:
         words = shlex.split(line) if isinstance(line, str) else line
-        typed = io.TextIOWrapper(io.BytesIO(stdin))
-        typed.isatty = lambda: is_terminal  # type: ignore[method-assign]
-        with (
-            pytest.MonkeyPatch.context() as patch,
-            redirect_stdout(io.StringIO()) as out,
-            redirect_stderr(out),
-        ):
-            patch.setattr("sys.stdin", typed)
-            for name, value in vars(Session()).items():
-                patch.setattr(session, name, value)
-            with pytest.raises(SystemExit) as ended:
-                run_command(lambda: session.terminal, lambda: app.meta(words, **QUIET))
-        return Ran(int(ended.value.code or 0), out.getvalue())
+        return type_command(words, stdin, is_terminal=is_terminal)
 
     def ok(self, line: str, stdin: bytes = b"") -> str:
         code, text = self(line, stdin)

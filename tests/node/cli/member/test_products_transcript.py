@@ -1,4 +1,4 @@
-"""The commands of docs/products.md run in a village and show what the page says."""
+"""Products are written, proposed and refused as their transcript shows."""
 
 import shlex
 import time
@@ -15,11 +15,11 @@ from node.localnet.demo_coop import board_policy
 from node.localnet.demo_genesis import demo_phrase
 from protocol.addresses import format_address
 from protocol.contracts.policies import compute_address
-from tests.cluster.walkthrough import Step, normalise, read_steps
+from tests.cluster.transcript import TRANSCRIPTS, Step, normalise, read_steps
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
 
-PAGE = Path(__file__).parents[4] / "docs" / "products.md"
+PAGE = TRANSCRIPTS / "products.txt"
 
 
 def run(step: Step, monkeypatch: pytest.MonkeyPatch) -> str:
@@ -38,7 +38,7 @@ def run(step: Step, monkeypatch: pytest.MonkeyPatch) -> str:
     return "" if file else out.getvalue()
 
 
-def test_the_page_shows_what_its_commands_show(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_transcript_shows_what_its_commands_show(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     chain = SmallChain(tmp_path / "store", (int(time.time()) - 60) * 1_000, is_village=True)
     chain.commit()
     monkeypatch.chdir(tmp_path)

@@ -1,21 +1,27 @@
-"""A documented session: its commands in order with what they showed, and how two runs of it are compared.
+"""A transcript, in a guide or in `transcripts/`: commands with their output, run again and compared.
 
 What differs from run to run (ids, heights, hours, gas) is taken out of both sides before they are compared.
+WRITE_TRANSCRIPTS=1 writes the outputs anew; then read what differs.
 """
 
 import os
 import re
+import shlex
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from difflib import unified_diff
 from pathlib import Path
 
+from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import coopd, own_port
+from tests.node.cli.member.typing_member import type_command
 from tests.patience import PATIENCE_SECONDS
 
 ROOT = Path(__file__).parents[2]
+TRANSCRIPTS = Path(__file__).with_name("transcripts")
+FOUNDED = ("--founded", "2046-11-23T08:00")
 HOME = "~/.local/share/coopd/localnet"
 _BLOCK = re.compile(r"^```console\n.*?^```\n", re.DOTALL | re.MULTILINE)
 _VARIABLE = (
@@ -28,9 +34,7 @@ _VARIABLE = (
     (r"[0-9]+ of 3 operators.*", "OPERATORS"),
     (r"/[^ ]*/receipts/[0-9a-f]+\.json", "RECEIPT"),
 )
-
-
-_START = re.compile(r"`\./scripts/localnet( [^`]*)`")
+_LOOP = re.compile(r"for who in ([a-z ]+); do coop (.*?)( >/dev/null| \| head -1); done")
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,12 +46,13 @@ class Step:
     line: int
 
 
-def start_village(page: Path, home: Path, *more: str) -> None:
-    """Start the cluster with the options that the page names, in a folder and on ports of its own."""
-    found = _START.search(page.read_text(encoding="utf-8"))
-    assert found is not None, f"{page.name} does not say how its village is started"
-    port = ("--port", str(own_port()))
-    coopd("localnet", "up", "--detach", *port, *found[1].split(), *more, home=home)
+def run_village(home: Path, *options: str) -> Iterator[LocalNet]:
+    """Run the demo for a fixture, in a folder and on ports of its own."""
+    coopd("localnet", "up", "--detach", "--port", str(own_port()), *options, home=home)
+    try:
+        yield LocalNet.open(home)
+    finally:
+        LocalNet.open(home).stop()
 
 
 def read_steps(document: str) -> list[Step]:
@@ -71,6 +76,18 @@ def normalise(text: str) -> str:
     return "\n".join(line.rstrip() for line in text.strip().splitlines())
 
 
+def _run_loop(home: Path, names: str, command: str, ending: str) -> str:
+    """Type one command for many members in this process, which saves a start of Python for each."""
+    shown = ""
+    for who in names.split():
+        words = shlex.split(command.replace("$who", who))
+        code, text = type_command(["--home", str(home / "coop"), "--lang", "en", *words])
+        assert code == 0, f"{words}: {text}"
+        if "head" in ending:
+            shown += text.splitlines(keepends=True)[0]
+    return shown
+
+
 def run_step(
     step: Step, home: Path, folder: Path, bin_folder: Path, settings: dict[str, str] | None = None
 ) -> str:
@@ -79,6 +96,8 @@ def run_step(
     Args:
         settings: what the document puts into the environment.
     """
+    if loop := _LOOP.fullmatch(step.command):
+        return _run_loop(home, *loop.groups())
     done = subprocess.run(
         ["sh", "-c", step.command.replace(HOME, str(home))],
         cwd=folder,
@@ -107,7 +126,7 @@ def check_page(page: Path, shown: dict[int, str], normalise: Callable[[str], str
         shown: by the line of the command.
     """
     document = page.read_text(encoding="utf-8")
-    if os.environ.get("WRITE_WALKTHROUGH"):
+    if os.environ.get("WRITE_TRANSCRIPTS"):
         page.write_text(rewrite(document, shown), encoding="utf-8")
         return
     differences = []

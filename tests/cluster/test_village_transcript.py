@@ -1,7 +1,4 @@
-"""Every command of the walk through the village, run as it stands there; what it shows is what the pages say.
-
-To write the outputs anew, set WRITE_WALKTHROUGH=1; then read what differs.
-"""
+"""Joining, cash, the treasury, a plugin and private memos, typed on a cluster of real nodes."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -10,14 +7,14 @@ import pytest
 
 from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import assert_same_chain, assert_sound
-from tests.cluster.walkthrough import HOME, ROOT, make_programs, start_village, walk
+from tests.cluster.transcript import FOUNDED, HOME, ROOT, TRANSCRIPTS, make_programs, run_village, walk
 
 pytestmark = pytest.mark.cluster
 
 PAGES: tuple[tuple[Path, dict[str, str]], ...] = (
-    (ROOT / "docs" / "walkthrough.md", {}),
+    (TRANSCRIPTS / "village.txt", {}),
     (
-        ROOT / "docs" / "walkthrough-2.md",
+        TRANSCRIPTS / "plugin.txt",
         {"COOP_PLUGINS": "coop-rosca==2.0.0", "PYTHONPATH": f"{HOME}/plugins"},
     ),
 )
@@ -26,15 +23,10 @@ PAGES: tuple[tuple[Path, dict[str, str]], ...] = (
 
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
-    home = tmp_path / "ln"
-    start_village(PAGES[0][0], home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
+    yield from run_village(tmp_path / "ln", *FOUNDED)
 
 
-def test_the_walkthrough_shows_what_happens(village: LocalNet, tmp_path: Path) -> None:
+def test_the_transcript_shows_what_happens(village: LocalNet, tmp_path: Path) -> None:
     folder, programs = tmp_path / "here", make_programs(tmp_path / "bin")
     folder.mkdir()
     (folder / "tests").symlink_to(ROOT / "tests")

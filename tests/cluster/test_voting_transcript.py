@@ -1,8 +1,7 @@
-"""A year of votes on real processes, as docs/voting-walkthrough.md tells it; at its end consensus moves.
+"""A year of votes on real processes, as transcripts/voting.txt has it; at its end consensus moves.
 
 Every command is run as it stands there. From `LOAD_FROM` on others pay without pause while the running chain
 goes from three Raft validators to four under BFT: nothing acknowledged is lost, no process starts anew.
-To write the outputs anew, set WRITE_WALKTHROUGH=1; then read what differs.
 """
 
 import re
@@ -14,30 +13,26 @@ import pytest
 
 from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound
-from tests.cluster.walkthrough import (
-    ROOT,
+from tests.cluster.transcript import (
+    FOUNDED,
+    TRANSCRIPTS,
     check_page,
     make_programs,
     normalise,
     read_steps,
     run_step,
-    start_village,
+    run_village,
 )
 
 pytestmark = pytest.mark.cluster
 
-DOCUMENT = ROOT / "docs" / "voting-walkthrough.md"
+DOCUMENT = TRANSCRIPTS / "voting.txt"
 LOAD_FROM = "for node in n1 n2 n3 n4; do coopd validator ready --node $node; done"
 
 
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
-    home = tmp_path / "ln"
-    start_village(DOCUMENT, home, "--load-members", "50")
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
+    yield from run_village(tmp_path / "ln", *FOUNDED, "--spare", "1", "--load-members", "50")
 
 
 def bare(text: str) -> str:

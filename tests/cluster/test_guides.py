@@ -1,0 +1,59 @@
+"""Both guides, typed as they stand on the demo that each tells its reader to start."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from node.localnet.cluster import LocalNet
+from tests.cluster.real_cluster import wait_until
+from tests.cluster.transcript import (
+    HOME,
+    ROOT,
+    check_page,
+    make_programs,
+    normalise,
+    read_steps,
+    run_step,
+    run_village,
+)
+
+pytestmark = pytest.mark.cluster
+
+
+@pytest.fixture(params=["members", "operators"])
+def guide(request: pytest.FixtureRequest) -> Path:
+    return ROOT / "docs" / f"{request.param}.md"
+
+
+@pytest.fixture
+def village(guide: Path, tmp_path: Path) -> Iterator[LocalNet]:
+    (options,) = re.findall(r"`coopd localnet up ([^`]*)`", guide.read_text(encoding="utf-8"))
+    yield from run_village(tmp_path / "ln", *options.split())
+
+
+def bare(text: str) -> str:
+    """Take out what follows from freshly drawn keys, such as the order of validators, and the last height."""
+    text = re.sub(
+        r"check number \d+|genesis \w+\.\.\.|n\d +consensus key \w+|\b1 to \d+(?=\n| of)|\d+ blocks",
+        "...",
+        text,
+    )
+    return normalise(re.sub(r"n\d(, n\d)+", lambda names: ", ".join(sorted(names[0].split(", "))), text))
+
+
+def test_a_guide_shows_what_its_commands_show(guide: Path, village: LocalNet, tmp_path: Path) -> None:
+    text, programs = guide.read_text(encoding="utf-8"), make_programs(tmp_path / "bin")
+    (exported,) = re.findall(r"^export (.*)", text.replace(HOME, str(village.home)), re.MULTILINE)
+    settings = dict(pair.split("=") for pair in exported.split())
+    shown = {
+        step.line: run_step(step, village.home, tmp_path, programs, settings).replace(str(tmp_path), "~")
+        for step in read_steps(text)
+    }
+    assert len(shown) > 10
+    check_page(guide, shown, bare)
+    if guide.stem == "operators":
+        assert "Nia Otieno" in (tmp_path / "letter.html").read_text(encoding="utf-8")
+        newcomer = village.state.nodes[-1]
+        wait_until(lambda: (status := newcomer.status()) is not None and status.epoch == 1, "the new epoch")

@@ -1,0 +1,78 @@
+"""The guides name only commands that exist, show the same in both languages, and their reference is current.
+
+tests/cluster/test_guides.py runs them.
+WRITE_TRANSCRIPTS=1 updates a translation.
+"""
+
+import os
+import re
+import runpy
+from inspect import Parameter
+
+import pytest
+
+from node.cli.coop import app as coop_app
+from node.cli.main import app as coopd_app
+from node.monitoring.health import KINDS
+from node.terms.all_forms import FORMS
+from tests.cluster.transcript import ROOT, copy_blocks, read_blocks
+
+PAGES = ("members", "operators")
+
+
+@pytest.mark.parametrize("name", PAGES)
+def test_a_translation_has_the_commands_and_outputs_of_its_page(name: str) -> None:
+    page, translation = (ROOT / "docs" / f"{name}{ending}" for ending in (".md", ".zh.md"))
+    english, chinese = page.read_text(encoding="utf-8"), translation.read_text(encoding="utf-8")
+    assert len(read_blocks(english)) == len(read_blocks(chinese)), "translate what was added or taken out"
+    if os.environ.get("WRITE_TRANSCRIPTS"):
+        translation.write_text(copy_blocks(english, chinese), encoding="utf-8")
+        chinese = translation.read_text(encoding="utf-8")
+    assert read_blocks(english) == read_blocks(chinese), "run it with WRITE_TRANSCRIPTS=1, read what differs"
+
+
+def test_a_block_is_copied_to_its_own_place() -> None:
+    english = "A\n```console\n$ one\n1\n```\nB\n```console\n$ two\n```\n"
+    chinese = "甲\n```console\n$ old\n```\n乙\n```console\n$ two\n```\n丙\n"
+    assert read_blocks(chinese) != read_blocks(english)
+    assert copy_blocks(english, chinese) == (
+        "甲\n```console\n$ one\n1\n```\n乙\n```console\n$ two\n```\n丙\n"
+    )
+
+
+def find_unknown(command: str) -> list[str]:
+    """Return the subcommand and the options of a command line that its program does not have."""
+    program, *words = re.sub(r"--(as|home) \S+|-y |--quiet", "", command).split()
+    group = app = {"coop": coop_app, "coopd": coopd_app}[program]
+    while words and words[0] in group:
+        group = group[words.pop(0)]
+    if group.default_command is None:
+        return [word for word in words[:1] if word != "help"]
+    arguments = [*group.assemble_argument_collection(), *app.meta.assemble_argument_collection()]
+    known = {name for argument in arguments for name in argument.names}
+    if any(argument.field_info.kind is Parameter.VAR_KEYWORD for argument in arguments):
+        known |= {"--like", *(f"--{key.name}" for form in FORMS.values() for key in form.keys)}
+    return [word for word in words if word.startswith("--") and word not in known]
+
+
+@pytest.mark.parametrize("name", [f"{page}{ending}" for page in PAGES for ending in (".md", ".zh.md")])
+def test_the_commands_in_the_text_exist(name: str) -> None:
+    text = (ROOT / "docs" / name).read_text(encoding="utf-8")
+    commands = re.findall(r"(?:`|^)(coopd? [^`|\n]+)", text, re.MULTILINE)
+    assert len(commands) > 50
+    assert not {command: unknown for command in commands if (unknown := find_unknown(command))}
+
+
+def test_a_wrong_command_is_found() -> None:
+    assert find_unknown("coop --as bo loan forget 1") == ["forget"]
+    assert find_unknown("coopd rejoin --accept-loss --fast") == ["--fast"]
+
+
+def test_every_warning_is_explained() -> None:
+    text = (ROOT / "docs" / "operators.md").read_text(encoding="utf-8")
+    assert not [kind for kind in KINDS if f"| `{kind}` |" not in text]
+
+
+def test_the_reference_for_operators_is_current() -> None:
+    for path, text in runpy.run_path(str(ROOT / "scripts" / "operator_docs"))["render_pages"]().items():
+        assert path.read_text(encoding="utf-8") == text, "run scripts/operator_docs"

@@ -66,7 +66,7 @@ class Config:
     listen_port: int = _key(9400, "port on which other nodes reach this one")
     timers: str = _key("local", "consensus timers: local (one building) or wan (several towns)")
     batch_window_ms: int = _key(
-        BATCH_WINDOW_MS, "how long a busy leader waits for more transactions before it proposes"
+        BATCH_WINDOW_MS, "how long a busy leader waits for more transactions to propose"
     )
     block_txs_max: int = _key(2_000, "most transactions that this node puts into one block")
     gateway_host: str = _key("127.0.0.1", "address of JSON-RPC; other than loopback needs a token")

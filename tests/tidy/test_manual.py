@@ -83,7 +83,7 @@ def test_pages_tell_no_history(pages: dict[Path, str]) -> None:
     found = [
         f"{path}: {word}"
         for path, text in pages.items()
-        if path.parts[0] != "tests" and not is_generated(path, text)
+        if path.parts[0] != "tests"
         for word in HISTORY.findall(re.sub(r"`[^`]*`", "", text))
     ]
     assert not found, "\n".join(["say what holds today, without these words", *found])

@@ -178,7 +178,7 @@ def migrate_program(
 
 @migrate_app.command(name="cancel")
 def migrate_cancel(*, board: Path | None = None) -> None:
-    """Cancel a decided change before its seal, with the keys of the council.
+    """Cancel a decided change that is not sealed yet, with the keys of the council.
 
     Args:
         board: Folder of the council's keys.

@@ -55,7 +55,7 @@ def attest(
     ctx: Context,
     member: MemberId,
     kind: KindNumber,
-    until_day: Annotated[Uint32, "before today: it counts no more"],
+    until_day: Annotated[Uint32, "a past day: it counts no more"],
     document: Hash,
 ) -> bool:
     """Say that something counts for a member.

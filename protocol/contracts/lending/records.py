@@ -151,7 +151,7 @@ class State(Record, frozen=False):  # type: ignore[misc]  # msgspec allows it, a
     penalty_paid: Amount = 0
     interest_paid: Amount = 0
     interest_charged: Annotated[Amount, "of all rows that are due"] = 0
-    advance: Annotated[Amount, "paid before it is due, in class 2040"] = 0
+    advance: Annotated[Amount, "paid in advance, in class 2040"] = 0
     is_suspended: Annotated[bool, "its interest is no income until it is paid"] = False
     loan_class: Uint8 = 0
     held_class: Annotated[Uint8, "below which the class cannot fall while restructured"] = 0
@@ -187,7 +187,7 @@ class Instalment(Record):
     principal: Amount
     interest: Amount
     deferred: Annotated[Amount, "interest that has arisen and is not due with this row"]
-    base_principal: Annotated[Amount, "as agreed, before anything was paid early"]
+    base_principal: Annotated[Amount, "as agreed, without early payments"]
     base_interest: Amount
     base_deferred: Amount
     principal_paid: Amount = 0

@@ -101,7 +101,7 @@ class Member(Record):
     fee_asset: AssetId = 0
     fee_paid: Amount = 0
     shares_paid: Annotated[Amount, "share capital paid in, as the contract shares says"] = 0
-    before: Annotated[Uint8, "status before the last step; 0: none"] = 0
+    before: Annotated[Uint8, "previous status; 0: none"] = 0
     by: Annotated[bytes, Data("address or nothing", 0, 20), "who suspended, or reported the death"] = b""
 
     @property
@@ -162,7 +162,7 @@ class RoleTerms(Record):
     """Who gives an office, to whom, and for how long."""
 
     admin: Annotated[RoleName, "role that grants and revokes; empty: only gov"]
-    guardian: Annotated[RoleName, "role that can cancel a grant before it takes effect; empty: only gov"]
+    guardian: Annotated[RoleName, "role that can cancel a grant that is not in effect yet; empty: only gov"]
     delay_seconds: Annotated[int, Integer("seconds", 0, ROLE_DELAY_SECONDS_MAX)]
     term_seconds_max: Annotated[TermSeconds, "0: no term"]
     holders_max: Annotated[int, Integer("holders", 1, ROLE_HOLDERS_MAX)]

@@ -82,7 +82,7 @@ def delay_role(
     role: RoleName,
     seconds: Annotated[int, Integer("seconds", 0, PENDING_DELAY_SECONDS_MAX), "0: it acts at once"],
 ) -> bool:
-    """Set how long a program must wait before it can use an office; its guardian may cancel it meanwhile."""
+    """Set how long a program must wait to use an office; its guardian may cancel it meanwhile."""
     _get_role(ctx.view, role)
     auth.set_role_delay(ctx.view, role, seconds)
     ctx.emit(RoleDefined(role))

@@ -194,13 +194,13 @@ def _choose_seal(ctx: Context, seal_height: int, not_before: int, earliest: int)
 
 @council_method(3, gas=20)
 def cancel(ctx: Context) -> bool:
-    """Cancel a decided change before its seal."""
+    """Cancel a decided change that is not sealed yet."""
     return _cancel(ctx, is_return=False)
 
 
 @council_method(11, gas=20)
 def cancel_return(ctx: Context) -> bool:
-    """Cancel the way back to Raft before its seal."""
+    """Cancel a return to Raft that is not sealed yet."""
     return _cancel(ctx, is_return=True)
 
 

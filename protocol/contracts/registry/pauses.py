@@ -47,7 +47,7 @@ def pause(
 
 @council_method(5, gas=20)
 def resume(ctx: Context, contract: Uint16, method: Uint16) -> bool:
-    """End a pause before its time."""
+    """End a pause early."""
     view, time = ctx.view, int(ctx.environment.time)
     key = PAUSES.key(contract, method)
     row = PAUSES.get(view, key)

@@ -200,7 +200,7 @@ class Paused(EventRecord):
 
 @event(ID, 5)
 class Resumed(EventRecord):
-    """A pause has ended before its time."""
+    """A pause has ended early."""
 
     contract: Uint16
     method: Uint16

@@ -112,7 +112,7 @@ def _check_retirement(ctx: Context, number: int, running: Contract | None) -> No
 
 @council_method(8, gas=40)
 def cancel_upgrade(ctx: Context, contract: Uint16) -> bool:
-    """Cancel a decided upgrade before it is in force."""
+    """Cancel a decided upgrade that is not in force yet."""
     row = UPGRADES.need(
         ctx.view, UPGRADES.key(contract), RegistryError.NO_UPGRADE, "registry.upgrade", contract
     )

@@ -198,7 +198,7 @@ class DepositMonths(Record):
     """In which of the last months a member has put something aside."""
 
     month: Annotated[Uint32, "newest, from year 0"]
-    bits: Annotated[Uint32, "bit n: n months before it"]
+    bits: Annotated[Uint32, "bit n: n months earlier"]
 
     def compute_bits(self, month: int) -> int:
         """Compute the bits as seen from a later month."""
@@ -211,7 +211,7 @@ FIXED_RATES_VERSION: Final = 2
 
 
 class Fixed(Record):
-    """Rates that term deposits keep: those up to an account, and above that of the record before."""
+    """Rates that term deposits keep: those up to an account, and above that of the previous record."""
 
     rates: Rates
     since: Annotated[Uint32, "day on which the product left them"]

@@ -97,7 +97,7 @@ def offer_guarantee(
 
 @method(ID, 4, Owner("owner"), gas=60, pause_seconds_max=0)
 def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
-    """Take an offer back before the loan is disbursed; returns what is free.
+    """Take an offer back unless the loan is disbursed; returns what is free.
 
     An offer made later, which was not needed, can be taken back as well.
     """

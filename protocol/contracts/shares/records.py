@@ -52,7 +52,7 @@ class Terms(Record):
     solvency_bp: Annotated[
         int,
         Integer("basis points", 0, SOLVENCY_BP_MAX),
-        "net assets for deposits and capital, before and after a redemption; PEARLS P6 asks 11,100",
+        "net assets for deposits and capital, with and without a redemption; PEARLS P6 asks 11,100",
     ]
     dividend_cap_ppm: Uint32
 

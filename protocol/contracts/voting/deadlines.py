@@ -42,7 +42,7 @@ CALENDAR: Final = Table(ID, 26, "calendar", (), Calendar)
 
 @method(ID, 22, GOV, gas=20)
 def set_calendar(ctx: Context, calendar: Inline[Calendar]) -> bool:
-    """Name the days on which no vote ends, in place of those named before."""
+    """Name the days on which no vote ends, in place of the present ones."""
     for days in (calendar.weekdays, calendar.holidays):
         if tuple(sorted(set(days))) != days:
             fail(VotingError.POLICY, "voting.days_ascend")

@@ -129,7 +129,7 @@ def open_election(view: View, number: int, terms: ElectionTerms) -> None:
 
 @method(ID, 14, Owner("account"), gas=60)
 def stand(ctx: Context, account: Address, proposal: ProposalId) -> CandidateId:
-    """Stand for election before the vote starts; returns the number of the candidate."""
+    """Stand for an election whose vote has not started; returns the number of the candidate."""
     view = ctx.view
     row, election = get_proposal(view, proposal), get_election(view, proposal)
     if row.state != ProposalState.OPEN or ctx.environment.time >= row.starts:

@@ -32,7 +32,7 @@ HEARINGS: Final = Table(ID, 33, "hearing", (uint_key("proposal", 32),), Hearing)
 
 @event(ID, 11)
 class HearingEvent(EventRecord):
-    """Before the members vote, somebody is heard about a document."""
+    """Somebody is heard about a document ahead of the vote."""
 
     proposal: ProposalId
     time: Time

@@ -162,7 +162,7 @@ def call_hearing(
     program: ProposedProgram,
     hearing: Annotated[Time, "inside the discussion, with the notice of the type"],
 ) -> ProposalId:
-    """Propose something about somebody who is heard before the vote; returns its number.
+    """Propose something about somebody who gets a hearing first; returns its number.
 
     Rules: 1. those of `propose`. 2. the type asks for a hearing, and gets a document and a time inside the
         discussion, with the notice that it gives.
@@ -385,7 +385,7 @@ def _open(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> None
 
 @method(ID, 4, Owner("account"), gas=40, pause_seconds_max=0)
 def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
-    """Take a proposal back before the vote starts."""
+    """Take back a proposal whose vote has not started."""
     view, now = ctx.view, ctx.environment.time
     row = get_proposal(view, proposal)
     if find_by_account(view, account) != row.proposer:
@@ -449,7 +449,7 @@ def _wait(ctx: Context, proposal: Proposal, instruction: Value, due: int) -> int
 
 @method(ID, 10, Owner("account"), gas=100, pause_seconds_max=0)
 def veto(ctx: Context, account: Address, proposal: ProposalId) -> bool:
-    """Object to what has passed before it runs, by an office or as a member; returns whether it is
+    """Object to what has passed and not run, by an office or as a member; returns whether it is
     stopped."""
     row, policy = get_proposal(ctx.view, proposal), get_frozen(ctx.view, proposal)
     is_stopped = object_to(ctx, account, proposal, row, policy)

@@ -111,7 +111,7 @@ class PolicyTerms(Record):
     ]
     least_yes_bp: Annotated[BasisPoints, "of the electorate"]
     member_days: Annotated[int, Integer("days", 0, 3660), "for how long a voter is a member already"]
-    sponsors: Annotated[int, Integer("members", 0, SPONSORS_MAX), "who must sign before it is discussed"]
+    sponsors: Annotated[int, Integer("members", 0, SPONSORS_MAX), "who must sign for it to be discussed"]
     discussion: ShortSpan
     voting: Annotated[int, Integer("seconds", 1, VOTING_SECONDS_MAX)]
     quiet: Annotated[
@@ -119,16 +119,16 @@ class PolicyTerms(Record):
     ]
     timelock: Annotated[LongSpan, "between passing and running"]
     window: Annotated[int, Integer("seconds", 1, DELAY_SECONDS_MAX), "in which it can run"]
-    cooldown: Annotated[LongSpan, "before the same is proposed again after a refusal"]
+    cooldown: Annotated[LongSpan, "until the same may be proposed again after a refusal"]
     deposit_asset: AssetId
     deposit: Annotated[Amount, "given back when the quorum comes"]
     early: Annotated[bool, "ends when nothing can change the result any more"]
     replace: Annotated[bool, "a vote may be changed"]
     sealed: Annotated[bool, "ballots are opened after the vote"]
     two_readings: Annotated[bool, "it passes twice, a time lock apart"]
-    veto_role: Annotated[RoleName, "who may stop it before it runs; empty: no office"]
-    veto_bp: Annotated[BasisPoints, "of the members stop it before it runs; 0: they do not"]
-    notice: Annotated[ShortSpan, "before the hearing that each proposal names, in its discussion; 0: none"]
+    veto_role: Annotated[RoleName, "who may stop it from running; empty: no office"]
+    veto_bp: Annotated[BasisPoints, "of the members stop it from running; 0: they do not"]
+    notice: Annotated[ShortSpan, "ahead of the hearing that each proposal names, in its discussion; 0: none"]
     methods: Annotated[
         tuple[AllowedMethod, ...], AtMost(POLICY_METHODS_MAX), "what its program may call; none: no program"
     ]
@@ -156,7 +156,7 @@ class Proposal(Record):
     sponsors: Uint32 = 0
     starts: Annotated[Time, "of the vote"] = 0
     ends: Time = 0
-    first_end: Annotated[Time, "before an extension"] = 0
+    first_end: Annotated[Time, "without an extension"] = 0
     ready: Annotated[Time, "from when it may run"] = 0
     expires: Annotated[Time, "until when"] = 0
     tries: Annotated[Uint8, "runs that failed"] = 0

@@ -307,7 +307,7 @@ def check_books(ctx: Context, number: int, product: Product) -> None:
     )
     for account_class, expected in sums:
         row = get_account(ctx.view, ledger_key(account_class, product, number))
-        if row is None or row[3] - row[5] != expected:
+        if row is None or row.debit_balance != expected:
             fail(Code.INVARIANT, "lending.books", expected, account_class)
 
 

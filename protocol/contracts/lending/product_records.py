@@ -16,6 +16,7 @@ from protocol.contracts.lending.records import (
     Rows,
 )
 from protocol.contracts.members.records import RoleName
+from protocol.contracts.savings.records import DayCounts
 from protocol.contracts.security.records import GUARANTEES_MAX, KINDS_MAX
 from protocol.contracts.treasury.records import FundId
 from protocol.elections.decision import WHOLE_BP
@@ -79,7 +80,7 @@ class Product(Record):
     rows_max: Rows
     rate_ppm: Rate
     method: Annotated[int, Integer("method", min(Method), max(Method)), _name_members(Method)]
-    day_count: Annotated[int, Integer("day count", min(DayCount), max(DayCount)), "as of savings"]
+    day_count: Annotated[int, Integer("day count", min(DayCount), max(DayCount)), DayCounts]
     period_unit: Annotated[int, Integer("unit", min(PeriodUnit), max(PeriodUnit)), _name_members(PeriodUnit)]
     every: Annotated[int, Integer("every", 1, EVERY_MAX)]
     instalment_unit: Annotated[Positive, "an instalment is a multiple of it"]

@@ -12,10 +12,10 @@ from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Role, compute_contract_address
 from protocol.vm.keys import data_key, uint_key
-from protocol.vm.kinds import Choice, Data, Integer, Text
-from protocol.vm.records import AtMost, Inline, Record, Shape, replace
+from protocol.vm.kinds import Choice, Integer, Text
+from protocol.vm.records import AtMost, Inline, Record, replace
 from protocol.vm.tables import Index, Table
-from protocol.vm.values import Amount, Hash, Positive, Uint8, Uint16, Uint32, Uint48
+from protocol.vm.values import Amount, Hash, Positive, Uint8, Uint16, Uint32, Uint48, wide_integer
 from protocol.vm.view import View
 
 ID: Final = ContractId(31)
@@ -63,15 +63,7 @@ ProductId: TypeAlias = Annotated[int, PRODUCT]
 Rows: TypeAlias = Annotated[int, Integer("rows", 1, ROWS_MAX)]
 RowCount: TypeAlias = Annotated[int, Integer("rows", 0, ROWS_MAX)]
 Purpose: TypeAlias = Annotated[str, Text("purpose", 128)]
-Exact: TypeAlias = Annotated[
-    int,
-    Shape(
-        Data("exact interest", EXACT_BYTES, EXACT_BYTES),
-        read=lambda data: int.from_bytes(data, "big", signed=True),
-        write=lambda value: value.to_bytes(EXACT_BYTES, "big", signed=True),
-    ),
-]
-"""An unrounded sum: too wide for an integer of the codec, so stored as bytes."""
+Exact: TypeAlias = Annotated[int, wide_integer("exact interest", EXACT_BYTES)]
 
 
 class LoanStatus(Choice):

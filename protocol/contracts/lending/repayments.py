@@ -79,7 +79,7 @@ def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Am
         return 0
     book, _ = load_book(ctx, loan, record)
     row = get_account(ctx.view, account_key(from_, MEMBER_FREE, book.product.asset))
-    free = 0 if row is None else max(row[5] - row[3] - row[2], 0)
+    free = 0 if row is None else max(row.available, 0)
     amount = min(book.count_due(), at_most, free)
     if amount:
         _pay(ctx, from_, loan, record, amount)

@@ -6,7 +6,8 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.posting import OWN_CLASSES
-from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.product_records import DecidedBy, get_product
+from protocol.contracts.lending.queries import Offer, query_offer, query_rows
 from protocol.contracts.lending.records import LoanStatus
 from protocol.finance.allocation import DEFAULT_ORDER, FutureRule
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
@@ -73,7 +74,7 @@ PRODUCT: dict[str, Any] = {
     "fund": 0,
     "guarantors_min": 0,
     "collateral": (),
-    "decided_by": 0,
+    "decided_by": DecidedBy.COMMITTEE,
     "forgive_max": 0,
 }
 
@@ -123,9 +124,12 @@ class Lender(Coop):
         (paid,) = self.do(who, lending.accept(who, loan, *self.terms(loan)))
         return paid
 
+    def offer(self, loan: int) -> Offer:
+        return self.read(query_offer.question(loan, self.day))
+
     def terms(self, loan: int) -> tuple[Value, Value]:
         """Return the hash of the terms of today, and what they cost a year."""
-        offer = self.ask("lending", "offer", loan, self.day)
+        offer = self.offer(loan)
         return offer.terms_hash, offer.annual_ppm
 
     def borrow(self, who: Person, principal: int = 120_000, rows: int = 12, number: int = 1) -> int:
@@ -143,15 +147,13 @@ class Lender(Coop):
     def stored(self, number: int) -> l.State:
         return l.get_state(View(self.state), number)
 
-    def now(self, number: int) -> tuple[Any, ...]:
+    def now(self, number: int) -> Any:
         found = self.ask("lending", "state", number)
-        assert isinstance(found, tuple)
+        assert found is not None
         return found
 
-    def rows_of(self, number: int) -> tuple[tuple[int, ...], ...]:
-        found = self.ask("lending", "rows", number)
-        assert isinstance(found, tuple)
-        return found  # type: ignore[return-value]
+    def rows_of(self, number: int) -> tuple[l.Instalment, ...]:
+        return self.read(query_rows.question(number))
 
     def balance(self, account_class: int, number: int = 1) -> int:
         return find_balance(self, account_class, number)
@@ -163,7 +165,7 @@ class Lender(Coop):
 def find_balance(world: World, account_class: int, number: int) -> int:
     """Return what an account of a product holds, a debit above 0."""
     row = get_account(View(world.state), account_key(l.ADDRESS_OF, account_class, COOP, number))
-    return 0 if row is None else row[3] - row[5]
+    return 0 if row is None else row.debit_balance
 
 
 def check_lending(world: Lender, number: int = 1) -> None:
@@ -179,18 +181,20 @@ def check_sums(world: World, number: int = 1) -> None:
     total = l.TOTALS.get(view, l.TOTALS.key(number))
     assert total is not None
     exact = slope = principal = penalties = advances = fees = allowances = count = 0
-    for key, _ in l.LOANS.scan(view):
-        loan = l.get_loan(view, int(str(l.LOANS.parts(key)[0])))
+    for key, loan in l.LOANS.scan(view):
+        (loan_id,) = l.LOANS.parts(key)
         if loan.product != number or loan.status not in (
             LoanStatus.ACTIVE,
             LoanStatus.CLOSED,
             LoanStatus.CHARGED_OFF,
         ):
             continue
-        state = l.get_state(view, int(str(l.LOANS.parts(key)[0])))
+        state = l.get_state(view, loan_id)
         earns = 0 if state.is_suspended else state.slope
         convention = DayCount(kept.day_count)
-        exact += state.accrued + earns * (position(total[4], convention) - position(state.as_of, convention))
+        exact += state.accrued + earns * (
+            position(total.as_of, convention) - position(state.as_of, convention)
+        )
         slope += earns
         principal += state.principal_out
         penalties += state.penalty_booked
@@ -198,7 +202,7 @@ def check_sums(world: World, number: int = 1) -> None:
         fees += state.fee_left
         allowances += state.allowance
         count += loan.status == LoanStatus.ACTIVE
-        rows = [r for _, r in l.INSTALMENTS.scan(view, int(str(l.LOANS.parts(key)[0])))]  # type: ignore[arg-type]
+        rows = [r for _, r in l.INSTALMENTS.scan(view, loan_id)]
         if not loan.reschedules:
             assert sum(r.base_principal for r in rows) == loan.principal
         assert all(r.principal_paid <= r.principal and r.interest_paid <= r.interest for r in rows)
@@ -207,10 +211,15 @@ def check_sums(world: World, number: int = 1) -> None:
         else:
             assert not (state.principal_out or state.accrued or state.allowance or state.fee_left)
     assert (exact, slope) == (total.exact, total.slope)
-    assert (principal, penalties, advances, count) == (total[1], total[6], total[7], total[8])
+    assert (principal, penalties, advances, count) == (
+        total.principal,
+        total.penalties,
+        total.advances,
+        total.loans,
+    )
     assert find_balance(world, l.PRINCIPAL, number) == principal
-    assert find_balance(world, l.INTEREST_RECEIVABLE, number) == total[5] == max(exact // ACCRUAL_UNIT, 0)
+    assert find_balance(world, l.INTEREST_RECEIVABLE, number) == total.booked == max(exact // ACCRUAL_UNIT, 0)
     assert find_balance(world, l.PENALTY_RECEIVABLE, number) == penalties
     assert find_balance(world, l.ADVANCES, number) == -advances
-    assert find_balance(world, l.UNEARNED, number) == -total[13] == -fees
-    assert find_balance(world, l.ALLOWANCE, number) == -allowances - total[11]
+    assert find_balance(world, l.UNEARNED, number) == -total.fees == -fees
+    assert find_balance(world, l.ALLOWANCE, number) == -allowances - total.floor_allowance

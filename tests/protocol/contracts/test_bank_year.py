@@ -15,6 +15,7 @@ from protocol.addresses import HRP_TEST
 from protocol.contracts.credit.records import SCORE_MAX
 from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, compute_balance
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.events import ChargedOff, Classed, Enforced, FellDue, Noticed
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.treasury.records import SURPLUS
 from protocol.money import date_from_days
@@ -131,7 +132,8 @@ def bank() -> Year:
 
 
 def test_every_step_of_a_default_was_told(bank: Year) -> None:
-    due, noticed, classed, enforced, charged_off = (bank.told[event] for event in (9, 10, 11, 12, 13))
+    steps = (FellDue, Noticed, Classed, Enforced, ChargedOff)
+    due, noticed, classed, enforced, charged_off = (bank.told[step.TYPE.id] for step in steps)
     assert due >= 20 and noticed >= 7 and classed >= 4 and enforced >= 2 and charged_off == 1
 
 

@@ -10,7 +10,8 @@ from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_referral, find_refusal
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import Findings, LoanStatus
+from protocol.contracts.lending.queries import query_decision
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
@@ -18,7 +19,6 @@ from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method
 from protocol.vm.records import replace
 from protocol.vm.view import View
-from tests.protocol.answers import pick
 from tests.protocol.calls import auth, lending, members, savings
 from tests.protocol.contracts.coop_world import BOARD1, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, COMMITTEE2, OFFICER, Lender, check_lending
@@ -45,38 +45,17 @@ def test_a_loan_is_asked_for_decided_accepted_and_paid_out_in_one_block() -> Non
 def test_a_quote_says_what_it_costs() -> None:
     bank = Lender(fee_flat=1_000)
     quote = bank.ask("lending", "quote", 1, 120_000, 12, bank.day)
-    assert isinstance(quote, tuple)
-    interest, fee, service, rate, rows = quote
-    assert type(interest) is int and type(rate) is int and isinstance(rows, tuple)
-    assert (fee, len(rows)) == (1_000, 12) and service == 120_000 + interest
-    assert 120_000 < rate < 160_000
+    assert type(quote.interest) is int and type(quote.rate_ppm) is int
+    assert (quote.fee, len(quote.rows)) == (1_000, 12) and quote.service == 120_000 + quote.interest
+    assert 120_000 < quote.rate_ppm < 160_000
 
 
 def test_a_decision_can_be_made_again_from_its_record() -> None:
     bank = Lender(dsr_bp=3_000)
     loan = bank.borrow(ALICE)
-    record = bank.ask("lending", "decision", loan)
+    record = bank.read(query_decision.question(loan))
     assert record.is_automatic is True
-    found = Findings(
-        *pick(
-            record,
-            "day",
-            "months",
-            "shares",
-            "loans",
-            "debt",
-            "savings",
-            "service",
-            "income",
-            "equity",
-            "cover",
-            "guarantors",
-            "score",
-            "carried",
-            "rate_ppm",
-            "is_insider",
-        )
-    )  # type: ignore[arg-type]
+    found = record.findings
     kept = get_product(View(bank.state), 1)
     assert find_refusal(kept, found) is None and find_referral(kept, 120_000, found) is None
     assert found.debt == 120_000 and found.income == 1_000_000 and found.loans == 0

@@ -20,7 +20,6 @@ from protocol.params import JOB_GAS_MAX
 from protocol.types import Height
 from protocol.vm.context import Context, Environment
 from protocol.vm.records import replace
-from protocol.vm.tables import SCHEMA
 from protocol.vm.view import MemoryState, View
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.lending_world import Lender, check_lending
@@ -56,7 +55,7 @@ def multiply(bank: Lender, loan: int, count: int) -> None:
         l.put_loan(view, n, replace(made, member=1_000 + n))
         l.put_state(view, n, made.product, state)
         l.put_origin(view, n, state)
-        put_case(view, n, Case(1_000 + n, COOP, 0, True, 0, 0, False, 0, 0, 0))
+        put_case(view, n, Case(1_000 + n, COOP, guarantors_max=0, is_bound=True))
         for at, row in enumerate(rows):
             l.put_instalment(view, n, at, row)
     environment = Environment(bank.time, bank.day, Height(bank.height + 1), 0, bytes(32), ())
@@ -65,16 +64,8 @@ def multiply(bank: Lender, loan: int, count: int) -> None:
     all_of_them = replace(state, **{name: getattr(state, name) * count for name in names})
     free = account_key(ALICE.address, MEMBER_FREE, COOP)
     product, principal = get_product(view, made.product), made.principal * count
-    post_change(
-        ctx,
-        made.product,
-        product,
-        l.State(principal_out=0, as_of=bank.day),
-        all_of_them,
-        free,
-        -principal,
-        loan,
-    )
+    nothing = l.State(principal_out=0, as_of=bank.day)
+    post_change(ctx, made.product, product, nothing, all_of_them, free, -principal, loan)
     count_loan(ctx, made.product, count)
     bank.write(view.collect_writes())
 
@@ -100,20 +91,21 @@ def test_a_day_without_due_rows_costs_as_much_for_10000_loans_as_for_10() -> Non
         bank.days(1)
         costs.append(measure_day(bank))
     assert costs[0] == costs[1]
-    assert costs[0][1] < 10_000
+    _reads, gas = costs[0]
+    assert gas < 10_000
 
 
 def test_10000_loans_that_are_due_in_one_day_are_spread_over_blocks() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     multiply(bank, loan, MANY - 1)
-    due = bank.rows_of(loan)[0][0]
+    due = bank.rows_of(loan)[0].due_day
     bank.days(due - bank.day - 1)
     sizes: list[int] = []
     while sum(sizes) < MANY:
         (receipt,) = bank.run(seconds=2 if sizes else DAY).job_receipts
         assert receipt.code == 0 and receipt.gas <= JOB_GAS_MAX
-        sizes.append(sum(event.event == FellDue.TYPE.id for event in receipt.events))
+        sizes.append(len(FellDue.find_all(receipt.events)))
     assert sizes == [daily_job.RUN_LOANS_MAX] * (MANY // daily_job.RUN_LOANS_MAX)
     check_lending(bank)
     assert bank.stored(MANY).due_n == 1
@@ -126,7 +118,7 @@ def test_a_loan_that_fails_holds_up_no_other_and_is_looked_at_again(failing: int
     multiply(bank, first, 4)
     member = bank.loan(failing).member
     view = View(bank.state)
-    note = (SCHEMA, COOP, 1, 1, 0, 0, 60)
+    note = c.OpenLoan(COOP, lent=1, owed=1, overdue=0, due_day=0, term_days=60)
     mine = c.LOANS.get(view, c.LOANS.key(member, failing))
     c.LOANS.delete(view, c.LOANS.key(member, failing)) if mine else None
     for n in range(c.LOANS_MAX):
@@ -134,8 +126,8 @@ def test_a_loan_that_fails_holds_up_no_other_and_is_looked_at_again(failing: int
     bank.write(view.collect_writes())
     bank.days(bank.rows_of(first)[0].due_day - bank.day - 1)
     told = [event for _ in range(3) for event in run_day(bank)]
-    put_off = [event.fields for event in told if event.event == PutOff.TYPE.id]
-    assert put_off and set(put_off) == {(failing, member, CreditError.TOO_MANY)}
+    put_off = PutOff.find_all(told)
+    assert put_off and set(put_off) == {PutOff(failing, member, CreditError.TOO_MANY)}
     assert [bank.stored(n).due_n for n in range(1, 6)] == [int(n != failing) for n in range(1, 6)]
     assert bank.stored(failing).next_day == bank.day + 1
     check_lending(bank)
@@ -153,17 +145,17 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
     multiply(bank, loan, 4)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
     monkeypatch.setattr(daily_job, "RUN_GAS", 5_600)
-    sizes = [sum(event.event == FellDue.TYPE.id for event in run_day(bank))]
+    sizes = [len(FellDue.find_all(run_day(bank)))]
     while sizes[-1]:
         (receipt,) = bank.run(seconds=2).job_receipts or (None,)
-        sizes.append((receipt and sum(event.event == FellDue.TYPE.id for event in receipt.events)) or 0)
+        sizes.append((receipt and len(FellDue.find_all(receipt.events))) or 0)
     assert sizes == [3, 2, 0]
     monkeypatch.setattr(daily_job, "LOAN_GAS_MAX", 1_000)
     monkeypatch.setattr(daily_job, "RUN_GAS", 500_000)
     bank.days(bank.rows_of(loan)[1].due_day - bank.day - 1)
     told = run_day(bank)
-    assert [event.fields[0] for event in told if event.event == PutOff.TYPE.id] == [1, 2, 3, 4, 5]
-    assert {event.fields[2] for event in told if event.event == PutOff.TYPE.id} == {int(Code.GAS)}
+    assert [event.loan for event in PutOff.find_all(told)] == [1, 2, 3, 4, 5]
+    assert {event.code for event in PutOff.find_all(told)} == {int(Code.GAS)}
     check_lending(bank)
 
 
@@ -173,7 +165,7 @@ def test_what_breaks_an_invariant_stops_the_job_of_its_product() -> None:
     view = View(bank.state)
     total = l.TOTALS.get(view, l.TOTALS.key(1))
     assert total is not None
-    l.TOTALS.put(view, l.TOTALS.key(1), (*total[:7], 1, *total[8:]))
+    l.TOTALS.put(view, l.TOTALS.key(1), replace(total, advances=1))
     bank.write(view.collect_writes())
     bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
     (receipt,) = bank.run(seconds=DAY).job_receipts

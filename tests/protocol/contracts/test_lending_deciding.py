@@ -204,12 +204,10 @@ def test_an_approval_lapses_and_frees_what_stood_for_it() -> None:
     assert (bank.loan(loan).status, locked(bank, BOB)) == (LoanStatus.APPROVED, 500)
     told = [event for run in bank.run(seconds=DAY).job_receipts for event in run.events]
     member = bank.numbers[ALICE]
-    assert [e.fields for e in told if e.contract == l.ID and e.event == Decided.TYPE.id] == [
-        (loan, member, LoanStatus.LAPSED)
-    ]
+    assert Decided.find_all(told) == [Decided(loan, member, LoanStatus.LAPSED)]
     assert (bank.loan(loan).status, locked(bank, BOB)) == (LoanStatus.LAPSED, 0)
     assert (
-        accept(bank, ALICE, loan)[0] == LendingError.STATUS
+        accept(bank, ALICE, loan) == (LendingError.STATUS, "lending.status")
         and bank.code(BOB, security.withdraw_guarantee(BOB, loan)) == SecurityError.NO_GUARANTEE
     )
     assert bank.ask("lending", "loans", member) == ()

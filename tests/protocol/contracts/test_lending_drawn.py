@@ -121,7 +121,7 @@ class Drawn(Strict):
 
     def count_loans(self) -> int:
         counted = l.COUNTER.get(View(self.state), l.COUNTER.key())
-        return 0 if counted is None else counted[2]
+        return 0 if counted is None else counted.loans
 
     def _count(self, action: str, code: int) -> None:
         self.done[action] = self.done.get(action, 0) + (code == 0)
@@ -182,8 +182,7 @@ def is_open(*banks: Lender) -> bool:
 
 def show_today(bank: Lender) -> dict[str, Any]:
     """Return how a loan stands today, but for how often it was paid and told of."""
-    names = ("days_late", "due", "payoff", *[field.name for field in l.ORIGINS.fields])
-    found = dict(zip(names, bank.now(1), strict=True))
+    found = bank.now(1)._asdict()
     return {name: value for name, value in found.items() if name not in ("events", "notices", "next_day")}
 
 
@@ -243,7 +242,7 @@ def reverse_one(random: Random) -> bool:
             for world in (bank, other):
                 world.pay(ALICE, 1, paid)
     before = bank.free(BOB)
-    events = [row.event for row in bank.ask("lending", "events", 1, 0) if row.payer == BOB.address]  # type: ignore[union-attr, index]
+    events = [row.event for row in bank.ask("lending", "events", 1, 0) if row.payer == BOB.address]
     bank.do(OFFICER, lending.reverse(loan=1, event=events[0]))
     other.run()
     assert bank.free(BOB) == before + amount
@@ -269,12 +268,13 @@ def pay_earlier(random: Random) -> tuple[int, int]:
     for row in late.rows_of(1)[:3]:
         days = random.randint(0, 70)
         paid.append((row.due_day + random.randint(0, days), row.due_day + days, row.principal + row.interest))
-    for day in range(late.day, paid[-1][1] + 5):
-        for place, world in enumerate((early, late)):
+    _, last_day, _ = paid[-1]
+    for day in range(late.day, last_day + 5):
+        for world in (early, late):
             world.run(seconds=(day - world.day) * DAY + 1)
-            for row in paid:
-                if row[2] and row[place] == day:
-                    world.pay(ALICE, 1, row[2])
+            for early_day, late_day, amount in paid:
+                if amount and (early_day if world is early else late_day) == day:
+                    world.pay(ALICE, 1, amount)
     scores = [compute_for(View(bank.state), bank.numbers[ALICE], bank.day).score for bank in (early, late)]
     return scores[0], scores[1]
 

@@ -7,7 +7,7 @@ from protocol.contracts.credit import api as credit
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.daily_job import LOAN_GAS_MAX
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.events import PutOff
+from protocol.contracts.lending.events import Classed, Noticed, PutOff
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings import records as s
@@ -81,14 +81,15 @@ def test_notices_and_classes_are_told_on_their_days() -> None:
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with()
     first = bank.rows_of(loan)[0].due_day
-    told: list[tuple[int, int, int]] = []
+    told: list[tuple[str, int, int]] = []
     while bank.day <= first + 95:
         for run in bank.run(seconds=DAY).job_receipts:
-            for event in run.events:
-                if event.contract == l.ID and event.event in (10, 11):
-                    told.append((event.event, int(str(event.fields[2])), bank.now(loan).days_late))
+            late = bank.now(loan).days_late
+            told += [("notice", event.notice, late) for event in Noticed.find_all(run.events)]
+            told += [("class", event.loan_class, late) for event in Classed.find_all(run.events)]
     assert told == [
-        (10, 1, 1), (10, 2, 15), (10, 3, 30), (11, 1, 31), (11, 2, 61), (10, 4, 90), (11, 3, 91),
+        ("notice", 1, 1), ("notice", 2, 15), ("notice", 3, 30), ("class", 1, 31), ("class", 2, 61),
+        ("notice", 4, 90), ("class", 3, 91),
     ]  # fmt: skip
 
 
@@ -273,7 +274,7 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert 0 <= bank.lost(loan) - (payoff - sum(paid.values())) < 50, "a day of interest"
     assert bank.balance(l.PRINCIPAL) == bank.balance(l.ADVANCES) == 0
-    rows = [l.Instalment(*row) for row in bank.rows_of(loan)]  # type: ignore[arg-type]
+    rows = bank.rows_of(loan)
     assert sum(row.principal for row in rows) == 120_000
     assert rows[-1].principal == rows[-1].interest == 0
     check_lending(bank)
@@ -344,7 +345,7 @@ def test_the_largest_loan_is_charged_off_within_its_gas() -> None:
     most = 0
     while bank.loan(loan).status == LoanStatus.ACTIVE:
         for run in bank.run(seconds=DAY).job_receipts:
-            assert all(event.event != PutOff.TYPE.id for event in run.events if event.contract == l.ID)
+            assert not PutOff.find_all(run.events)
             most = max(most, run.gas)
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert 300_000 < most < LOAN_GAS_MAX * 3 // 4, "it is near, so a dearer loan would be put off for ever"

@@ -25,7 +25,7 @@ class LendingHistory(History):
         view = View(self.town.state)
         counted = l.COUNTER.get(view, l.COUNTER.key())
         assert counted is not None
-        for number in range(1, counted[1] + 1):
+        for number in range(1, counted.products + 1):
             check_sums(self.town, number)
 
 

@@ -113,7 +113,17 @@ def lend(random: Random, kind: type[Book], terms: dict[str, Any]) -> Book:
     interest = sum(row.interest for row in rows)
     product = records.replace(product, cap_bp=interest * 10_000 // principal + random.choice((1, 50, 10_000)))
     loan = l.Loan(
-        1, 1, LoanStatus.ACTIVE, principal, len(rows), interest, 0, 0, "", 0, 0, start, b"", 0, 0, 0, 0, 0
+        member=1,
+        product=1,
+        status=LoanStatus.ACTIVE,
+        principal=principal,
+        rows=len(rows),
+        interest=interest,
+        income=0,
+        service=0,
+        purpose="",
+        applied=0,
+        start=start,
     )
     book = kind(product, loan, l.State(principal_out=principal, as_of=start), rows.__getitem__)
     book.begin()

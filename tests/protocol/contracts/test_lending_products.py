@@ -11,7 +11,8 @@ from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_referral
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import CUSTOM_ROWS_MAX, get_product
-from protocol.contracts.lending.records import Findings, LoanStatus
+from protocol.contracts.lending.queries import query_decision
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Rejected
 from protocol.finance.allocation import FutureRule
@@ -34,7 +35,7 @@ def set_table(*bands: tuple[int, int, int], starter: int = 0) -> Value:
 
 
 def accept_at(bank: Lender, who: Person, loan: int, annual_ppm: int) -> int:
-    return bank.code(who, lending.accept(who, loan, bank.terms(loan)[0], annual_ppm))
+    return bank.code(who, lending.accept(who, loan, bank.offer(loan).terms_hash, annual_ppm))
 
 
 # --- what it costs a year
@@ -44,7 +45,7 @@ def test_what_a_loan_is_said_to_cost_is_checked() -> None:
     bank = Lender(fee_bp=100)
     loan = bank.ask_for(ALICE)
     bank.do(ALICE, lending.decide(loan))
-    true = bank.terms(loan)[1]
+    true = bank.offer(loan).annual_ppm
     assert type(true) is int
     assert 120_000 < true < 160_000, "interest, compounded, and the fee"
     for wrong in (true - TOLERANCE_PPM - 1, true + TOLERANCE_PPM + 1, 120_000, 0):
@@ -57,7 +58,7 @@ def test_what_has_no_rate_cannot_be_accepted() -> None:
     bank = Lender(fee_flat=1_900, period_unit=1)
     loan = bank.ask_for(ALICE, 2_000, 1)
     bank.do(ALICE, lending.decide(loan))
-    assert bank.terms(loan)[1] is None
+    assert bank.offer(loan).annual_ppm is None
     assert accept_at(bank, ALICE, loan, (1 << 32) - 1) == LendingError.TERMS
 
 
@@ -70,27 +71,8 @@ def test_the_score_adds_to_the_rate_and_limits_what_the_policy_lends() -> None:
     loan = bank.ask_for(ALICE, 15_000)
     assert bank.loan(loan).rate_ppm == 150_000
     assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
-    record = bank.ask("lending", "decision", loan)
-    found = Findings(
-        *pick(
-            record,
-            "day",
-            "months",
-            "shares",
-            "loans",
-            "debt",
-            "savings",
-            "service",
-            "income",
-            "equity",
-            "cover",
-            "guarantors",
-            "score",
-            "carried",
-            "rate_ppm",
-            "is_insider",
-        )
-    )  # type: ignore[arg-type]
+    record = bank.read(query_decision.question(loan))
+    found = record.findings
     assert (found.carried, found.rate_ppm) == (15_000, 150_000), "nothing but the beginner's amount"
     kept = get_product(View(bank.state), 1)
     assert find_referral(kept, 15_000, found) is None
@@ -196,8 +178,8 @@ def test_a_fee_that_is_spread_is_income_row_after_row() -> None:
     loan = bank.borrow(ALICE, rows=3)
     assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (0, -1_000)
     left = []
-    for due_day, *_ in bank.rows_of(loan):
-        bank.days(due_day - bank.day)
+    for row in bank.rows_of(loan):
+        bank.days(row.due_day - bank.day)
         bank.run(seconds=DAY // 2)
         left.append(-bank.balance(l.UNEARNED))
         check_lending(bank)

@@ -86,7 +86,7 @@ def test_so_much_is_done_over_and_no_more(above: int, code: int) -> None:
     assert row is not None and (state.sealed, state.events) == (0, 1)
     state.events = l.REPLAY_EVENTS_MAX + above
     for event in range(2, state.events + 1):  # payments that were reversed before
-        l.EVENTS.put(view, l.EVENTS.key(loan, event), (*row[:5], True))
+        l.EVENTS.put(view, l.EVENTS.key(loan, event), replace(row, is_reversed=True))
     l.put_state(view, loan, 1, state)
     bank.write(view.collect_writes())
     assert (

@@ -4,6 +4,7 @@ from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.queries import query_claim
 from protocol.contracts.lending.records import LoanStatus
 from protocol.errors import Code
 from protocol.vm.view import View
@@ -11,7 +12,7 @@ from tests.protocol.calls import lending, treasury
 from tests.protocol.contracts.coop_world import BOARD1, check_books
 from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending, product
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE
+from tests.protocol.ledger_world import ALICE, BOB, COOP
 
 
 def forgive(loan: int, amount: int) -> tuple[int, int, int, tuple[int, bool, int]]:
@@ -33,7 +34,7 @@ def test_interest_that_is_due_is_forgiven_within_a_limit_and_is_income_no_more()
     assert [row.interest_paid for row in bank.rows_of(loan)[:2]] == [1_200, 300], "of the oldest row first"
     assert bank.code(OFFICER, forgive(loan, interest - 1_499)) == LendingError.TOO_MUCH
     check_lending(bank)
-    assert bank.gov((*forgive(loan, interest - 1_500)[:2], NONE, (loan, True, interest - 1_500))) == (0,)
+    assert bank.gov(forgive(loan, interest - 1_500)) == (0,)
     row = bank.rows_of(loan)[0]
     bank.pay(ALICE, loan, row.principal)
     assert bank.rows_of(loan)[0].paid_day == bank.day, "what is left of the row pays it"
@@ -88,7 +89,9 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
     loan = bank.borrow(ALICE, number=2)
     bank.wait_late(loan, 120)
     owed = bank.lost(loan)
-    assert bank.ask("lending", "claim", loan) == (owed, 0, 50_000) and owed > 120_000
+    assert (
+        bank.read(query_claim.question(loan)) == l.Claim(owed, recovered=0, borne=50_000) and owed > 120_000
+    )
     held = []
     for amount in (30_000, 19_999, 2, 40_000):
         surplus = find_books(list_balances(View(bank.state), COOP), 3050)

@@ -108,14 +108,14 @@ class Vault(Coop):
     def paid(self) -> int:
         row = get_account(View(self.state), PAID_TO)
         assert row is not None
-        return row[5] - row[3]
+        return row.credit_balance
 
     def memorandum(self) -> int:
         return find_balance(list_balances(View(self.state), COOP), r.GUARANTEES)
 
     def gold(self, who: Person) -> int:
         row = get_account(View(self.state), account_key(who.address, MEMBER_FREE, GOLD))
-        return 0 if row is None else row[5] - row[3]
+        return 0 if row is None else row.credit_balance
 
 
 # --- guarantees

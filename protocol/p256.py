@@ -5,13 +5,10 @@ compared as bytes. The formats are in docs/programs.md#signatures.
 """
 
 import base64
+from collections.abc import Callable
 from functools import lru_cache
 from hashlib import sha256
 from typing import Final
-
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives import hashes
-from cryptography.hazmat.primitives.asymmetric import ec, utils
 
 SCHEME_DEVICE: Final = 1
 SCHEME_PASSKEY: Final = 2
@@ -28,7 +25,6 @@ PASSKEY_BYTES_MAX: Final = _AUTHENTICATOR_END + 300
 _PRESENT_AND_VERIFIED: Final = 0x05
 _FURTHER_DATA: Final = 0xC0
 _KEYS_KEPT: Final = 4_096
-_OVER_DIGEST: Final = ec.ECDSA(utils.Prehashed(hashes.SHA256()))
 
 
 def verify(public_key: bytes, digest: bytes, signature: bytes) -> bool:
@@ -50,20 +46,29 @@ def verify(public_key: bytes, digest: bytes, signature: bytes) -> bool:
 
 def _verify_pair(public_key: bytes, digest: bytes, signature: bytes) -> bool:
     r, s = int.from_bytes(signature[:32], "big"), int.from_bytes(signature[32:_PAIR_END], "big")
-    point = _parse_point(public_key)
-    if point is None or not 0 < r < ORDER or not 0 < s <= ORDER // 2:
-        return False
-    try:
-        point.verify(utils.encode_dss_signature(r, s), digest, _OVER_DIGEST)
-    except InvalidSignature:
-        return False
-    return True
+    check = _make_verifier(public_key)
+    return check is not None and 0 < r < ORDER and 0 < s <= ORDER // 2 and check(r, s, digest)
 
 
 @lru_cache(_KEYS_KEPT)
-def _parse_point(public_key: bytes) -> ec.EllipticCurvePublicKey | None:
+def _make_verifier(public_key: bytes) -> Callable[[int, int, bytes], bool] | None:
+    # Loaded on first use: most commands never see a browser's key.
+    from cryptography.exceptions import InvalidSignature
+    from cryptography.hazmat.primitives import hashes
+    from cryptography.hazmat.primitives.asymmetric import ec, utils
+
     try:
         encoded = bytes([public_key[0] & 0x0F]) + public_key[1:]
-        return ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), encoded)
+        point = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), encoded)
     except ValueError:
         return None
+    over_digest = ec.ECDSA(utils.Prehashed(hashes.SHA256()))
+
+    def check(r: int, s: int, digest: bytes) -> bool:
+        try:
+            point.verify(utils.encode_dss_signature(r, s), digest, over_digest)
+        except InvalidSignature:
+            return False
+        return True
+
+    return check

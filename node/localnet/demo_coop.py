@@ -8,6 +8,7 @@ import hashlib
 from collections.abc import Mapping
 from typing import Any, Final
 
+from node.founding.programs import call
 from node.localnet.demo_genesis import (
     UTC_OFFSET_SECONDS,
     Operator,
@@ -23,19 +24,17 @@ from node.terms.governance import LEAVING, OFFICE, TIERS, VOTE
 from node.terms.products import LOAN
 from node.terms.products import SAVINGS as SAVINGS_PRODUCT
 from node.terms.templates import list_usual
-from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
 from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.lending.records import LOAN_OFFICER
+from protocol.contracts.members.records import MemberKind
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.records import COUNCIL
 from protocol.money import compute_day, date_from_days
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Address, Seconds
-from protocol.vm.contract import Contract, Method
-from protocol.vm.program import NO_ACTOR, literal
 
 NAMES: Final = (
     *("ada", "bo", "cy", "dan", "eve", "fay", "gus", "hana", "ivo", "jun"),
@@ -147,7 +146,7 @@ def make_village(
     spare: tuple[Operator, ...] = (),
     engine: EngineKind = EngineKind.RAFT,
 ) -> Genesis:
-    """Found the village; the arguments are those of `founding.make_genesis`."""
+    """Found the village; the arguments are those of `demo_genesis.make_genesis`."""
     programs = (*_village_programs(time_ms, load_members), *operator_programs((*operators, *spare)))
     return assemble_genesis(operators, time_ms, CHAIN_NAME, engine, programs)
 
@@ -174,22 +173,30 @@ def _rules() -> Value:
     """Currency, where its cash lies, the share class, and what admission asks for."""
     return _program(
         (),
-        call("assets.create", "CNY", "Yuan", 2, AssetKind.FIAT_CLAIM, CAP),
+        call("assets.create", "CNY", "Yuan", decimals=2, kind=AssetKind.FIAT_CLAIM, cap=CAP),
         call("assets.set_cashier", demo_address(VAULT), CURRENCY, CAP, CAP, CAP),
         call("assets.set_custodian", demo_address("bank"), CURRENCY, 100 * YUAN),
-        call("members.set_rules", CURRENCY, ENTRY_FEE, SHARES_LEAST * PAR, 1, 0, True),
+        call(
+            "members.set_rules",
+            CURRENCY,
+            ENTRY_FEE,
+            SHARES_LEAST * PAR,
+            kyc_level=1,
+            probation_days=0,
+            by_itself=True,
+        ),
         call(
             "shares.create_class",
             "member share",
             CURRENCY,
             PAR,
-            True,
-            SHARES_LEAST,
-            200,
-            30,
-            1_000,
-            10_000,
-            50_000,
+            membership=True,
+            minimum=SHARES_LEAST,
+            maximum=200,
+            redeem_after_days=30,
+            yearly_cap_bp=1_000,
+            solvency_bp=10_000,
+            dividend_cap_ppm=50_000,
         ),
         *(call("auth.open", demo_address(name)) for name in (VAULT, *STAFF)),
     )
@@ -198,8 +205,8 @@ def _rules() -> Value:
 def _treasury_shape() -> Value:
     return _program(
         (),
-        call("treasury.create_fund", "running", "what the co-op does every day", CURRENCY, False),
-        call("treasury.create_fund", "education", "courses for members", CURRENCY, True),
+        call("treasury.create_fund", "running", "what the co-op does every day", CURRENCY, restricted=False),
+        call("treasury.create_fund", "education", "courses for members", CURRENCY, restricted=True),
         decide(TIERS, {}),
     )
 
@@ -212,14 +219,20 @@ def _joining(people: list[tuple[str, int]], extra: int, first: int, day: int) ->
         address = demo_address(name)
         actor = founders.index(address)
         calls += [
-            call("members.apply", 1, address, _digest("personal data", name), None),
+            call(
+                "members.apply",
+                kind=MemberKind.PERSON,
+                account=address,
+                kyc_commit=_digest("personal data", name),
+                referrer=None,
+            ),
             call(
                 "members.attest_kyc",
                 first + at + 1,
-                1,
-                day + 3 * 366,
-                _digest("papers", name),
-                _digest("tag", name),
+                level=1,
+                until=day + 3 * 366,
+                evidence=_digest("papers", name),
+                tag=_digest("tag", name),
             ),
             _cash_in(address, amount + extra, b"found%d" % (first + at)),
             call("members.pay_fee", address, actor=actor),
@@ -235,7 +248,7 @@ def _budget(day: int) -> Value:
     return _program(
         (),
         *(
-            call("treasury.allot", fund, name, amount, year, True, owner, False)
+            call("treasury.allot", fund, name, amount, year, carry=True, owner=owner, deficit=False)
             for fund, name, amount, owner in LINES
         ),
     )
@@ -247,7 +260,7 @@ def _money(total: int) -> Value:
     founders = tuple(sorted((bank, till, desk)))
     calls = [
         call("assets.settle", bank, vault, CURRENCY, total, b"founding", actor=founders.index(bank)),
-        call("assets.set_cashier", vault, CURRENCY, 0, 0, 0),
+        call("assets.set_cashier", vault, CURRENCY, float_limit=0, daily_limit=0, four_eyes_limit=0),
     ]
     for cashier in (till, desk):
         calls += [
@@ -275,16 +288,19 @@ def _offices() -> Value:
         *(decide(OFFICE, {"name": office}) for office in OFFICES),
         *(call("members.grant_role", demo_address(name), "board", term) for name in BOARD),
         *(call("members.grant_role", demo_address(name), "treasurer", term) for name in TREASURERS),
-        *(call("members.grant_role", demo_address(name), "credit", 0) for name in CREDIT),
-        call("members.grant_role", demo_address("lou"), LOAN_OFFICER, 0),
-        call("members.grant_role", demo_address("ren"), "registrar", 0),
-        *(call("members.grant_role", demo_address(name), "desk", 0) for name in ("till", "desk")),
-        call("members.grant_role", demo_address("audit"), "auditor", 0),
-        call("members.grant_role", demo_address("lex"), "compliance", 0),
+        *(call("members.grant_role", demo_address(name), "credit", term_seconds=0) for name in CREDIT),
+        call("members.grant_role", demo_address("lou"), LOAN_OFFICER, term_seconds=0),
+        call("members.grant_role", demo_address("ren"), "registrar", term_seconds=0),
+        *(
+            call("members.grant_role", demo_address(name), "desk", term_seconds=0)
+            for name in ("till", "desk")
+        ),
+        call("members.grant_role", demo_address("audit"), "auditor", term_seconds=0),
+        call("members.grant_role", demo_address("lex"), "compliance", term_seconds=0),
         call("auth.open", board),
         call("auth.grant_role", board, COUNCIL),
         call("multisig.reveal", board, board_policy(), actor=founders.index(dan)),
-        call("docs.register", board, BYLAWS, "bylaws", 0, actor=founders.index(board)),
+        call("docs.register", board, BYLAWS, "bylaws", keep_until=0, actor=founders.index(board)),
     )
 
 
@@ -312,17 +328,6 @@ def _cash_in(member: Address, amount: int, ref: bytes) -> Value:
 def decide(form: Form, table: Mapping[str, Any]) -> Value:
     """Return the instruction that a table of named values makes; what it leaves out is usual."""
     return read_terms(form, table, COOP).make_call()
-
-
-def call(name: str, *arguments: Value, actor: int = NO_ACTOR) -> Value:
-    """Return an instruction that calls `contract.method`."""
-    contract, method = _find(name)
-    return (contract.id, method.id, actor, tuple(literal(argument) for argument in arguments))
-
-
-def _find(name: str) -> tuple[Contract, Method]:
-    contract = REGISTRY.by_name[name.split(".")[0]]
-    return contract, next(m for m in contract.methods if m.name == name.split(".")[1])
 
 
 def _program(founders: tuple[Address, ...], *calls: Value) -> Value:

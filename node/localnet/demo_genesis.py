@@ -17,15 +17,16 @@ from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.assets import contract as assets
+from protocol.contracts.assets import cash, issue
 from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.parameters import RAFT_RETURN
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry import records as registry
+from protocol.contracts.registry.values import set_parameter
 from protocol.crypto import SecretKey, public_key_of
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX, STATE_TREE_BITS_DEFAULT
 from protocol.types import Address, EpochNumber, Height, TimeMs
-from protocol.vm.program import NO_ACTOR
+from protocol.vm.program import NO_ACTOR, acted_by
 
 MEMBERS: Final = ("ada", "bo", "cy")
 CASHIER: Final = "till"
@@ -40,7 +41,6 @@ OPENING_MINOR: Final = 5_000_000
 LOAD_OPENING_MINOR: Final = 1_000_000_000
 LOAD_MEMBERS_MAX: Final = 20_000
 CASH_LIMIT: Final = 1 << 60
-SET_PARAMETER: Final = 6
 UTC_OFFSET_SECONDS: Final = 8 * 3_600
 
 
@@ -131,9 +131,9 @@ def assemble_genesis(
 def operator_programs(operators: tuple[Operator, ...]) -> tuple[Value, ...]:
     """Return the programs that open the accounts of operators, to say `ready` from."""
     opened = [address_of_key(public_key_of(operator.node_key)) for operator in operators]
-    calls = [_call(auth.CONTRACT.id, _AUTH["open"], address) for address in opened]
+    calls = [auth.open_.instruction(address) for address in opened]
     # A demonstration shows the way back from BFT to Raft at once, not after the seven days of a real one.
-    calls.append(_call(registry.ID, SET_PARAMETER, RAFT_RETURN.name, 0, 0))
+    calls.append(set_parameter.instruction(RAFT_RETURN.name, value=0, from_height=0))
     return _parts(calls)
 
 
@@ -146,43 +146,29 @@ def load_openings(load_members: int) -> list[tuple[Address, int]]:
 def _board() -> tuple[Value, ...]:
     """Return the program that opens the account of the board and makes it the council."""
     board = compute_address(board_policy())
-    calls = [_call(auth.CONTRACT.id, _AUTH["open"], board)]
-    calls.append(_call(auth.CONTRACT.id, _AUTH["grant_role"], board, registry.COUNCIL))
+    calls = [auth.open_.instruction(board)]
+    calls.append(auth.grant_role.instruction(board, registry.COUNCIL))
     return _parts(calls)
 
 
 def _programs(load_members: int) -> tuple[Value, ...]:
     till = demo_address(CASHIER)
     number = CURRENCY_NUMBER
-    found = (
-        _call(
-            assets.CONTRACT.id,
-            _ASSETS["create"],
-            CURRENCY,
-            "Yuan",
-            CURRENCY_DECIMALS,
-            AssetKind.FIAT_CLAIM,
-            1 << 62,
-        ),
-        _call(assets.CONTRACT.id, _ASSETS["set_cashier"], till, number, CASH_LIMIT, CASH_LIMIT, CASH_LIMIT),
-        _call(auth.CONTRACT.id, _AUTH["open"], till),
-    )
+    found = [
+        issue.create.instruction(CURRENCY, "Yuan", CURRENCY_DECIMALS, AssetKind.FIAT_CLAIM, cap=1 << 62),
+        issue.set_cashier.instruction(till, number, CASH_LIMIT, CASH_LIMIT, CASH_LIMIT),
+        auth.open_.instruction(till),
+    ]
     credits = [(demo_address(name), OPENING_MINOR) for name in MEMBERS] + load_openings(load_members)
     calls = [
-        _call(assets.CONTRACT.id, _ASSETS["cash_in"], till, member, number, amount, b"open%d" % at)
+        cash.cash_in.instruction(till, member, number, amount, b"open%d" % at)
         for at, (member, amount) in enumerate(credits)
     ]
-    return ((), found), *_parts(calls)
+    return *_parts(found), *_parts(calls)
 
 
-def _parts(calls: list[Value]) -> tuple[Value, ...]:
+def _parts(calls: list[tuple[Value, ...]]) -> tuple[Value, ...]:
+    """Return calls as founding programs, which have no actor."""
+    calls = [acted_by(NO_ACTOR, call) for call in calls]
     step = PROGRAM_INSTRUCTIONS_MAX
     return tuple(((), tuple(calls[at : at + step])) for at in range(0, len(calls), step))
-
-
-def _call(contract: int, method: int, *arguments: Value) -> Value:
-    return (contract, method, NO_ACTOR, arguments)
-
-
-_ASSETS: Final = {method.name: method.id for method in assets.CONTRACT.methods}
-_AUTH: Final = {method.name: method.id for method in auth.CONTRACT.methods}

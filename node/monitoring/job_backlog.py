@@ -75,12 +75,9 @@ class Backlog:
             receipt = decode_receipt(raw)
             self.runs += 1
             self.failed += not receipt.is_ok
-            for event in receipt.events:
-                if (event.contract, event.event) == (sched.ID, Quarantined.TYPE.id):
-                    self.quarantined += 1
-                    self._log.warning(
-                        "job.quarantined", job=event.fields[0], code=receipt.code, height=height
-                    )
+            for event in Quarantined.find_all(receipt.events):
+                self.quarantined += 1
+                self._log.warning("job.quarantined", job=event.job, code=receipt.code, height=height)
 
 
 def _late(count: int, seconds: int) -> str:

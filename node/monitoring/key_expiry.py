@@ -16,6 +16,8 @@ from node.log import get_logger
 from node.store.store import Store
 from node.transactions.executor import Executor
 from protocol.contracts.parameters import READY_BLOCKS
+from protocol.contracts.registry.epochs import query_pending, query_ready
+from protocol.contracts.registry.values import query_parameters
 from protocol.params import KEY_GRACE_SECONDS
 from protocol.types import EpochNumber, Height, PublicKey, TimeMs
 
@@ -73,9 +75,12 @@ class KeyExpiry:
 
     def _is_wanted(self, public_key: PublicKey, seal: Height) -> bool:
         """Return whether a key may be of an epoch to come."""
-        pending, ready, values = self._executor.ask_registry("pending", "ready", "parameters")
-        if pending is not None and any(one[1] == public_key for one in pending[4]):
+        with self._executor.queries() as head:
+            pending = head.ask(query_pending.question())
+            ready = head.ask(query_ready.question(after=None))
+            parameters = head.ask(query_parameters.question())
+        if pending is not None and any(one.consensus_key == public_key for one in pending.validators):
             return True
-        counts = next(row[2] for row in values if row[0] == READY_BLOCKS.name)
-        said = next((row[5] for row in ready if row[0] == public_key), 0)
-        return bool(said >= seal and said + counts >= self._executor.head.height)
+        counts = next(one.value for one in parameters if one.name == READY_BLOCKS.name)
+        said = next((one.record.synced_height for one in ready if one.consensus_key == public_key), 0)
+        return said >= seal and said + counts >= self._executor.head.height

@@ -8,8 +8,6 @@ the operator is told while there is time, and when a decided upgrade begins, lap
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
-from typing import Any
 
 from node.consensus.consensus_keys import OwnKeys
 from node.errors import OperationError
@@ -17,21 +15,12 @@ from node.log import get_logger
 from node.messages.daemon_texts import KEYS_UNREADABLE, NEXT_KEY_ABSENT, VERSION_ABSENT
 from node.transactions.executor import Executor
 from protocol.builtins import REGISTRY
+from protocol.contracts.registry.epochs import query_pending
+from protocol.contracts.registry.records import ContractVersion, ContractVersions, Upgrade
+from protocol.contracts.registry.upgrades import query_upgrades, query_versions
 from protocol.params import UPGRADE_RETRIES_MAX
 from protocol.types import PublicKey
 from protocol.vm.contract import RETIRED
-
-
-@dataclass(frozen=True, slots=True)
-class _Upgrade:
-    """A version of a contract that is decided and does not run yet."""
-
-    contract: int
-    version: int
-    first_height: int
-    tries: int
-    package: str
-    is_here: bool
 
 
 class UpcomingChanges:
@@ -47,23 +36,25 @@ class UpcomingChanges:
         self._executor = executor
         self._keys = keys
         self._node_key = node_key
-        self._pending: tuple[_Upgrade, ...] = ()
+        self._pending: dict[int, Upgrade] = {}
         self._log = get_logger("foresight")
         self.warnings: tuple[str, ...] = ()
 
     def look(self) -> None:
         """See what is decided now; log what is new."""
         record = self._executor.record
-        upgrades, versions, next_epoch = self._executor.ask_registry("upgrades", "versions", "pending")
-        pending = tuple([_read_upgrade(row) for row in upgrades])
+        with self._executor.queries() as head:
+            pending = {one.contract: one.upgrade for one in head.ask(query_upgrades.question())}
+            versions = head.ask(query_versions.question())
+            next_epoch = head.ask(query_pending.question())
         self._note_ended(pending, versions)
         self._pending = pending
-        found = [_missing(one) for one in pending if not one.is_here]
+        found = [_missing(contract, one) for contract, one in pending.items() if not _is_here(contract, one)]
         places: list[tuple[int, bytes, bytes]] = [
             (record.number, one.node_key, one.consensus_key) for one in record.validators
         ]
         if next_epoch is not None:
-            places += [(record.number + 1, node_key, key) for _, key, node_key in next_epoch[4]]
+            places += [(record.number + 1, one.node_key, one.consensus_key) for one in next_epoch.validators]
         found += self._find_strange_keys(places)
         for warning in found:
             if warning not in self.warnings:
@@ -81,24 +72,22 @@ class UpcomingChanges:
             if node_key == self._node_key() and key not in held
         ]
 
-    def _note_ended(self, pending: tuple[_Upgrade, ...], versions: Any) -> None:
+    def _note_ended(self, pending: dict[int, Upgrade], versions: ContractVersions) -> None:
         """Log which upgrades are decided no more, and what became of them."""
-        for was in self._pending:
-            if any((one.contract, one.version) == (was.contract, was.version) for one in pending):
+        for contract, was in self._pending.items():
+            if contract in pending and pending[contract].version == was.version:
                 continue
             is_lapsed = was.tries == UPGRADE_RETRIES_MAX
             event = "upgrade.lapsed" if is_lapsed else "upgrade.cancelled"
-            if (was.contract, was.version) in versions:
+            if ContractVersion(contract, was.version) in versions:
                 event = "upgrade.activated"
-            self._log.warning(event, contract=was.contract, version=was.version, package=was.package)
+            self._log.warning(event, contract=contract, version=was.version, package=was.package)
 
 
-def _read_upgrade(row: Any) -> _Upgrade:
-    contract, version, fingerprint, first_height, _, tries, _, package, _ = row
-    is_here = version == RETIRED or REGISTRY.has(contract, version, fingerprint)
-    return _Upgrade(contract, version, first_height, tries, package, is_here)
+def _is_here(contract: int, one: Upgrade) -> bool:
+    return one.version == RETIRED or REGISTRY.has(contract, one.version, one.fingerprint)
 
 
-def _missing(one: _Upgrade) -> str:
+def _missing(contract: int, one: Upgrade) -> str:
     version = f"{one.version} (package {one.package})" if one.package else one.version
-    return VERSION_ABSENT(contract=one.contract, version=version, first_height=one.first_height)
+    return VERSION_ABSENT(contract=contract, version=version, first_height=one.first_height)

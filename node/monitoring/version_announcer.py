@@ -23,9 +23,8 @@ from protocol.chain.transaction import (
     compute_tx_id,
     make_signature,
 )
-from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
-from protocol.contracts.registry.contract import CONTRACT
+from protocol.contracts.registry.upgrades import installed, query_upgrades
 from protocol.crypto import SecretKey
 from protocol.params import PLUGIN_ID_MIN
 from protocol.types import Gas, Seconds
@@ -34,7 +33,6 @@ EXPIRY_SECONDS: Final = 120
 """Life of an announcement; one that no block took is made again after it."""
 CALL_GAS: Final = 5_000
 """Above what one call takes with its signature."""
-_INSTALLED: Final = next(method.id for method in CONTRACT.methods if method.name == "installed")
 
 
 async def announce_versions(executor: Executor, intake: Intake, clock: Clock, node_key: SecretKey) -> None:
@@ -63,13 +61,15 @@ def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> Sign
     me = next((one for one in executor.record.validators if one.node_key == public), None)
     if me is None:
         return None
-    (upgrades,), address = executor.ask_registry("upgrades"), address_of_key(public)
-    calls: list[Value] = [
-        (CONTRACT.id, _INSTALLED, 0, (address, public, number, version, fingerprint))
-        for number, version, fingerprint, *_, have in upgrades
-        if number < PLUGIN_ID_MIN
-        and me.consensus_key not in have
-        and REGISTRY.has(number, version, fingerprint)
+    with executor.queries() as head:
+        upgrades = head.ask(query_upgrades.question())
+    address = address_of_key(public)
+    calls = [
+        installed.instruction(address, public, one.contract, one.upgrade.version, one.upgrade.fingerprint)
+        for one in upgrades
+        if one.contract < PLUGIN_ID_MIN
+        and me.consensus_key not in one.installed
+        and REGISTRY.has(one.contract, one.upgrade.version, one.upgrade.fingerprint)
     ]
     if not calls:
         return None

@@ -13,6 +13,7 @@ import json
 import statistics
 import sys
 import time
+from collections import Counter
 from pathlib import Path
 from typing import Any, Final
 
@@ -30,9 +31,12 @@ from protocol.chain.transaction import (
 )
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.codec import Value
+from protocol.contracts import auth
+from protocol.contracts.assets import cash, issue, payments
+from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_CREDIT, NONNEG_DEBIT, TOTAL
 from protocol.contracts.policies import address_of_key
-from protocol.contracts.registry.records import RUNNING, VERSIONS
+from protocol.contracts.registry.records import RUNNING, VERSIONS, Running, VersionsInForce
 from protocol.crypto import SecretKey
 from protocol.errors import Code
 from protocol.merkle.tree import StateTree
@@ -43,12 +47,13 @@ from protocol.vm.context import Environment
 from protocol.vm.contract import Contract, Method, Registry
 from protocol.vm.execute import run_program
 from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
-from protocol.vm.program import literal, parse_program
-from protocol.vm.tables import SCHEMA
+from protocol.vm.program import NO_ACTOR, acted_by, literal, parse_program
 from protocol.vm.view import MemoryState, View
 
 START_MS: Final = 1_750_000_000_000
 PEOPLE: Final = 6
+CURRENCY: Final = 1
+CASH_LIMIT: Final = 10**14
 MONEY: Final = 10**12
 CALLS_OF_A_BLOCK: Final = 8
 POOL_MAX: Final = 32
@@ -94,10 +99,10 @@ class Trial:
         self.problems: dict[str, None] = {}
         self._apply(dict(apply_genesis(self.genesis).writes))
         versions = ((int(contract.id), contract.version),)
-        running = (SCHEMA, contract.version, contract.compute_fingerprint(), "")
+        running = Running(contract.version, contract.compute_fingerprint(), package="")
         rows: dict[bytes, Value] = {
-            VERSIONS.prefix: (SCHEMA, versions),
-            RUNNING.key(contract.id): running,
+            VERSIONS.prefix: VERSIONS.write(VersionsInForce(versions)),
+            RUNNING.key(contract.id): RUNNING.write(running),
         }
         self._apply({key: codec.encode(row) for key, row in sorted(rows.items())})
         found = REGISTRY.at(versions)
@@ -108,11 +113,12 @@ class Trial:
         public = self.publics[0]
         record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (Validator("n", public, public),))
         cashier = self.addresses[0]
-        programs: tuple[Value, ...] = (
-            ((), tuple((2, 1, 255, (address,)) for address in self.addresses)),
-            ((), ((16, 1, 255, ("CNY", "renminbi", 2, 2, 10**15)),)),
-            ((), ((16, 3, 255, (cashier, 1, 10**14, 10**14, 10**14)),)),
+        steps = (
+            [auth.open_.instruction(address) for address in self.addresses],
+            [issue.create.instruction("CNY", "renminbi", decimals=2, kind=AssetKind.FIAT_CLAIM, cap=10**15)],
+            [issue.set_cashier.instruction(cashier, CURRENCY, CASH_LIMIT, CASH_LIMIT, CASH_LIMIT)],
         )
+        programs = tuple(((), tuple(acted_by(NO_ACTOR, call) for call in calls)) for calls in steps)
         return Genesis(NAME, TimeMs(START_MS), record, 8, 0, True, programs)
 
     def run(self, programs: int) -> list[str]:
@@ -126,8 +132,8 @@ class Trial:
         return roots
 
     def _fund(self, person: int) -> tuple[Method | None, int, Value]:
-        ref = b"%d" % person
-        return None, 0, (16, 4, 0, (self.addresses[0], self.addresses[person], 1, MONEY, ref))
+        cashier, member = self.addresses[0], self.addresses[person]
+        return None, 0, cash.cash_in.instruction(cashier, member, CURRENCY, MONEY, ref=b"%d" % person)
 
     def _call(self) -> tuple[Method | None, int, Value]:
         who = self.draw.below(PEOPLE)
@@ -182,9 +188,9 @@ class Trial:
         parent = BlockId(crypto.sha256(self.tree.root))
         context = BlockContext(Height(height), TimeMs(self.time_ms), parent, record, key)
         by_id = {}
-        for place, call in enumerate(calls):
-            signed = self._sign(call[1], height * 100 + place, call[2])
-            by_id[signed.id] = (call[0], signed)
+        for place, (method, who, call) in enumerate(calls):
+            signed = self._sign(who, height * 100 + place, call)
+            by_id[signed.id] = (method, signed)
         candidates = [signed for _, signed in by_id.values()]
         done, taken, dropped = build_block(
             self.state, self.rules, context, candidates, (), 100, 1 << 20, 10**8
@@ -260,24 +266,24 @@ class Trial:
 
     def compute_reference(self) -> float:
         """Measure the time of one gas of a transfer between two members, in nanoseconds."""
-        pay = (16, 7, 0, (self.addresses[1], self.addresses[2], 1, 1, None))
+        pay = payments.transfer.instruction(self.addresses[1], self.addresses[2], CURRENCY, 1, memo=None)
         found = [self._time(1_000_000, 1, pay) for _ in range(50)]
         return statistics.median([spent / gas for gas, spent in found if gas])
 
     def _check_books(self) -> None:
-        view, sums = View(self.state), dict[int, list[int]]()
-        for key, row in TOTAL.scan(view):
-            asset = TOTAL.parts(key)[0]
-            assert type(asset) is int
-            known = sums.setdefault(asset, [0, 0, 0, 0])
-            for place in range(4):
-                known[place] += row[1 + place]
-        for asset, (dp, d, cp, c) in sums.items():
-            if (dp, d) != (cp, c):
-                self.problems[f"asset {asset}: debits are not credits"] = None
+        view, pending, posted = View(self.state), Counter[object](), Counter[object]()
+        for key, total in TOTAL.scan(view):
+            asset, _class = TOTAL.parts(key)
+            pending[asset] += total.debits_pending - total.credits_pending
+            posted[asset] += total.debits_posted - total.credits_posted
+        for number in posted:
+            if pending[number] or posted[number]:
+                self.problems[f"asset {number}: debits are not credits"] = None
         for _, account in ACCOUNT.scan(view, self.contract.address):
-            _, flags, dp, d, cp, c, _, _ = account
-            if (flags & NONNEG_CREDIT and dp + d > c) or (flags & NONNEG_DEBIT and cp + c > d):
+            flags = account.flags
+            if (flags & NONNEG_CREDIT and account.available < 0) or (
+                flags & NONNEG_DEBIT and account.owed < 0
+            ):
                 self.problems["an account of the plugin is overdrawn"] = None
 
     def _apply(self, writes: dict[bytes, bytes | None]) -> None:

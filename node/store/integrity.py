@@ -12,7 +12,7 @@ from typing import Final
 
 from node.store import blocks, derived, history, jobs
 from node.store.environment import Txn
-from node.store.job_proof import HISTORY_KEY, NO_RUNS, JobHistory
+from node.store.job_proof import HISTORY_KEY, NO_RUNS, read_stored_history
 from node.store.journal import find_journal_faults
 from node.store.snapshot_anchor import load_anchor
 from node.store.state import StateView
@@ -25,6 +25,7 @@ from protocol.chain.certificate import check_certificate
 from protocol.chain.genesis import Genesis
 from protocol.chain.restart import check_restart
 from protocol.chain.validators import EpochRecord
+from protocol.contracts.sched import History
 from protocol.errors import Rejected
 from protocol.merkle.tree import StateTree
 from protocol.sync.snapshot import check_anchor
@@ -138,7 +139,7 @@ class _Walk:
         self.record: EpochRecord = genesis.epoch
         self.transactions = 0
         self._entries = 0
-        self._runs: JobHistory | None = NO_RUNS
+        self._runs: History | None = NO_RUNS
         self.findings: list[Finding] = []
 
     def check_height(self, height: Height) -> None:
@@ -185,7 +186,7 @@ class _Walk:
     def check_state(self, check: StateCheck | None) -> int:
         """Build the state tree again and compare; return the number of keys."""
         named, found = self._view.get(HISTORY_KEY), self._runs
-        if found is not None and not found.is_named_by(named):
+        if found is not None and found != read_stored_history(named):
             self._find(self._view.height, "jobs: runs are missing that the state names")
         tree = StateTree.build(self._genesis.tree_bits, self._view.items())
         if tree.root != self._view.head.state_root:

@@ -13,7 +13,7 @@ from protocol import codec, crypto
 from protocol.chain.block import Header
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.codec import Reader
-from protocol.contracts.sched import HISTORY
+from protocol.contracts.sched import HISTORY, History
 from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import ListProof, StateProof, list_root, verify_item, verify_state
@@ -22,29 +22,7 @@ from protocol.types import Height
 
 HISTORY_KEY: Final = HISTORY.prefix
 PROOF_BYTES_MAX: Final = 64 * 1024
-
-
-@dataclass(frozen=True, slots=True)
-class JobHistory:
-    """What `sched.history` says after a block in which jobs ran.
-
-    Args:
-        receipts: of all runs so far.
-        rolled: rolling hash over all of them.
-        root: list root of those of this block.
-    """
-
-    receipts: int
-    rolled: bytes
-    height: Height
-    root: bytes
-
-    def is_named_by(self, value: bytes | None) -> bool:
-        """Return whether a value of the record, None when there is none, says the same."""
-        return self == (NO_RUNS if value is None else read_history(value))
-
-
-NO_RUNS: Final = JobHistory(0, bytes(32), Height(0), b"")
+NO_RUNS: Final = History(root=b"")
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +47,7 @@ def decode_job_proof(data: bytes) -> JobProof:
     return JobProof(fields.data_up_to(STATE_VALUE_BYTES_MAX), StateProof.from_value(fields.any()))
 
 
-def read_history(value: bytes) -> JobHistory:
+def read_history(value: bytes) -> History:
     """Read a value of the record.
 
     Raises:
@@ -78,10 +56,15 @@ def read_history(value: bytes) -> JobHistory:
     fields = Reader(codec.decode(value, STATE_VALUE_BYTES_MAX), "job history", 5)
     fields.uint(16)
     count, rolled = fields.integer(0, INT64_MAX), fields.data(32)
-    return JobHistory(count, rolled, Height(fields.integer(0, INT64_MAX)), fields.data(32))
+    return History(count, rolled, Height(fields.integer(0, INT64_MAX)), fields.data(32))
 
 
-def check_job_proof(header: Header, proof: JobProof) -> JobHistory:
+def read_stored_history(value: bytes | None) -> History:
+    """Read a value of the record, which a state without runs does not have."""
+    return NO_RUNS if value is None else read_history(value)
+
+
+def check_job_proof(header: Header, proof: JobProof) -> History:
     """Check that a header proves the record, and that it speaks of jobs of this very block.
 
     Raises:
@@ -113,9 +96,9 @@ def verify_run(header: Header, proof: JobProof, receipt_bytes: bytes, count: int
     return receipt
 
 
-def follow_runs(before: JobHistory, receipts: Sequence[bytes], height: Height) -> JobHistory:
+def follow_runs(before: History, receipts: Sequence[bytes], height: Height) -> History:
     """Compute what `sched.history` says after these runs."""
-    rolled = before.rolled
+    rolled = before.hash
     for raw in receipts:
         rolled = crypto.digest(Domain.JOURNAL, rolled, raw)
-    return JobHistory(before.receipts + len(receipts), rolled, height, list_root(receipts))
+    return History(before.receipts + len(receipts), rolled, height, list_root(receipts))

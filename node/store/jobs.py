@@ -10,11 +10,12 @@ from typing import Final
 
 from node.store.blocks import height_key
 from node.store.environment import Peek, Txn
-from node.store.job_proof import JobHistory, check_job_proof, decode_job_proof, follow_runs
+from node.store.job_proof import check_job_proof, decode_job_proof, follow_runs
 from node.store.packing import pack_list, unpack_item, unpack_list
 from node.store.tables import JOB_RUNS
 from protocol.chain.block import Header
 from protocol.chain.receipt import decode_receipt
+from protocol.contracts.sched import History
 from protocol.errors import Code, Rejected
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import Height, TxId
@@ -72,7 +73,7 @@ def _peek_row(peek: Peek, height: int) -> memoryview:
     return row
 
 
-def check_runs(txn: Txn, header: Header, before: JobHistory | None) -> JobHistory | None:
+def check_runs(txn: Txn, header: Header, before: History | None) -> History | None:
     """Verify the runs of a block against its header and the runs before; returns what the next ones follow.
 
     Args:

@@ -149,11 +149,11 @@ def _find_total_faults(
         asset, account_class = TOTAL.parts(key)
         assert isinstance(asset, int) and isinstance(account_class, int)
         debits, credits = sums.get((asset, account_class), [0, 0])
-        turn = AMOUNT_MAX + 1
-        if (asset, account_class) not in silent and (debits % turn, credits % turn) != (row[2], row[4]):
+        turn, posted = AMOUNT_MAX + 1, (row.debits_posted, row.credits_posted)
+        if (asset, account_class) not in silent and (debits % turn, credits % turn) != posted:
             yield (
                 f"asset {asset}, class {account_class}: the journal sums up to {debits} and {credits}, "
-                f"the trial balance says {row[2]} and {row[4]}"
+                f"the trial balance says {row.debits_posted} and {row.credits_posted}"
             )
 
 

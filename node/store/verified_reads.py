@@ -20,7 +20,7 @@ from node.messages.message import Bilingual
 from node.messages.translation import as_message
 from node.store import blocks, history, jobs
 from node.store.environment import Peek, Txn
-from node.store.job_proof import HISTORY_KEY, NO_RUNS, JobHistory, decode_job_proof, read_history
+from node.store.job_proof import HISTORY_KEY, NO_RUNS, decode_job_proof, read_history, read_stored_history
 from node.store.packing import pack_list
 from node.store.runs import find_entries, is_run_sound
 from node.store.tables import BLOCKS, CERTIFICATES, HEADERS, JOB_RUNS, RECEIPTS, STATE, TX_IDS, TX_RUNS
@@ -30,6 +30,7 @@ from protocol.chain.receipt import decode_receipt
 from protocol.chain.restart import check_restart
 from protocol.chain.transaction import peek_id
 from protocol.chain.validators import EpochRecord
+from protocol.contracts.sched import History
 from protocol.crypto import sha256
 from protocol.errors import Rejected
 from protocol.merkle.proof import list_root
@@ -322,7 +323,7 @@ class SoundReader:
             return  # what ran below a snapshot is not kept
         above = next(self._txn.ascend(JOB_RUNS, key), None)
         if above is None:
-            is_whole = before.is_named_by(self._txn.get(STATE, HISTORY_KEY))
+            is_whole = before == read_stored_history(self._txn.get(STATE, HISTORY_KEY))
         else:
             after = _read_runs(*above)
             is_whole = after.receipts - len(jobs.load_run_ids(self._txn, after.height)) == before.receipts
@@ -355,7 +356,7 @@ def _compute_ids(raws: Sequence[bytes], header: Header) -> tuple[TxId, ...]:
     return tuple([peek_id(raw, header.genesis_hash) for raw in raws])
 
 
-def _read_runs(key: bytes, row: bytes) -> JobHistory:
+def _read_runs(key: bytes, row: bytes) -> History:
     found = read_history(decode_job_proof(jobs.read_run_proof(row)).value)
     if blocks.height_key(found.height) != key:
         raise RowDamaged(found.height, "jobs: runs of another block")

@@ -7,9 +7,10 @@ of it is on disk before `write`.
 *Cost*: about 35 us a transfer, in the caller's thread; `write` waits for the disk and belongs in a worker.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import TypeVar
 
 from node.config import VERSION
 from node.errors import OperationError
@@ -19,6 +20,7 @@ from node.store.job_proof import HISTORY_KEY, JobProof
 from node.store.records import BlockCommit, Head
 from node.store.state import StateAhead, state_damaged
 from node.store.store import Store
+from protocol.builtins import REGISTRY
 from protocol.chain.block import (
     Block,
     Header,
@@ -51,6 +53,7 @@ from protocol.transition import (
 )
 from protocol.types import BlockId, Height, PublicKey, Seconds, TimeMs, TxId, View
 from protocol.vm.contract import Versions
+from protocol.vm.declare import Question
 from protocol.vm.view import StateReader
 
 CACHED_PROPOSALS_MAX = 8
@@ -58,6 +61,8 @@ CACHED_PROPOSALS_MAX = 8
 
 BLOCK_OVERHEAD_BYTES = 64 * 1024
 """Room for header, evidence and certificate inside `BLOCK_BYTES_MAX`."""
+
+R = TypeVar("R")
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +98,20 @@ class _Tip:
     certificate: Certificate | None
     parent_id: BlockId
     delta: TreeDelta | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Queries:
+    """Answer declared queries on one state."""
+
+    state: StateReader
+    time: Seconds
+
+    def ask(self, question: Question[R]) -> R:
+        """Return the answer as its declared type."""
+        contract = REGISTRY.by_id[question.contract].name
+        answer = answer_query(self.state, self.time, contract, question.name, question.arguments, None)
+        return question.read(answer)
 
 
 class Executor:
@@ -267,11 +286,12 @@ class Executor:
         with self._store.view() as state:
             return next_due_time(state)
 
-    def ask_registry(self, *queries: str) -> tuple[Any, ...]:
-        """Return the answers of the registry to queries without arguments, all on one state."""
+    @contextmanager
+    def queries(self) -> Iterator[Queries]:
+        """Open the head state for queries of builtin contracts, which then all see the same state."""
         now = Seconds(self.head.time_ms // 1_000)
         with self._store.view() as state:
-            return tuple([answer_query(state, now, "registry", query, (), None) for query in queries])
+            yield Queries(state, now)
 
     def is_epoch_ending(self) -> bool:
         """Return whether the end of the epoch is decided."""

@@ -11,8 +11,9 @@ import pytest
 from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
+from node.founding.programs import call
 from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import NAMES, call
+from node.localnet.demo_coop import NAMES
 from node.localnet.demo_genesis import demo_address, demo_key
 from node.localnet.processes import stop_all
 from node.localnet.time_travel import tell_clock

@@ -8,8 +8,9 @@ from pathlib import Path
 from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
+from node.founding.programs import call
 from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import COOP, call
+from node.localnet.demo_coop import COOP
 from node.localnet.demo_genesis import demo_address, demo_key
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address

@@ -8,7 +8,7 @@ from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol import codec, crypto
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import SCHEME_ECDSA, UNORDERED, compute_tx_id
-from protocol.contracts.assets import contract as assets
+from protocol.contracts.assets.payments import transfer
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import public_key_of
 from protocol.params import SEQUENCE_BITS, TX_VERSION
@@ -17,7 +17,6 @@ from protocol.types import Hash32
 EXPIRY_SECONDS: Final = 540
 GAS_LIMIT: Final = 12_000
 PROGRESS_EVERY: Final = 5_000
-TRANSFER: Final = next(method.id for method in assets.CONTRACT.methods if method.name == "transfer")
 
 
 class Transfers:
@@ -48,6 +47,7 @@ class Transfers:
                 addresses[who],
                 addresses[(who + 1 + at // members % max(members - 1, 1)) % members],
             )
+            call = transfer.instruction(payer, payee, CURRENCY_NUMBER, amount=1 + at % 100, memo=None)
             body = codec.encode(
                 (
                     TX_VERSION,
@@ -58,17 +58,7 @@ class Transfers:
                     until,
                     GAS_LIMIT,
                     0,
-                    (
-                        (),
-                        (
-                            (
-                                assets.CONTRACT.id,
-                                TRANSFER,
-                                0,
-                                (payer, payee, CURRENCY_NUMBER, 1 + at % 100, None),
-                            ),
-                        ),
-                    ),
+                    ((), (call,)),
                     b"",
                 )
             )

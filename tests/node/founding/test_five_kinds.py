@@ -18,6 +18,7 @@ from protocol.codec import Value
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.multisig.methods import approve, propose
 from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import ProposalState
@@ -123,7 +124,7 @@ def test_members_join_save_borrow_and_vote(kind: str, tmp_path: Path) -> None:
     world.run(seconds=4 * DAY)
     world.run()
     executed: Any = world.ask("voting", "by_state", ProposalState.EXECUTED, 0)
-    assert [number for number, *_ in executed] == [proposal]
+    assert [one.proposal for one in executed] == [proposal]
 
 
 def test_a_board_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -> None:
@@ -134,10 +135,13 @@ def test_a_board_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -
     board = compute_address(world.founding.people.board_policy(world.founding.plan))
     wema, omari = person("wema"), person("omari")
     grant = call("members.grant_role", wema.address, "registrar", 0, actor=0)
-    program = codec.encode((((grant[0], REGISTRY.by_id[grant[0]].version),), (grant,)))
+    members = REGISTRY.by_name["members"]
+    program = codec.encode((((members.id, members.version),), (grant,)))
     proposed = world.do(wema, "multisig.propose", wema.address, board, program, int(world.time) + DAY)
-    approved = world.do(omari, "multisig.approve", omari.address, proposed[0], crypto.sha256(program))
-    assert approved[0] == PendingState.EXECUTED
+    approved = world.do(
+        omari, "multisig.approve", omari.address, propose.read(proposed).pending, crypto.sha256(program)
+    )
+    assert approve.read(approved).state == PendingState.EXECUTED
     assert world.do(wema, "auth.open", person("ada").address) is True
 
 

@@ -1,5 +1,7 @@
 """The village is founded with books that balance, and everybody in it can do what the office says."""
 
+from typing import Any
+
 import pytest
 
 from node.cli.operator.money_check import find_money_faults
@@ -31,6 +33,7 @@ from protocol.contracts.registry.records import COUNCIL
 from protocol.transition import answer_query, apply_genesis
 from protocol.types import Seconds
 from protocol.vm.view import MemoryState
+from tests.protocol.answers import name_fields, pick
 
 TIME_MS = 1_767_225_600_000
 LOADERS = 70
@@ -45,21 +48,24 @@ def state() -> MemoryState:
     return founded
 
 
-def ask(state: MemoryState, contract: str, query: str, *arguments: Value) -> Value:
-    return answer_query(state, Seconds(TIME_MS // 1_000), contract, query, arguments, None)
+def ask(state: MemoryState, contract: str, query: str, *arguments: Value) -> Any:
+    answer = answer_query(state, Seconds(TIME_MS // 1_000), contract, query, arguments, None)
+    return name_fields(REGISTRY.find_query(contract, query).result, answer)
 
 
 def test_the_books_balance_at_the_founding(state: MemoryState) -> None:
     assert not list(find_money_faults(state))
     report = ask(state, "treasury", "report", CURRENCY)
-    assert isinstance(report, tuple) and report[6] is True
-    classes = dict(report[7])  # type: ignore[arg-type]
-    assert classes[1010] + classes[1020] == report[0], "all that is owned lies with the bank or the cashiers"
+    assert report.is_balanced is True
+    classes = dict(report.classes)
+    assert classes[1010] + classes[1020] == report.assets, (
+        "all that is owned lies with the bank or the cashiers"
+    )
     assert classes[3010] == len(NAMES) * SHARES * 100 * YUAN
     floats = [
         ask(state, "assets", "cashier", demo_address(name), CURRENCY) for name in (VAULT, "till", "desk")
     ]
-    assert [row[5] for row in floats] == [0, CASHIER_START, CASHIER_START]  # type: ignore[index]
+    assert [row.float for row in floats] == [0, CASHIER_START, CASHIER_START]
     ada, loader = demo_address("ada"), load_openings(LOADERS)[-1]
     assert ask(state, "assets", "balance", ada, CURRENCY) == (50_000 * YUAN, 50_000 * YUAN, 0, 0)
     assert ask(state, "assets", "balance", loader[0], CURRENCY) == (
@@ -69,16 +75,16 @@ def test_the_books_balance_at_the_founding(state: MemoryState) -> None:
         0,
     )
     asset = ask(state, "assets", "asset", CURRENCY)
-    assert isinstance(asset, tuple) and asset[7] == classes[1010] + classes[1020] and asset[5] == CAP
+    assert asset.issued == classes[1010] + classes[1020] and asset.cap == CAP
 
 
 def test_fifty_members_are_active_and_hold_their_shares(state: MemoryState) -> None:
     assert len(set(NAMES)) == 50 and ask(state, "members", "eligible_at", 0) == 50
     for number, name in enumerate(NAMES, 1):
         member = ask(state, "members", "by_account", demo_address(name))
-        assert isinstance(member, tuple) and member[0] == number and member[3] == MemberStatus.ACTIVE
+        assert member.member == number and member.status == MemberStatus.ACTIVE
         holdings = ask(state, "shares", "holdings", number)
-        assert isinstance(holdings, tuple) and holdings[0][:2] == (1, SHARES)  # type: ignore[index]
+        assert pick(holdings[0], "class_", "count") == (1, SHARES)
 
 
 def test_offices_are_held_by_those_who_are_named(state: MemoryState) -> None:
@@ -102,16 +108,17 @@ def test_offices_are_held_by_those_who_are_named(state: MemoryState) -> None:
     board = compute_address(board_policy())
     assert ask(state, "auth", "roles", board) == (COUNCIL,)
     account = ask(state, "auth", "account", board)
-    assert isinstance(account, tuple) and account[3] is not None, (
-        "its signers are known, so programs can wait"
-    )
+    assert account.policy is not None, "its signers are known, so programs can wait"
     assert roles("ada") == set()
 
 
 def test_every_type_of_proposal_has_its_policy(state: MemoryState) -> None:
     assert ask(state, "voting", "policies") == tuple((number, name) for name, number in COOP.votes.items())
     bylaw = ask(state, "voting", "policy", 4)
-    assert isinstance(bylaw, tuple) and bylaw[4:7] == (3_000, 6_670, 2_500) and bylaw[20] is True
+    assert (
+        pick(bylaw, "quorum_bp", "approval_bp", "least_yes_bp") == (3_000, 6_670, 2_500)
+        and bylaw.two_readings is True
+    )
 
 
 DAY = 86_400
@@ -138,22 +145,22 @@ def test_each_type_takes_what_the_specification_says(state: MemoryState) -> None
     for number in COOP.votes.values():
         row = ask(state, "voting", "policy", number)
         assert isinstance(row, tuple)
-        name, weight, _, most, *thresholds = row[:7]
-        days = [row[at] // DAY for at in (9, 10, 12, 13, 23)]  # type: ignore[operator]
-        found[name] = (weight, most, *thresholds, *days, row[20], row[19], row[8])
+        thresholds = pick(row, "weight", "cap_bp", "quorum_bp", "approval_bp", "least_yes_bp")
+        days = [span // DAY for span in pick(row, "discussion", "voting", "timelock", "window", "notice")]
+        found[row.name] = (*thresholds, *days, row.two_readings, row.sealed, row.sponsors)
     assert found == DECIDED
     matter = ask(state, "voting", "policy", 9)
-    assert isinstance(matter, tuple) and (matter[2], matter[21], matter[22]) == (1, "", 1_000)
+    assert (matter.share_class, matter.veto_role, matter.veto_bp) == (1, "", 1_000)
 
 
 def test_consensus_is_for_the_types_that_are_made_for_it(state: MemoryState) -> None:
-    """Which type may call what of the registry: the way back to Raft is a bylaw, and so is closing doors."""
+    """Which type may call what of the registry: the way back to Raft is a bylaw, and so is a take-over."""
     registry, found = REGISTRY.by_name["registry"], {}
     names = {method.id: method.name for method in registry.methods}
     for name, number in COOP.votes.items():
         row = ask(state, "voting", "policy", number)
-        assert isinstance(row, tuple) and isinstance(row[24], tuple)
-        called = [names[method] for contract, method in row[24] if contract == registry.id]  # type: ignore[misc]
+        assert isinstance(row.methods, tuple)
+        called = [names[one.method] for one in row.methods if one.contract == registry.id]
         found |= {name: called} if called else {}
     assert found == {
         "ordinary": ["resume"],

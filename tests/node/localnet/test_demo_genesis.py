@@ -27,12 +27,14 @@ from node.localnet.demo_genesis import (
 from node.wallet.derivation import compute_member_key
 from protocol.chain.genesis import decode_genesis
 from protocol.chain.validators import EngineKind
+from protocol.contracts.assets.queries import query_balance
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry.records import COUNCIL
 from protocol.transition import answer_query, apply_genesis
 from protocol.types import Seconds
 from protocol.vm.view import MemoryState
 from tests.cluster.real_cluster import own_port
+from tests.protocol.answers import name_fields
 
 TIME_MS = 1_767_225_600_000
 
@@ -53,8 +55,7 @@ def test_members_begin_with_their_balances_and_the_books_add_up() -> None:
 
     def posted(address: bytes) -> int:
         answer = answer_query(state, Seconds(TIME_MS // 1_000), "assets", "balance", (address, 1), None)
-        assert isinstance(answer, tuple) and isinstance(answer[0], int)
-        return answer[0]
+        return name_fields(query_balance.result, answer).posted
 
     assert [posted(demo_address(name)) for name in MEMBERS] == [OPENING_MINOR] * 3
     loaders = [address_of_key(load_key(n).public_key) for n in range(70)]

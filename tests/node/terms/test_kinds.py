@@ -1,7 +1,10 @@
 """Each kind of co-op is founded from templates alone, and its members join, save, borrow and vote."""
 
+from functools import partial
+
 import pytest
 
+from node.founding import programs
 from node.terms.all_forms import FORMS
 from node.terms.context import KINDS, Coop, Currency
 from node.terms.form import read_terms
@@ -14,7 +17,7 @@ from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
-from protocol.vm.program import NO_ACTOR, literal
+from protocol.vm.program import NO_ACTOR
 from tests.protocol.contracts.coop_world import HASH, check_books, tag_of
 from tests.protocol.contracts.lending_world import Lender
 from tests.protocol.ledger_world import COOP, TILL, Person, World, founding, person, program
@@ -23,11 +26,7 @@ PRICE = 100_00
 PEOPLE = tuple(person(name) for name in ("wema", "omari", "lulu", "daudi", "neema"))
 
 
-def call(name: str, *arguments: Value, actor: int = 0) -> Value:
-    """Return the call of a contract's method by its name."""
-    contract = REGISTRY.by_name[name.partition(".")[0]]
-    method = next(method for method in contract.methods if method.name == name.partition(".")[2])
-    return (contract.id, method.id, actor, tuple([literal(argument) for argument in arguments]))
+call = partial(programs.call, actor=0)
 
 
 def found_programs(kind: str) -> list[Value]:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.localnet.demo_coop import call
+from node.founding.programs import call
 from node.localnet.demo_genesis import demo_address, make_genesis, make_operators
 from protocol.chain.genesis import Genesis, read_founding
 from protocol.codec import Value

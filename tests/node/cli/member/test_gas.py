@@ -14,8 +14,8 @@ from node.cli.member.member_session import session
 from node.cli.member.sponsors import end, give, list_sponsored
 from node.cli.member.submit import find_gas_terms, open_actor, say_fee
 from node.cli.terminal import Failure
+from node.founding.programs import call
 from node.localnet import demo_genesis
-from node.localnet.demo_coop import call
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from protocol.addresses import HRP_TEST, format_address
 from protocol.chain.genesis import Genesis

@@ -2,6 +2,7 @@
 
 import pytest
 
+from node.founding.programs import call
 from node.localnet import demo_coop
 from node.localnet.demo_genesis import demo_address
 from protocol.contracts.assets.records import AssetKind
@@ -38,9 +39,9 @@ def yen(monkeypatch: pytest.MonkeyPatch) -> None:
     vault, usual = demo_address(demo_coop.VAULT), demo_coop._village_programs
     contract, method, actor, (rates, _, _, *terms) = demo_coop._savings()[1][0]
     calls = (
-        demo_coop.call("assets.create", "JPY", "Yen", 0, AssetKind.FIAT_CLAIM, 10**9),
-        demo_coop.call("assets.set_cashier", vault, 2, 10**9, 10**9, 10**9),
-        demo_coop.call("assets.cash_in", vault, demo_address("ada"), 2, 10**7, b"yen"),
+        call("assets.create", "JPY", "Yen", 0, AssetKind.FIAT_CLAIM, 10**9),
+        call("assets.set_cashier", vault, 2, 10**9, 10**9, 10**9),
+        call("assets.cash_in", vault, demo_address("ada"), 2, 10**7, b"yen"),
         (contract, method, actor, (rates, "yen book", 2, *terms)),
     )
     monkeypatch.setattr(demo_coop, "_village_programs", lambda *given: [*usual(*given), ((), calls, ())])

@@ -33,10 +33,8 @@ def add_remarks(
 def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting]:
     memos: dict[tuple[Value, ...], deque[bytes]] = defaultdict(deque)
     reversed_loans = [found.loan for found in Reversed.find_all(receipt.events)]
-    for event in receipt.events:
-        if (event.contract, event.event) == (Transferred.TYPE.contract, Transferred.TYPE.id):
-            *payment, memo = event.fields
-            memos[tuple(payment)].append(memo if isinstance(memo, bytes) else b"")
+    for paid in Transferred.find_all(receipt.events):
+        memos[paid.from_, paid.to, paid.asset, paid.amount].append(paid.memo or b"")
     for posting in postings:
         waiting = memos[
             owner_of(posting.debit), owner_of(posting.credit), asset_of(posting.account), posting.amount

@@ -28,7 +28,6 @@ from node.store.store import Store
 from protocol.addresses import format_address
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import decode_signed
-from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.records import EpochCancelled, EpochDecided, UpgradeCancelled, UpgradeDecided
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import Address, Height
@@ -47,13 +46,8 @@ RECEIPTS_PAGE: Final = 128
 INDEX_MAX: Final = (1 << 32) - 1
 """Behind every transaction and every job of a block."""
 MIGRATION_EVENTS: Final = frozenset(
-    (registry.ID, told.id)
-    for told in (
-        EpochDecided.TYPE,
-        EpochCancelled.TYPE,
-        UpgradeDecided.TYPE,
-        UpgradeCancelled.TYPE,
-    )
+    (event.TYPE.contract, event.TYPE.id)
+    for event in (EpochDecided, EpochCancelled, UpgradeDecided, UpgradeCancelled)
 )
 _CURSOR: Final = re.compile(r"([0-9]{1,15})\.([0-9]{1,10})", re.ASCII)
 

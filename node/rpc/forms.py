@@ -4,7 +4,8 @@ Decodes what members signed into names: contract, method and event names come fr
 What a registry does not know is shown as plain values, never refused.
 """
 
-from typing import Any, Final
+from functools import cache
+from typing import Any, Self
 
 import msgspec
 
@@ -17,7 +18,6 @@ from protocol.chain.receipt import Event, Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
-from protocol.contracts import sched
 from protocol.contracts.sched import Failed, Quarantined, Ran
 from protocol.types import Address
 from protocol.vm.contract import Contract, Method
@@ -26,6 +26,24 @@ from protocol.vm.program import NO_ACTOR, TAG_LIST
 
 class Form(msgspec.Struct, rename="camel"):
     """A JSON object with names in camelCase."""
+
+    @classmethod
+    def of(cls, record: object, /, **given: Any) -> Self:
+        """Make a form; fields that are not given are those of the same name in a record.
+
+        Where the form has text, an amount becomes decimal digits and bytes become 0x-hex.
+        """
+        for name, is_text in _list_fields(cls):
+            value = given[name] if name in given else getattr(record, name)
+            if is_text and value is not None:
+                value = to_hex(value) if isinstance(value, bytes) else str(value)
+            given[name] = value
+        return cls(**given)
+
+
+@cache
+def _list_fields(form: type) -> list[tuple[str, bool]]:
+    return [(field.name, field.type in (str, str | None)) for field in msgspec.structs.fields(form)]
 
 
 class HeaderForm(Form):
@@ -321,13 +339,10 @@ def run_form(receipt: Receipt, facts: ChainFacts) -> RunForm:
 
 def find_job(receipt: Receipt) -> tuple[int | None, Address | None]:
     """Return number and owner of the job that a run was of, as its last event says."""
-    match receipt.events[-1:]:
-        case (Event(sched.ID, kind, (int(job), bytes(owner), *_)),) if kind in _RUN_EVENTS:
-            return job, Address(owner)
+    for kind in (Ran, Failed, Quarantined):
+        for run in kind.find_all(receipt.events[-1:]):
+            return run.job, run.owner
     return None, None
-
-
-_RUN_EVENTS: Final = (Ran.TYPE.id, Failed.TYPE.id, Quarantined.TYPE.id)
 
 
 def event_form(event: Event, facts: ChainFacts) -> EventForm:

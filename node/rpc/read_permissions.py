@@ -14,7 +14,7 @@ transaction is his when it touched his account, and is shown whole. Bodies of bl
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias, TypeVar
 
 from node.rpc.access import Trust
 from node.rpc.dispatch import Method
@@ -29,18 +29,21 @@ from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.auth import is_open
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
-from protocol.contracts.lending.records import LOANS
+from protocol.contracts.lending.records import LOANS, Loan
 from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
 from protocol.contracts.multisig.records import PENDING, PENDINGS
 from protocol.contracts.multisig.signers import is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
-from protocol.contracts.savings.records import ACCOUNTS
+from protocol.contracts.savings.records import ACCOUNTS, Account
 from protocol.contracts.sched import JOBS
 from protocol.errors import Rejected
 from protocol.types import Address
 from protocol.vm.kinds import U48
+from protocol.vm.records import Record
 from protocol.vm.tables import Table
 from protocol.vm.view import View
+
+R = TypeVar("R", bound=Record)
 
 PUBLIC_TOPICS: Final = frozenset({"blocks", "evidence", "migration"})
 
@@ -82,8 +85,8 @@ def _is_member(call: Call, own: Address, value: Any) -> bool:
     return member is not None and type(value) is int and value == member
 
 
-def _is_row_of(table: Table[Any]) -> _Owns:
-    """Return the test of rows whose first field is a member."""
+def _is_row_of(table: Table[Loan] | Table[Account]) -> _Owns:
+    """Return the test of rows that belong to a member."""
 
     def owns(call: Call, own: Address, value: Any) -> bool:
         if type(value) is not int or not 0 <= value < 1 << 32:
@@ -91,20 +94,20 @@ def _is_row_of(table: Table[Any]) -> _Owns:
         with call.state(call.height) as state:
             view = View(state)
             row, member = table.get(view, table.key(value)), find_by_account(view, own)
-        return row is not None and member is not None and row[1] == member
+        return row is not None and member is not None and row.member == member
 
     return owns
 
 
-def _is_named_in(table: Table[Any], parties: int) -> _Owns:
-    """Return the test of rows whose first fields are the addresses of their parties."""
+def _is_named_in(table: Table[R], list_parties: Callable[[R], tuple[Address, ...]]) -> _Owns:
+    """Return the test of rows that name their parties."""
 
     def owns(call: Call, own: Address, value: Any) -> bool:
         if not U48.holds(value):
             return False
         with call.view() as view:
             row = table.get(view, table.key(value))
-        return row is not None and own in row[1 : 1 + parties]
+        return row is not None and own in list_parties(row)
 
     return owns
 
@@ -185,8 +188,12 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         security_guarantees""",
     ),
     **_all_of("account", _is_row_of(ACCOUNTS), "savings_account savings_export savings_getStatement"),
-    **_all_of("job", _is_named_in(JOBS, 1), "sched_job sched_program"),
-    **_all_of("grant", _is_named_in(GRANTS, 2), "grants_grant"),
+    **_all_of("job", _is_named_in(JOBS, lambda job: (job.owner,)), "sched_job sched_program"),
+    **_all_of(
+        "grant",
+        _is_named_in(GRANTS, lambda grant: (grant.terms.grantor, grant.terms.grantee)),
+        "grants_grant",
+    ),
     **_all_of("id", _is_transaction, "audit_explain tx_get tx_getReceipt"),
     **_all_of("tx", _is_body, "tx_simulate"),
     **_all_of("key", _is_key, "proof_get"),

@@ -13,7 +13,8 @@ from protocol.addresses import format_address, parse_address
 from protocol.codec import Value
 from protocol.errors import Code, Rejected
 from protocol.types import Address
-from protocol.vm.kinds import Anything, Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
+from protocol.vm.kinds import Anything, Choice, Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
+from protocol.vm.records import Record, shape_of, to_value
 
 JSON_INTEGER_MAX: Final = (1 << 53) - 1
 AMOUNT_NAMES: Final = frozenset({"amount", "amount > 0", "balance"})
@@ -77,6 +78,16 @@ def kind_json(kind: Kind, value: Value, hrp: str) -> Any:
             return format_address(Address(value), hrp)
         case _:
             return plain_json(value)
+
+
+def record_json(record: Record | None, hrp: str) -> Any:
+    """Write a record as its query does."""
+    return None if record is None else kind_json(shape_of(type(record)).kind, to_value(record), hrp)
+
+
+def choice_json(choice: type[Choice], number: int) -> str:
+    """Write a named number: `no_quorum`."""
+    return choice.words()[number].replace(" ", "_")
 
 
 def kind_value(kind: Kind, given: Any, hrp: str, name: str) -> Value:

@@ -256,9 +256,7 @@ def _treasury_cases() -> list[Case]:
         by(BOARD1, treasury.transfer(source=1, target=2, amount=10)),
         by(
             BOARD1,
-            treasury.allot(
-                fund=1, name="Door", amount=50, year=YEAR, carry=False, owner="", deficit=False
-            ),
+            treasury.allot(fund=1, name="Door", amount=50, year=YEAR, carry=False, owner="", deficit=False),
         ),
         by(BOARD1, treasury.change_line(line=1, amount=850, deficit=False)),
         gov(treasury.set_tiers(COOP, first=100, second=400, delay_seconds=DAY)),

@@ -11,7 +11,7 @@ from typing import Any, assert_never
 from msgspec.structs import replace
 
 from node.exports.model import Place, show_ref
-from node.exports.postings import Posting, decode_posting
+from node.exports.postings import Posting, asset_of, decode_posting
 from node.rpc.dispatch import Method
 from node.rpc.failure import error_object, failure_of_receipt
 from node.rpc.forms import (
@@ -202,7 +202,7 @@ def list_legs(raws: tuple[bytes, ...], index: int, place: Place) -> list[LegForm
 
 def _are_one(row: Posting, other: Posting) -> bool:
     same = (row.amount, row.code, row.ref) == (other.amount, other.code, other.ref)
-    return same and not row.is_credit and other.is_credit and row.contra[22:26] == other.contra[22:26]
+    return same and not row.is_credit and other.is_credit and asset_of(row.contra) == asset_of(other.contra)
 
 
 def _leg(
@@ -218,7 +218,7 @@ def _leg(
     return LegForm(
         "?" if debit is None else place.account(debit),
         "?" if credit is None else place.account(credit),
-        int.from_bytes(known[22:26], "big"),
+        asset_of(known),
         str(row.amount),
         row.code,
         show_ref(row.ref),

@@ -181,8 +181,7 @@ def _list_officers(view: View) -> list[Address]:
 
 def _next_sequence(view: View, account: Address) -> int:
     row = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
-    _, _, lanes, *_ = row or (0, 0, ())
-    return 1 + (lanes[CLAIM_LANE] if lanes else 0)
+    return 1 + (row.lanes[CLAIM_LANE] if row and row.lanes else 0)
 
 
 def _drop_finished(call: Call, view: View) -> None:

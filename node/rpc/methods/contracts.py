@@ -4,7 +4,7 @@ A query that is added to a contract appears in JSON-RPC by itself.
 """
 
 from collections.abc import Awaitable, Callable
-from typing import Annotated, Any
+from typing import Annotated, Any, TypeVar
 
 import msgspec
 
@@ -17,10 +17,13 @@ from protocol.codec import Value
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.errors import CallFailed, Rejected, VersionsMissing
 from protocol.transition import answer_query, list_missing_versions
-from protocol.types import Seconds
+from protocol.types import Height, Seconds
 from protocol.vm.contract import Contract, Query, Registry
+from protocol.vm.declare import Question
 from protocol.vm.kinds import Field, Maybe
 from protocol.vm.view import StateReader, View
+
+R = TypeVar("R")
 
 
 def query_methods(registry: Registry) -> tuple[Method[Any], ...]:
@@ -76,12 +79,18 @@ def _runner(contract: Contract, query: Query) -> Callable[[Call, Any], Awaitable
     return run
 
 
-def read_query(call: Call, state: StateReader, name: str, *arguments: Value) -> Any:
-    """Answer `contract.query` of a builtin for another method, with the names of its fields."""
-    contract, _, query = name.partition(".")
-    found = call.facts.registry.find_query(contract, query)
-    value = _ask(call, state, call.now(), call.facts.registry.by_name[contract], found, arguments)
-    return kind_json(found.result, value, call.facts.hrp)
+def read_query(call: Call, state: StateReader, question: Question[R]) -> R:
+    """Answer a query of a builtin for another method, as of now."""
+    contract = call.facts.registry.by_id[question.contract]
+    query = call.facts.registry.find_query(contract.name, question.name)
+    return question.read(_ask(call, state, call.now(), contract, query, question.arguments))
+
+
+def read_query_at(call: Call, state: StateReader, height: Height, question: Question[R]) -> R:
+    """Answer a query of a builtin that needs no journal, as of the time of a block."""
+    contract = call.facts.registry.by_id[question.contract].name
+    time, offset = Seconds(call.time_ms_of(height) // 1_000), call.facts.genesis.utc_offset_seconds
+    return question.read(answer_query(state, time, contract, question.name, question.arguments, None, offset))
 
 
 def _ask(

@@ -5,10 +5,11 @@ Who is ready and what is decided is asked of the contract `registry`; epochs and
 a proof proves is checked by the reader (`protocol/light.py`), not here.
 """
 
-from typing import Any, cast
+from typing import Any
 
 from node.rpc.dispatch import Method, NoParams
 from node.rpc.forms import EpochForm, Form, SealForm, ValidatorForm, epoch_form
+from node.rpc.methods.contracts import read_query_at
 from node.rpc.methods.param_types import HeightParam, Limit, Params
 from node.rpc.service import Call
 from node.rpc.values import to_hex
@@ -16,8 +17,9 @@ from protocol import codec
 from protocol.chain.restart import is_restart
 from protocol.chain.validators import EngineKind, EpochRecord
 from protocol.contracts.parameters import EPOCH_DELAY, RAFT_RETURN, READY_BLOCKS
+from protocol.contracts.registry.epochs import ChangeAnswer, ReadyAnswer, query_pending, query_ready
+from protocol.contracts.registry.values import query_parameters
 from protocol.sync.snapshot import Seal
-from protocol.transition import answer_query
 from protocol.types import Seconds
 
 HISTORY_MAX = 200
@@ -115,10 +117,12 @@ class EpochsPage(Form):
 async def get_migration(call: Call, params: NoParams) -> Migration:
     """Show the epoch in force, the decided change if there is one, who is ready, and all epochs before."""
     record = call.store.epoch_at(call.height + 1)
-    pending = _ask(call, "pending")
-    values = {row[0]: row[2] for row in _ask(call, "parameters")}
+    with call.state(call.height) as state:
+        pending = read_query_at(call, state, call.height, query_pending.question())
+        parameters = read_query_at(call, state, call.height, query_parameters.question())
+        ready = read_query_at(call, state, call.height, query_ready.question(after=None))
+    values = {parameter.name: parameter.value for parameter in parameters}
     counts_blocks = values[READY_BLOCKS.name]
-    ready = cast(tuple[tuple[Any, ...], ...], _ask(call, "ready"))
     return Migration(
         call.height,
         _time(call) * 1_000,
@@ -126,7 +130,7 @@ async def get_migration(call: Call, params: NoParams) -> Migration:
         values[RAFT_RETURN.name],
         counts_blocks,
         epoch_form(record),
-        None if pending is None else _pending_form(call, cast(tuple[Any, ...], pending)),
+        None if pending is None else _pending_form(call, pending),
         [_ready_form(call, record, counts_blocks, row) for row in ready],
         [_item(call, number) for number in range(max(0, record.number + 1 - HISTORY_MAX), record.number + 1)],
     )
@@ -153,39 +157,32 @@ def _time(call: Call) -> Seconds:
     return Seconds(call.time_ms_of(call.height) // 1_000)
 
 
-def _ask(call: Call, query: str) -> Any:
-    """Ask the registry at the height of the call."""
-    with call.state(call.height) as state:
-        return answer_query(state, _time(call), "registry", query, (), None)
-
-
-def _pending_form(call: Call, pending: tuple[Any, ...]) -> PendingForm:
-    engine, seal_height, not_before, decided_by, validators = pending
-    forms = [ValidatorForm(name, to_hex(key), to_hex(node), 1) for name, key, node in validators]
-    return PendingForm(
-        EngineKind(engine).name.lower(),
-        seal_height,
-        not_before * 1_000,
-        max(0, seal_height - call.height - 1),
-        max(0, not_before - _time(call)),
-        to_hex(decided_by),
-        forms,
+def _pending_form(call: Call, pending: ChangeAnswer) -> PendingForm:
+    change = pending.change
+    return PendingForm.of(
+        change,
+        protocol=EngineKind(change.engine).name.lower(),
+        not_before=change.not_before * 1_000,
+        blocks_left=max(0, change.seal_height - call.height - 1),
+        seconds_left=max(0, change.not_before - _time(call)),
+        validators=[
+            ValidatorForm(one.operator, to_hex(one.consensus_key), to_hex(one.node_key), 1)
+            for one in pending.validators
+        ],
     )
 
 
-def _ready_form(call: Call, record: EpochRecord, counts_blocks: int, row: tuple[Any, ...]) -> ReadyForm:
-    key, operator, node_key, software, engines, height = row
+def _ready_form(call: Call, record: EpochRecord, counts_blocks: int, row: ReadyAnswer) -> ReadyForm:
+    ready = row.record
     # A proposal of the next block would still count it at this age.
-    left = height + counts_blocks - call.height
-    return ReadyForm(
-        operator,
-        to_hex(key),
-        to_hex(node_key),
-        software,
-        [kind.name.lower() for kind in EngineKind if engines & kind],
-        height,
-        max(0, left),
-        record.index_of(key) is not None,
+    left = ready.synced_height + counts_blocks - call.height
+    return ReadyForm.of(
+        ready,
+        consensus_key=row.consensus_key,
+        engines=[kind.name.lower() for kind in EngineKind if ready.engines & kind],
+        height=ready.synced_height,
+        blocks_left=max(0, left),
+        is_validator=record.index_of(row.consensus_key) is not None,
     )
 
 

@@ -4,20 +4,19 @@ What convicts is judged by the daemon (`protocol/chain/conviction.py`) before it
 the chain is asked of the contract `registry`, so a reader may prove it as any other state.
 """
 
-from typing import Any, cast
+from typing import Any
 
 from node.ipc.messages import Accuse
 from node.rpc.dispatch import Method, NoParams, Scope
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
+from node.rpc.methods.contracts import read_query_at
 from node.rpc.methods.param_types import Hex, Params
 from node.rpc.service import Call
 from node.rpc.values import from_hex, to_hex
 from protocol.chain.evidence import EvidenceKind, decode_evidence
-from protocol.contracts.registry import contract as registry
+from protocol.contracts.registry.conduct import query_convictions
 from protocol.errors import Code, Rejected
-from protocol.transition import answer_query
-from protocol.types import Seconds
 
 
 class ConvictionForm(Form):
@@ -66,25 +65,19 @@ async def get_evidence(call: Call, params: NoParams) -> Convictions:
     """Show which validators are convicted, of what, and whether that still keeps them out."""
     record = call.store.epoch_at(call.height + 1)
     with call.state(call.height) as state:
-        rows = answer_query(state, Seconds(0), registry.CONTRACT.name, "convictions", (), None)
-    items = []
-    for row in cast(tuple[tuple[Any, ...], ...], rows):
-        key, epoch, kind, operator, node_key, height, view, block, digest, lifted = row
-        items.append(
-            ConvictionForm(
-                operator,
-                to_hex(key),
-                to_hex(node_key),
-                EvidenceKind(kind).name.lower(),
-                epoch,
-                height,
-                view,
-                block,
-                to_hex(digest),
-                lifted or None,
-                record.index_of(key) is not None,
-            )
+        rows = read_query_at(call, state, call.height, query_convictions.question(after=None))
+    items = [
+        ConvictionForm.of(
+            row.record,
+            consensus_key=row.consensus_key,
+            kind=EvidenceKind(row.kind).name.lower(),
+            epoch=row.epoch,
+            block=row.record.recorded,
+            lifted=row.record.lifted or None,
+            is_validator=record.index_of(row.consensus_key) is not None,
         )
+        for row in rows
+    ]
     suspended = sorted({item.operator for item in items if item.lifted is None})
     return Convictions(call.height, sorted(items, key=lambda item: item.block), suspended)
 

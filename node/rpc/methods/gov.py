@@ -16,7 +16,7 @@ from node.rpc.forms import CallForm, Form, program_form, read_words
 from node.rpc.methods.books import RecordProof, prove_record
 from node.rpc.methods.param_types import AddressParam, At, Params
 from node.rpc.service import Call
-from node.rpc.values import camel, kind_json, read_address, to_hex
+from node.rpc.values import choice_json, read_address, record_json
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
@@ -31,12 +31,7 @@ from protocol.contracts.voting.records import ProposalKind, ProposalState, Vote
 from protocol.elections.decision import count_missing_yes
 from protocol.errors import CallFailed
 from protocol.params import QUERY_ITEMS_MAX
-from protocol.vm.records import to_value
 from protocol.vm.view import View
-
-STATES: Final = {number: word.replace(" ", "_") for number, word in ProposalState.words().items()}
-CHOICES: Final = Vote.words()
-KINDS: Final = ProposalKind.words()
 
 _Number = Annotated[int, msgspec.Meta(ge=1, le=(1 << 32) - 1)]
 _Type = Annotated[int, msgspec.Meta(ge=1, le=v.TYPES_MAX)]
@@ -197,7 +192,7 @@ class Power(Form):
 
 async def list_proposals(call: Call, params: GovListParams) -> ProposalPage:
     """List proposals in a state."""
-    numbers = {name: number for number, name in STATES.items()}
+    numbers = {choice_json(ProposalState, number): number for number in ProposalState.words()}
     if params.state not in numbers:
         raise RpcFailure(
             "rpc.bad_params",
@@ -210,11 +205,10 @@ async def list_proposals(call: Call, params: GovListParams) -> ProposalPage:
     with call.state(height) as state:
         view = View(state)
         page = v.PROPOSALS.page(view, v.BY_STATE, numbers[params.state], after=after)
-        items = []
-        for (number,), proposal in page:
-            name = v.get_frozen(view, number).name
-            shown = STATES[proposal.state]
-            items.append(ProposalLine(number, proposal.title, name, shown, proposal.starts, proposal.ends))
+        items = [
+            ProposalLine.of(row, proposal=number, type=v.get_frozen(view, number).name, state=params.state)
+            for (number,), row in page
+        ]
     return ProposalPage(height, items, items[-1].proposal if len(items) == QUERY_ITEMS_MAX else None)
 
 
@@ -230,37 +224,24 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         objections = vetoes.count_objections(view, params.proposal)
         needed = vetoes.count_needed(view, proposal, policy)
         priorities = PRIORITIES.get(view, PRIORITIES.key(params.proposal))
-    shown = {camel(field.name): kind_json(field.kind, value, call.facts.hrp)
-             for field, value in zip(v.POLICIES.fields, to_value(policy), strict=True)}  # fmt: skip
-    return ProposalForm(
-        height,
-        params.proposal,
-        proposal.title,
-        policy.name,
-        KINDS[proposal.kind],
-        STATES[proposal.state],
-        to_hex(proposal.document),
-        to_hex(raw) if raw else None,
-        to_hex(proposal.program_hash),
-        proposal.proposer,
-        proposal.snapshot,
-        proposal.starts,
-        proposal.ends,
-        proposal.ready,
-        proposal.expires,
-        proposal.tries,
-        proposal.code,
-        proposal.reading,
-        proposal.sponsors,
-        [int(number) for number in signers],
-        objections,
-        needed,
-        shown,
-        tally,
-        program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
-        _find_words(call, params.proposal, proposal),
-        None if priorities is None else priorities.credits,
-        _list_changes(raw),
+    return ProposalForm.of(
+        proposal,
+        height=height,
+        proposal=params.proposal,
+        type=policy.name,
+        kind=choice_json(ProposalKind, proposal.kind),
+        state=choice_json(ProposalState, proposal.state),
+        program=raw or None,
+        signatures=proposal.sponsors,
+        signers=signers,
+        objections=objections,
+        objections_needed=needed,
+        policy=record_json(policy, call.facts.hrp),
+        tally=tally,
+        calls=program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
+        words=_find_words(call, params.proposal, proposal),
+        credits=None if priorities is None else priorities.credits,
+        changes=_list_changes(raw),
     )
 
 
@@ -308,7 +289,7 @@ async def get_vote(call: Call, params: VoterParams) -> VoteForm:
         has_paper = any(one.get(view, one.key(params.proposal, member)) for one in (PAPERS, SPREADS))
     if row is None:
         return VoteForm(height, member, None, 0, 0, is_sealed, has_paper)
-    return VoteForm(height, member, CHOICES[row.choice], row.own, row.carried, is_sealed)
+    return VoteForm(height, member, choice_json(Vote, row.choice), row.own, row.carried, is_sealed)
 
 
 async def get_eligibility(call: Call, params: VoterParams) -> Eligibility:
@@ -365,18 +346,8 @@ def _tally(
     threshold = v.get_threshold(view, policy, proposal)
     missing = count_missing_yes(row.total, proposal.electorate, threshold)
     quorum = threshold.count_quorum(proposal.electorate)
-    return TallyForm(
-        height,
-        row.yes,
-        row.no,
-        row.abstain,
-        row.carried_yes,
-        row.carried_no,
-        row.carried_abstain,
-        proposal.electorate,
-        quorum,
-        missing,
-        proof,
+    return TallyForm.of(
+        row, height=height, electorate=proposal.electorate, quorum=quorum, missing_yes=missing, proof=proof
     )
 
 

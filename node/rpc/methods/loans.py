@@ -17,7 +17,7 @@ from node.rpc.dispatch import Method
 from node.rpc.forms import Form
 from node.rpc.methods.param_types import AddressParam, At, Params
 from node.rpc.service import Call
-from node.rpc.values import read_address, to_hex
+from node.rpc.values import choice_json, read_address, to_hex
 from protocol.addresses import format_address
 from protocol.builtins import REGISTRY
 from protocol.contracts.credit.api import get_table, limit
@@ -296,9 +296,9 @@ def _list_numbers(call: Call, view: View, params: LoansParams) -> list[int]:
     """List the numbers after one, one more than were asked for when there are more."""
     if params.address is None:
         walk = LOANS.scan(view, start=LOANS.key(params.after) + b"\x00")
-        return [int(str(LOANS.parts(key)[0])) for key, _ in islice(walk, params.limit + 1)]
+        return [LOANS.parts(key)[0] for key, _ in islice(walk, params.limit + 1)]
     member = call.member_of(view, params.address)
-    found = [int(str(number)) for _, number in LOANS.scan_index(view, BY_MEMBER, member)]
+    found = [number for _, number in LOANS.scan_index(view, BY_MEMBER, member)]
     return [number for number in found if number > params.after]
 
 
@@ -310,32 +310,27 @@ def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
         book = open_book(view, number, loan, product, get_state(view, number), today, get_next_version(view))
     claim = CLAIMS.get(view, CLAIMS.key(number))
     cover, guarantors = find_security(view, number, today)
-    return LoanForm(
-        number,
-        loan.member,
-        format_address(get_member(view, loan.member).account, call.facts.hrp),
-        loan.product,
-        product.name,
-        product.asset,
-        _name_status(loan, product, cover, guarantors, today),
-        loan.purpose,
-        str(loan.principal),
-        str(loan.interest),
-        loan.rows,
-        loan.applied,
-        loan.start or None,
-        to_hex(loan.terms_hash) if loan.start else None,
-        str(book.state.principal_out if book else 0),
-        str(book.count_due() if book and claim is None else 0),
-        str(book.count_payoff() if book and claim is None else 0),
-        str(book.state.advance if book else 0),
-        book.days_late() if book and claim is None else 0,
-        book.state.loan_class if book else 0,
-        book.state.notices if book else 0,
-        str(book.state.allowance if book else 0),
-        None if claim is None else str(claim.left),
-        str(cover),
-        guarantors,
+    return LoanForm.of(
+        loan,
+        loan=number,
+        address=format_address(get_member(view, loan.member).account, call.facts.hrp),
+        product_name=product.name,
+        asset=product.asset,
+        status=_name_status(loan, product, cover, guarantors, today),
+        applied_day=loan.applied,
+        start_day=loan.start or None,
+        terms_hash=loan.terms_hash if loan.start else None,
+        principal_out=book.state.principal_out if book else 0,
+        due=book.count_due() if book and claim is None else 0,
+        payoff=book.count_payoff() if book and claim is None else 0,
+        advance=book.state.advance if book else 0,
+        days_late=book.days_late() if book and claim is None else 0,
+        loan_class=book.state.loan_class if book else 0,
+        notices=book.state.notices if book else 0,
+        allowance=book.state.allowance if book else 0,
+        owed=None if claim is None else claim.left,
+        cover=cover,
+        guarantors=guarantors,
     )
 
 
@@ -350,23 +345,11 @@ def _name_status(loan: Loan, product: Product, cover: int, guarantors: int, toda
     if loan.status == LoanStatus.APPLIED and is_secured(product, loan.principal, cover, guarantors):
         return SECURED
     has_lapsed = loan.status == LoanStatus.APPROVED and is_lapsed(loan, today)
-    return LoanStatus.words()[LoanStatus.LAPSED if has_lapsed else loan.status].replace(" ", "_")
+    return choice_json(LoanStatus, LoanStatus.LAPSED if has_lapsed else loan.status)
 
 
 def _show_rows(rows: list[Instalment], today: int) -> list[RowForm]:
-    return [
-        RowForm(
-            number,
-            row.due_day,
-            str(row.principal),
-            str(row.interest),
-            str(row.principal_paid),
-            str(row.interest_paid),
-            row.is_paid,
-            row.due_day <= today,
-        )
-        for number, row in enumerate(rows, 1)
-    ]
+    return [RowForm.of(row, row=number, is_due=row.due_day <= today) for number, row in enumerate(rows, 1)]
 
 
 class RiskParams(Params):
@@ -408,7 +391,7 @@ async def get_risk(call: Call, params: RiskParams) -> Risk:
         with _open(call, at) as (view, height, today):
             size = min(LOANS_A_TURN, left)
             walk = islice(STATES.scan(view, start=STATES.key(after) + b"\x00"), size + 1)
-            numbers = [int(str(STATES.parts(key)[0])) for key, _ in walk]
+            numbers = [STATES.parts(key)[0] for key, _ in walk]
             for out, kept, days_late in _walk(view, numbers[:size], params.asset, today):
                 allowance += kept
                 for n in range(bisect_right(least, days_late)):

@@ -15,11 +15,12 @@ from node.rpc.methods.contracts import read_query
 from node.rpc.methods.loans import find_security
 from node.rpc.methods.param_types import AddressParam, HeightParam, Number, Params
 from node.rpc.service import Call
-from node.rpc.values import read_address, to_hex
+from node.rpc.values import read_address, record_json, to_hex
 from node.wallet.letters import DESK
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth, recovery
 from protocol.contracts.assets import cash
+from protocol.contracts.assets.queries import query_cashier
 from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
@@ -35,7 +36,8 @@ from protocol.contracts.members.records import (
     find_member,
     get_member,
 )
-from protocol.contracts.treasury.records import TREASURER, PaymentState
+from protocol.contracts.treasury.queries import query_tiers, query_waiting
+from protocol.contracts.treasury.records import TREASURER, PaymentState, get_fund, get_line
 from protocol.contracts.treasury.spending import count_approvals_needed
 from protocol.money import compute_day
 from protocol.types import Address
@@ -192,7 +194,9 @@ async def get_work(call: Call, params: WorkParams) -> Work:
         roles = list(auth.list_roles(view, officer))
         work = Work(roles, None, [], [], [], [], [])
         if (officer, asset) in _list_cashiers(view):
-            work.till = read_query(call, state, "assets.cashier", officer, asset)
+            work.till = record_json(
+                read_query(call, state, query_cashier.question(officer, asset)), call.facts.hrp
+            )
             mine = [
                 one
                 for one in _list_cash(call, view, asset)
@@ -267,21 +271,20 @@ def _list_companions(call: Call, account: Address) -> Iterator[tuple[Address, ..
 
 
 def _list_cashiers(view: View) -> list[tuple[Address, int]]:
-    serving = [CASHIERS.parts(key) for key, (_, float_limit, *_) in CASHIERS.scan(view) if float_limit]
+    serving = [CASHIERS.parts(key) for key, row in CASHIERS.scan(view) if row.float_limit]
     return [(Address(cashier), int(asset)) for cashier, asset in serving if isinstance(cashier, bytes)]
 
 
 def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
     for _, number in HOLDS.scan_index(view, HOLD_DUE):
-        row = get_hold(view, int(number))
+        row = get_hold(view, number)
         assert row is not None, "the index names it"
-        _, keeper, debit, credit, amount, _, _, expires, code, ref = row
-        debtor, creditor = AccountName.from_key(debit), AccountName.from_key(credit)
-        if (keeper, debtor.asset) == (ASSETS_ID, asset) and code in (cash.CODE_CASH_IN, cash.CODE_CASH_OUT):
-            is_in = code == cash.CODE_CASH_IN
+        debtor, creditor = AccountName.from_key(row.debit), AccountName.from_key(row.credit)
+        is_in, is_out = row.code == cash.CODE_CASH_IN, row.code == cash.CODE_CASH_OUT
+        if (row.keeper, debtor.asset) == (ASSETS_ID, asset) and (is_in or is_out):
             member, cashier = (creditor.owner, debtor.owner) if is_in else (debtor.owner, creditor.owner)
             parties = call.name(member), find_by_account(view, member), call.name(cashier)
-            yield Cash(int(number), *parties, str(amount), is_in, to_hex(ref), expires)
+            yield Cash(number, *parties, str(row.amount), is_in, to_hex(row.ref), row.expires)
 
 
 def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
@@ -291,9 +294,7 @@ def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
         waiting.renew(view, MEMBERS, lambda one: get_member(view, one).status == MemberStatus.APPLICANT)
     ):
         who = get_member(view, number)
-        yield Applicant(
-            number, call.name(who.account), who.kyc_level, str(who.fee_paid), str(who.shares_paid)
-        )
+        yield Applicant.of(who, member=number, address=call.name(who.account))
 
 
 def _list_applications(call: Call, view: View, officer: Address, asset: int) -> Iterator[Application]:
@@ -306,48 +307,46 @@ def _list_applications(call: Call, view: View, officer: Address, asset: int) -> 
         decides = auth.holds_role(view, officer, product.committee) and borrower.account != officer
         if decides and product.asset == asset and not is_for_members(view, product, borrower):
             cover, guarantors = find_security(view, number, today)
-            yield Application(
-                member=loan.member,
+            yield Application.of(
+                loan,
                 address=call.name(borrower.account),
                 loan=number,
-                principal=str(loan.principal),
-                rows=loan.rows,
-                purpose=loan.purpose,
-                income=str(loan.income),
-                service=str(loan.service),
-                cover=str(cover),
+                cover=cover,
                 guarantors=guarantors,
-                approvals=loan.approvals,
                 needed=product.approvals,
                 has_approved=APPROVALS.get(view, APPROVALS.key(number, officer)) is not None,
             )
 
 
 def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:
-    name, roles = call.name(officer), auth.list_roles(View(state), officer)
-    tiers = read_query(call, state, "treasury.tiers", asset) or {"first": 0, "second": 0}
-    for one in read_query(call, state, "treasury.waiting", PaymentState.REQUESTED):
-        line = read_query(call, state, "treasury.line", one["line"])
-        needed = count_approvals_needed(int(one["amount"]), int(tiers["first"]), int(tiers["second"]))
-        approves = TREASURER in roles or (needed == 1 and line["owner"] in roles)
-        is_party = name in (one["requester"], one["payee"])
-        if (
-            approves
-            and not is_party
-            and read_query(call, state, "treasury.fund", line["fund"])["asset"] == asset
-        ):
-            given = one["approvals"]
-            payee = find_by_account(View(state), read_address(one["payee"], call.facts.hrp)), one["payee"]
+    view = View(state)
+    roles, tiers = auth.list_roles(view, officer), read_query(call, state, query_tiers.question(asset))
+    first, second = (0, 0) if tiers is None else (tiers.first, tiers.second)
+    for one in read_query(call, state, query_waiting.question(PaymentState.REQUESTED, after=None)):
+        payment, line = one.record, get_line(view, one.record.line)
+        needed = count_approvals_needed(payment.amount, first, second)
+        approves = TREASURER in roles or (needed == 1 and line.owner in roles)
+        is_party = officer in (payment.requester, payment.payee)
+        if approves and not is_party and get_fund(view, line.fund).asset == asset:
             yield Payment(
-                *payee, one["payment"], line["name"], one["amount"], len(given), needed, name in given
+                member=find_by_account(view, payment.payee),
+                address=call.name(payment.payee),
+                payment=one.payment,
+                line=line.name,
+                amount=str(payment.amount),
+                approvals=len(payment.approvals),
+                needed=needed,
+                has_approved=officer in payment.approvals,
             )
 
 
 def _list_recoveries(call: Call, view: View) -> Iterator[Recovery]:
-    for key, (_, _, _, begun_by, is_confirmed, ready_at, _) in recovery.RECOVERIES.scan(view):
+    for key, row in recovery.RECOVERIES.scan(view):
         account = Address(key.removeprefix(recovery.RECOVERIES.prefix))
-        if not is_confirmed:
-            yield Recovery(find_by_account(view, account), call.name(account), call.name(begun_by), ready_at)
+        if not row.confirmed:
+            yield Recovery(
+                find_by_account(view, account), call.name(account), call.name(row.begun_by), row.ready_at
+            )
 
 
 METHODS: tuple[Method[Any], ...] = (

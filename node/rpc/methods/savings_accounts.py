@@ -17,10 +17,12 @@ from node.rpc.methods.books import (
     export,
     get_statement,
 )
+from node.rpc.methods.contracts import read_query_at
 from node.rpc.methods.param_types import AddressParam, At, Limit, Number, Params
 from node.rpc.service import Call
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.queries import AccountAnswer, query_accounts
 from protocol.contracts.savings.rates import find_fixed, get_rates
 from protocol.contracts.savings.records import (
     ACCOUNTS,
@@ -35,7 +37,6 @@ from protocol.contracts.savings.records import (
 )
 from protocol.errors import Rejected
 from protocol.money import compute_day
-from protocol.transition import answer_query
 from protocol.types import Seconds
 from protocol.vm.view import View
 
@@ -108,34 +109,29 @@ async def get_savings_of(call: Call, params: SavingsParams) -> SavingsRead:
     with call.state(height) as state:
         view = View(state)
         member = call.member_of(view, params.address)
-        rows = answer_query(state, seconds, "savings", "accounts", (member,), None, offset)
-        assert type(rows) is tuple, "it is a list"
+        rows = read_query_at(call, state, height, query_accounts.question(member))
         shown = [_show(view, row, compute_day(seconds, offset)) for row in rows]
     return SavingsRead(height, compute_day(seconds, offset), member, shown)
 
 
-def _show(view: View, row: Any, today: int) -> SavingsForm:
-    number, _, product_number, _, _, locked, notice, notice_day, opened, matures, *_ = row
-    balance, waiting, interest = row[-3:]
-    product = get_product(view, product_number)
-    is_fixed = today < matures and dict(get_versions(view)).get(ID, 1) >= FIXED_RATES_VERSION
-    kept = find_fixed(view, number, get_savings(view, number)) if is_fixed else None
-    return SavingsForm(
-        number,
-        product_number,
-        product.name,
-        product.asset,
-        str(balance),
-        str(interest),
-        str(balance - locked - waiting),
-        str(locked),
-        str(waiting),
-        str(notice),
-        notice_day if notice else None,
-        opened,
-        matures or None,
-        list(kept.rates if kept else get_rates(view, product_number)),
-        is_fixed,
+def _show(view: View, row: AccountAnswer, today: int) -> SavingsForm:
+    savings = row.record
+    product = get_product(view, savings.product)
+    is_fixed = today < savings.matures and dict(get_versions(view)).get(ID, 1) >= FIXED_RATES_VERSION
+    kept = find_fixed(view, row.account, get_savings(view, row.account)) if is_fixed else None
+    return SavingsForm.of(
+        savings,
+        account=row.account,
+        product_name=product.name,
+        asset=product.asset,
+        balance=row.balance,
+        interest=row.interest,
+        free=row.balance - savings.locked - row.waiting,
+        waiting=row.waiting,
+        notice_day=savings.notice_day if savings.notice else None,
+        matures=savings.matures or None,
+        rates=list(kept.rates if kept else get_rates(view, savings.product)),
+        is_rate_fixed=is_fixed,
     )
 
 

@@ -19,8 +19,7 @@ from protocol.chain.order import check_order, order_transactions
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import encode
 from protocol.contracts import auth
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
-from protocol.contracts.ledger.contract import CONTRACT as LEDGER_CONTRACT
+from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, NONNEG_CREDIT, Account, account_key
 from protocol.transition import check_admission, execute_block
 from protocol.vm.program import parse_program
 from tests.protocol.calls import assets
@@ -44,11 +43,12 @@ def least_us(work: Callable[[], object], operations: int) -> float:
 def fill(world: World, people: list[Person]) -> None:
     """Give everybody an account with money, behind the chain's back."""
     writes: dict[bytes, bytes | None] = {}
-    ledger = LEDGER_CONTRACT.tables[0]
+    opened = auth.Account(policy_version=0, lanes=(), debt=0, debt_time=0)
+    funded = Account(NONNEG_CREDIT, 0, 0, 0, credits_posted=1 << 40, sequence=1, journal_hash=bytes(32))
     for one in people:
-        writes[auth.ACCOUNT.prefix + one.address] = encode((1, 0, (), 0, 0))
+        writes[auth.ACCOUNT.prefix + one.address] = encode(auth.ACCOUNT.write(opened))
         name = account_key(one.address, MEMBER_FREE, COOP)
-        writes[ledger.prefix + name] = encode((1, 1, 0, 0, 0, 1 << 40, 1, bytes(32)))
+        writes[ACCOUNT.prefix + name] = encode(ACCOUNT.write(funded))
     world.state.apply(writes)
 
 

@@ -14,7 +14,7 @@ from protocol.types import Address
 from tests.bench.bank_gas_cases import credit_cases, found_credit, found_security, security_cases
 from tests.bench.gas_cases import Case, by, gov, index_by_method
 from tests.bench.lending_gas_cases import found_lending, lending_cases
-from tests.protocol.calls import auth, ledger, members, savings, shares, treasury, voting
+from tests.protocol.calls import auth, ledger, members, result_of, savings, shares, treasury, voting
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, REGISTRAR, attest, tag_of
 from tests.protocol.contracts.savings_world import product
 from tests.protocol.contracts.test_elections import Assembly, election, held, rank, stand
@@ -285,7 +285,7 @@ def _treasury_cases() -> list[Case]:
 
 def _voting_cases(hall: Assembly) -> list[Case]:
     call = election(2)
-    new: Value = (1, 0)
+    new = result_of(0)
     terms: Value = (ALICE.address, ORDINARY, "what first", HASH, (0, "roof", "well"), 100)
     ask: Value = voting.call_priorities(*terms)
     wishes: Value = (0, (0, 0, 50), (0, 1, 50))

@@ -15,7 +15,7 @@ from protocol.contracts import sched
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.ledger.accounts import CUSTODY, MEMBER_FREE
 from protocol.contracts.policies import compute_address
-from protocol.contracts.registry.conduct import CONVICTIONS
+from protocol.contracts.registry.conduct import CONVICTIONS, StoredConviction
 from protocol.contracts.registry.epochs import compute_ready_digest
 from protocol.contracts.registry.records import COUNCIL
 from protocol.crypto import SecretKey, sha256, sign
@@ -131,9 +131,13 @@ def make_world() -> World:
         world.run(seconds=seconds)
     lost = recovery.attest(TILL, tagged(TWO), document=bytes(32))
     world.ok(world.tx(lost, actors=(BOB,)))
-    conviction = (1, "south", STRANGER.key, 1, 0, 1, bytes(32), 0)
-    world.write({CONVICTIONS.key(STRANGER.key, 0, 1): encode(conviction)})
+    convict_south(world)
     return world
+
+
+def convict_south(world: World) -> None:
+    row = StoredConviction("south", STRANGER.key, height=1, view=0, recorded=1, evidence=bytes(32), lifted=0)
+    world.write({CONVICTIONS.key(STRANGER.key, 0, 1): encode(CONVICTIONS.write(row))})
 
 
 PAY_OUT: Final = encode((PINS, (assets.transfer(CLUB, CAROL, COOP, amount=1, memo=None),)))

@@ -9,7 +9,6 @@ from protocol.contracts.lending.collection import charge_off
 from protocol.contracts.security import api
 from protocol.contracts.security.records import get_case, put_case
 from protocol.vm.records import replace
-from protocol.vm.tables import SCHEMA
 from protocol.vm.view import View
 from tests.bench.gas_cases import Case, by, gov
 from tests.protocol.calls import auth, ledger, lending, security
@@ -43,7 +42,7 @@ def found_lending(hall: Assembly) -> None:
     )
     hall.gov(product(period_unit=1, penalty_flat=50, approvals=1))
     view = View(hall.state)
-    l.COUNTER.put(view, l.COUNTER.key(), (SCHEMA, 1, FIRST - 1))
+    l.COUNTER.put(view, l.COUNTER.key(), l.Counter(products=1, loans=FIRST - 1))
     hall.write(view.collect_writes())
     for who in (ALICE, ALICE, BOB, CAROL):
         hall.do(who, ask_for(who))

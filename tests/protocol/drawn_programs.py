@@ -26,7 +26,7 @@ from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import View
 from tests.bench.coop_gas_cases import DAN, FAY, GIL, HAL, IDA, JIM, T1, T2, T3, make_coop_cases
 from tests.bench.gas_cases import BANK, CLUB, HIDDEN, NODE, NORTH, PAY_OUT, TWO, Case, make_cases, tagged
-from tests.protocol.calls import assets
+from tests.protocol.calls import assets, sched, voting
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, REGISTRAR
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER
 from tests.protocol.contracts.voting_world import PEOPLE, SECRET, stored
@@ -249,10 +249,10 @@ class Drawer:
         if name == "hash":
             pending: Any = town.ask("multisig", "pending", self._number("pending", 1, 1 << 20))
             return sha256(PAY_OUT) if pending is None else pending.hash
-        if method in ("retry", "cancel") and contract == 3 and random.random() < 0.9:
+        if method in ("retry", "cancel") and contract == sched.id and random.random() < 0.9:
             jobs: Any = town.ask("sched", "by_owner", PEOPLE[0].address)
             return PEOPLE[0].address if name == "owner" else random.choice(jobs) if jobs else 1
-        if name == "commitment" and contract == 22:
+        if name == "commitment" and contract == voting.id:
             proposal, member = self._number("proposal", 1, 99), self._number("member", 0, 99)
             return compute_commitment(town.rules.genesis_hash, proposal, member, 1, SECRET)
         return {"salt": SECRET, "parameters": encode(())}.get(name)

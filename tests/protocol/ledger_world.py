@@ -10,6 +10,7 @@ from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.codec import Value
+from protocol.contracts.ledger.accounts import Account, Total
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.upgrades import get_versions, put_in_force
 from protocol.crypto import SecretKey
@@ -94,6 +95,13 @@ def genesis(programs: tuple[Value, ...] | None = None) -> Genesis:
     record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (validator,))
     chosen = founding() if programs is None else programs
     return Genesis("test-1", TimeMs(START_MS), record, 8, 0, True, chosen)
+
+
+def list_counters(row: Account | Total | None) -> tuple[int, int, int, int]:
+    """Return debits pending and posted, then credits pending and posted; all 0 without a record."""
+    if row is None:
+        return 0, 0, 0, 0
+    return row.debits_pending, row.debits_posted, row.credits_pending, row.credits_posted
 
 
 def parent_for(transactions: tuple[SignedTransaction, ...]) -> BlockId:

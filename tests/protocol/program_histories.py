@@ -21,6 +21,7 @@ from protocol.errors import Rejected
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX, STATE_VALUE_BYTES_MAX
 from protocol.transition import BlockContext, build_block, execute_block, simulate
 from protocol.types import BlockId, Hash32, Seconds
+from protocol.vm import records
 from protocol.vm.program import parse_template
 from protocol.vm.view import View
 from tests.protocol.calls import registry, treasury
@@ -316,7 +317,7 @@ def _strip(key: bytes, raw: bytes | None) -> object:
         return raw
     row = decode(raw, STATE_VALUE_BYTES_MAX)
     assert isinstance(row, tuple)
-    return row[:7]
+    return records.replace(ledger.ACCOUNT.read(row), journal_hash=b"")
 
 
 def run_history(seed: int, programs: int = HISTORY_PROGRAMS) -> Report:

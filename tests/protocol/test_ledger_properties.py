@@ -4,27 +4,37 @@ Random programs of every method, with random actors, amounts, references and ass
 random pauses between them (docs/internals/ledger.md#properties).
 """
 
-from typing import Any
-
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol import crypto
-from protocol.builtins import REGISTRY
 from protocol.chain.order import order_transactions
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, decode
 from protocol.contracts import auth
+from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.accounts import HoldState
 from protocol.errors import Rejected
 from protocol.params import AMOUNT_MAX
 from protocol.transition import build_block, execute_block, simulate
 from protocol.types import BlockId
-from protocol.vm.view import MemoryState
+from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
 from tests.protocol.calls import assets
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, STRANGER, TILL, TILL2, Person, World
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    CAROL,
+    COOP,
+    NONE,
+    STRANGER,
+    TILL,
+    TILL2,
+    Person,
+    World,
+    list_counters,
+)
 
 MEMBERS = (ALICE, BOB, CAROL)
 CASHIERS = (TILL, TILL2)
@@ -113,37 +123,35 @@ blocks = st.lists(
 
 def check_books(world: World) -> None:
     """Check every invariant of the ledger over the whole state."""
-    state: dict[bytes, Any] = {key: decode(raw, 4_096) for key, raw in world.state.items().items()}
+    for raw in world.state.items().values():
+        decode(raw, 4_096)  # canonical, and within its limit
+    view = View(world.state)
     sums: dict[tuple[int, int], list[int]] = {}
     claims: dict[int, int] = {}
-    for key, row in state.items():
-        if not key.startswith(ledger.ACCOUNT.prefix):
-            continue
-        _, flags, dp, d, cp, c, sequence, journal_hash = row
+    for key, row in ledger.ACCOUNT.scan(view):
+        dp, d, cp, c = list_counters(row)
         name = ledger.AccountName.from_key(key[3:])
         total = sums.setdefault((name.asset, name.class_), [0, 0, 0, 0])
         for at, value in enumerate((dp, d, cp, c)):
             assert 0 <= value <= AMOUNT_MAX
             total[at] += value
-        assert not flags & ledger.NONNEG_CREDIT or dp + d <= c
-        assert not flags & ledger.NONNEG_DEBIT or cp + c <= d
+        assert not row.flags & ledger.NONNEG_CREDIT or dp + d <= c
+        assert not row.flags & ledger.NONNEG_DEBIT or cp + c <= d
         if name.class_ // 1_000 == 2:
             claims[name.asset] = claims.get(name.asset, 0) + c - d
         rows = world.journal.get(key[3:], [])
-        assert [r.sequence for r in rows] == list(range(1, sequence + 1))
+        assert [r.sequence for r in rows] == list(range(1, row.sequence + 1))
         rolled = bytes(32)
         for journal_row in rows:
             rolled = crypto.digest(crypto.Domain.JOURNAL, rolled, journal_row.raw)
-        assert rolled == journal_hash
+        assert rolled == row.journal_hash
     for (asset, account_class), total in sums.items():
-        assert list(state.get(ledger.TOTAL.key(asset, account_class), [1, 0, 0, 0, 0])[1:]) == total
+        assert list_counters(ledger.TOTAL.get(view, ledger.TOTAL.key(asset, account_class))) == tuple(total)
     for asset in {asset for asset, _ in sums}:
         columns = [sum(total[at] for (a, _), total in sums.items() if a == asset) for at in range(4)]
         assert columns[0] == columns[2] and columns[1] == columns[3], "debits are not credits"
-        assert state[REGISTRY.by_id[assets.id].tables[0].key(asset)][7] == claims.get(asset, 0)
-    pending = sum(
-        r[4] for k, r in state.items() if k.startswith(ledger.HOLDS.prefix) and r[6] == HoldState.PENDING
-    )
+        assert ASSETS.get(view, ASSETS.key(asset)).issued == claims.get(asset, 0)
+    pending = sum(hold.amount for _, hold in ledger.HOLDS.scan(view) if hold.state == HoldState.PENDING)
     assert pending == sum(total[0] for total in sums.values())
 
 

@@ -137,12 +137,12 @@ def check_limits(world: World) -> None:
     for key, raw in world.state.items().items():
         row: Any = decode(raw, 4_096)
         if key.startswith(grants.GRANTS.prefix):
-            caps, uses, spent = row[4], row[6], row[11]
-            assert uses is None or uses >= 0
-            assert all(n <= cap[2] for n, cap in zip(spent, caps, strict=True))
-            assert row[12] <= row[9]
+            given = grants.GRANTS.read(row)
+            assert given.terms.uses is None or given.terms.uses >= 0
+            assert all(n <= cap.per_period for n, cap in zip(given.spent, given.terms.caps, strict=True))
+            assert given.gas_used <= given.terms.gas
         elif key.startswith((sched.JOBS.prefix, PENDINGS.prefix)):
-            is_kept = key.startswith(sched.JOBS.prefix) or row[9] == PendingState.OPEN
+            is_kept = key.startswith(sched.JOBS.prefix) or PENDINGS.read(row).state == PendingState.OPEN
             programs[key[:2] + key[3:9]] = programs.get(key[:2] + key[3:9], 0) + is_kept
         elif key.startswith((sched.PROGRAMS.prefix, PROGRAMS.prefix)):
             programs[key[:2] + key[3:9]] = programs.get(key[:2] + key[3:9], 0) - 1

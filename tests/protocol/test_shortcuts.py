@@ -10,14 +10,15 @@ import pytest
 from protocol import transition
 from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
-from protocol.codec import Value, decode_own, encode
+from protocol.codec import decode_own, encode
 from protocol.contracts.assets import records
 from protocol.contracts.assets.records import AssetStatus
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, account_key
-from protocol.contracts.ledger.months import BOOK
-from protocol.contracts.registry.records import PAUSES
+from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, Account, Total, account_key
+from protocol.contracts.ledger.months import BOOK, OpenMonth
+from protocol.contracts.registry.records import PAUSES, Pause
 from protocol.params import AMOUNT_MAX
 from protocol.transition import BlockContext, Execution, execute_block
+from protocol.vm.records import replace as replace_fields
 from tests.protocol.calls import assets
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, STRANGER, World, parent_for
 
@@ -34,19 +35,19 @@ def _scatter(world: World, random: Random) -> None:
         counters = random.choices(COUNTERS, k=4)
         if random.random() < 0.92:
             counters = [0, 100, 0, 100 + random.choice((0, 50, 900, 1 << 40))]
-        row: Value = (1, random.choice(FLAGS), *counters, random.randrange(9), random.randbytes(32))
+        row = Account(random.choice(FLAGS), *counters, random.randrange(9), random.randbytes(32))
         key = ACCOUNT.prefix + account_key(one.address, MEMBER_FREE, COOP)
-        writes[key] = encode(row) if random.random() < 0.98 else None
+        writes[key] = encode(ACCOUNT.write(row)) if random.random() < 0.98 else None
     total = random.choice((None, *((0, 9, 0, 9),) * 40, (0, AMOUNT_MAX, 0, 5), (0, 5, 0, AMOUNT_MAX - 9)))
-    writes[TOTAL.key(COOP, MEMBER_FREE)] = None if total is None else encode((1, *total))
-    writes[BOOK.key(COOP)] = random.choice(
-        (None, *(encode((1, 202_601, 20_484)),) * 40, encode((1, 202_512, 20_453)))
-    )
+    writes[TOTAL.key(COOP, MEMBER_FREE)] = None if total is None else encode(TOTAL.write(Total(*total)))
+    month = random.choice((None, *(OpenMonth(202_601, 20_484),) * 40, OpenMonth(202_512, 20_453)))
+    writes[BOOK.key(COOP)] = None if month is None else encode(BOOK.write(month))
     until = random.choice((*(0,) * 40, world.time + 9))
-    writes[PAUSES.key(*assets.transfer.key)] = encode((1, until)) if until else None
-    asset = list(decode_own(world.state.get(records.ASSETS.key(COOP))))
-    asset[6] = AssetStatus.PAUSED if random.random() < 0.03 else AssetStatus.ACTIVE
-    world.write({**writes, records.ASSETS.key(COOP): encode(tuple(asset))})
+    writes[PAUSES.key(*assets.transfer.key)] = encode(PAUSES.write(Pause(until))) if until else None
+    asset = records.ASSETS.read(decode_own(world.state.get(records.ASSETS.key(COOP))))
+    status = AssetStatus.PAUSED if random.random() < 0.03 else AssetStatus.ACTIVE
+    writes[records.ASSETS.key(COOP)] = encode(records.ASSETS.write(replace_fields(asset, status=status)))
+    world.write(writes)
 
 
 def _draw(world: World, random: Random) -> SignedTransaction:

@@ -17,7 +17,6 @@ from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.ledger.accounts import CUSTODY
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.policies import list_keys, read_policy
-from protocol.contracts.registry.conduct import CONVICTIONS
 from protocol.contracts.registry.records import COUNCIL
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.crypto import sha256
@@ -30,11 +29,24 @@ from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import parse_program
 from protocol.vm.view import JournalRow, MemoryState, View
 from tests.bench.coop_gas_cases import DAN, make_coop_world
-from tests.bench.gas_cases import BANK, CLUB, NODE, NORTH, PAY_OUT, PINS, SHY, TWO, account, propose, tagged
+from tests.bench.gas_cases import (
+    BANK,
+    CLUB,
+    NODE,
+    NORTH,
+    PAY_OUT,
+    PINS,
+    SHY,
+    TWO,
+    account,
+    convict_south,
+    propose,
+    tagged,
+)
 from tests.protocol import calls
 from tests.protocol.calls import as_vote, assets, ledger, multisig, recovery, registry
 from tests.protocol.contracts.test_elections import Assembly
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, STRANGER, TILL, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, TILL, person
 
 QUOTA_GAS_PER_DAY = 20_000_000
 """The most that the parameter allows: here nobody stands still for want of gas."""
@@ -103,7 +115,7 @@ class Town(Assembly):
     def keys_of(self, address: Address, own: PublicKey) -> tuple[PublicKey, ...]:
         """Return every key of an account's policy."""
         stored = auth.POLICIES.peek(View(self.state), auth.POLICIES.prefix + address)
-        return (own,) if stored is None else list_keys(read_policy(stored[1]))
+        return (own,) if stored is None else list_keys(read_policy(stored.policy))
 
     def write(self, writes: dict[bytes, bytes | None]) -> None:
         super().write(writes)
@@ -188,7 +200,6 @@ def found_town() -> Town:
         gas=1_000,
     )
     town.ok(town.tx(failing))
-    conviction = (1, "south", STRANGER.key, 1, 0, 1, bytes(32), 0)
-    town.write({CONVICTIONS.key(STRANGER.key, 0, 1): encode(conviction)})
+    convict_south(town)
     town.run()
     return town

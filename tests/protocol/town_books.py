@@ -15,6 +15,7 @@ from protocol.contracts.ledger.accounts import HoldState
 from protocol.params import AMOUNT_MAX, STATE_VALUE_BYTES_MAX
 from protocol.transition import Execution
 from protocol.vm.view import JournalRow, MemoryState
+from tests.protocol.ledger_world import list_counters
 
 OWN_TABLES: Final = (auth.ACCOUNT.prefix, auth.SEEN.prefix, grants.GRANTS.prefix)
 """Tables that an aborted program may write: gas, nonce, and what a sponsor has paid."""
@@ -30,7 +31,7 @@ class Books:
         self._journals: dict[bytes, tuple[int, bytes]] = {}
         self._follow(state.items())
         for name, row in self._accounts.items():
-            self._journals[name] = (row[6], row[7])
+            self._journals[name] = (row.sequence, row.journal_hash)
 
     def check(self, writes: Mapping[bytes, bytes | None], journal: Iterable[JournalRow]) -> None:
         """Check every rule after a step that wrote this.
@@ -48,25 +49,26 @@ class Books:
 
     def _follow(self, writes: Mapping[bytes, bytes | None]) -> None:
         tables = {
-            ledger.ACCOUNT.prefix: self._accounts,
-            ledger.TOTAL.prefix: self._totals,
-            ledger.HOLDS.prefix: self._holds,
+            ledger.ACCOUNT.prefix: (ledger.ACCOUNT, self._accounts),
+            ledger.TOTAL.prefix: (ledger.TOTAL, self._totals),
+            ledger.HOLDS.prefix: (ledger.HOLDS, self._holds),
         }
         for key, raw in writes.items():
-            rows = tables.get(key[:3])
-            if rows is not None:
+            if key[:3] in tables:
+                table, rows = tables[key[:3]]
                 assert raw is not None, "the ledger deletes nothing"
-                rows[key[3:]] = decode(raw, STATE_VALUE_BYTES_MAX)
+                rows[key[3:]] = table.read(decode(raw, STATE_VALUE_BYTES_MAX))
 
     def _check_accounts(self) -> dict[bytes, list[int]]:
         """Check each account; returns the sums of each asset and class."""
         sums: dict[bytes, list[int]] = {}
         journals = self._journals
-        for name, (_, flags, dp, d, cp, c, sequence, rolled) in self._accounts.items():
+        for name, row in self._accounts.items():
+            dp, d, cp, c = list_counters(row)
             assert min(dp, d, cp, c) >= 0 and dp + d <= AMOUNT_MAX and cp + c <= AMOUNT_MAX, "out of bounds"
-            assert not flags & ledger.NONNEG_CREDIT or dp + d <= c, "the owner owes"
-            assert not flags & ledger.NONNEG_DEBIT or cp + c <= d, "more is taken than was there"
-            assert journals.get(name, (0, bytes(32))) == (sequence, rolled), (
+            assert not row.flags & ledger.NONNEG_CREDIT or dp + d <= c, "the owner owes"
+            assert not row.flags & ledger.NONNEG_DEBIT or cp + c <= d, "more is taken than was there"
+            assert journals.get(name, (0, bytes(32))) == (row.sequence, row.journal_hash), (
                 "a journal is not what its hash says"
             )
             total = sums.setdefault(name[22:26] + name[20:22], [0, 0, 0, 0])
@@ -81,13 +83,13 @@ class Books:
         pending = 0
         for key, (dp, d, cp, c) in sums.items():
             posted = (dp, d % (AMOUNT_MAX + 1), cp, c % (AMOUNT_MAX + 1))
-            assert self._totals.get(key, (1, 0, 0, 0, 0))[1:] == posted, "a total is not its accounts' sum"
+            assert list_counters(self._totals.get(key)) == posted, "a total is not its accounts' sum"
             pending += dp
             asset = assets.setdefault(key[:4], [0, 0])
             asset[0] += dp - cp
             asset[1] += d - c
         assert not any(sum(map(abs, asset)) for asset in assets.values()), "debits are not credits"
-        held = sum(row[4] for row in self._holds.values() if row[6] == HoldState.PENDING)
+        held = sum(row.amount for row in self._holds.values() if row.state == HoldState.PENDING)
         assert held == pending, "what is pending is not what is held"
 
 

@@ -3,11 +3,12 @@
 import re
 
 from node.cli.member.arguments import find_method
-from node.rpc.methods.gov import STATES
-from node.rpc.methods.loans import SECURED, STATUSES
+from node.rpc.methods.loans import SECURED
 from node.rpc.page_files import FOLDER, load_page
 from node.rpc.pages import pack
-from node.rpc.values import camel
+from node.rpc.values import camel, choice_json
+from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.voting.records import ProposalState
 
 PACKED_BYTES_MAX = 60_000
 LINES_MAX = 250
@@ -45,8 +46,9 @@ def test_both_languages_have_the_same_words_and_gaps():
 def test_every_word_that_is_used_exists_and_none_is_left_over():
     used = set(re.findall(r"\bt\('([\w.]+)'", CODE))
     used |= {f"no.{slug}" for slug in re.findall(r"new Refused\('([\w.]+)'", CODE)}
-    used |= {f"loan.{status}" for status in (*STATUSES, SECURED) if status != "active"}
-    used |= {f"state.{state}" for state in STATES.values() if state != "open"}
+    used |= {f"loan.{choice_json(LoanStatus, n)}" for n in LoanStatus.words() if n != LoanStatus.ACTIVE}
+    used |= {f"state.{choice_json(ProposalState, n)}" for n in ProposalState.words()} - {"state.open"}
+    used.add(f"loan.{SECURED}")
     assert used - EN.keys() == set()
     assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
 

@@ -27,6 +27,7 @@ from tests.protocol.ledger_world import (
     Person,
     World,
     founding,
+    list_counters,
     person,
     program,
 )
@@ -126,19 +127,19 @@ def check_books(world: World) -> None:
     totals: dict[tuple[int, int], list[int]] = {}
     for key, row in ledger.ACCOUNT.scan(View(world.state)):
         name = ledger.AccountName.from_key(key[3:])
-        _, flags, dp, d, cp, c, _, _ = row
-        assert not flags & ledger.NONNEG_CREDIT or dp + d <= c
-        assert not flags & ledger.NONNEG_DEBIT or cp + c <= d
+        dp, d, cp, c = list_counters(row)
+        assert not row.flags & ledger.NONNEG_CREDIT or dp + d <= c
+        assert not row.flags & ledger.NONNEG_DEBIT or cp + c <= d
         sums = totals.setdefault((name.asset, name.class_), [0, 0, 0, 0])
         for place, amount in enumerate((dp, d, cp, c)):
             sums[place] += amount
     for (asset, account_class), sums in totals.items():
         total = ledger.TOTAL.get(View(world.state), ledger.TOTAL.key(asset, account_class))
-        assert (total or (1, 0, 0, 0, 0))[1:] == tuple(sums)
+        assert list_counters(total) == tuple(sums)
     for asset in sorted({asset for asset, _ in totals}):
         mine = [sums for (other, _), sums in totals.items() if other == asset]
-        assert sum(s[0] for s in mine) == sum(s[2] for s in mine)
-        assert sum(s[1] for s in mine) == sum(s[3] for s in mine)
+        dp, d, cp, c = map(sum, zip(*mine, strict=True))
+        assert (dp, d) == (cp, c)
 
 
 people = st.sampled_from((ALICE, BOB, CAROL))

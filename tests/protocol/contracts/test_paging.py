@@ -21,6 +21,7 @@ from protocol.vm.contract import Contract
 from protocol.vm.keys import pack_key, table_prefix
 from protocol.vm.tables import INDEX_ROW, Index, Table
 from protocol.vm.view import MemoryState, View
+from tests.protocol.answers import name_fields
 
 OWNER = bytes(range(20))
 
@@ -51,7 +52,7 @@ def ask(contract: Contract, name: str, view: View, *arguments: Value) -> tuple[A
     (query,) = [query for query in contract.queries if query.name == name]
     found = query.run(QueryContext(view, Seconds(0), None), *arguments)
     assert type(found) is tuple
-    return found
+    return name_fields(query.result, found)
 
 
 @pytest.mark.parametrize(
@@ -73,7 +74,7 @@ def test_an_index_is_listed_in_pages(
         first = ask(contract, name, view, *given, None)
         rest = ask(contract, name, view, *given, first[-1])
         assert (len(first), len(rest)) == (QUERY_ITEMS_MAX, count - QUERY_ITEMS_MAX)
-        numbers = [one if owner else one[1] for one in first + rest]
+        numbers = [one if owner else one.job for one in first + rest]
         assert numbers == list(range(1, count + 1))
 
 
@@ -130,6 +131,6 @@ def test_the_balances_of_an_account_are_listed_in_pages() -> None:
             view.put(ACCOUNT.key(OWNER, MEMBER_FREE, asset, 0), (1, 0, 0, 0, 0, asset, 1, b""))
             view.put(ACCOUNT.key(OWNER, MEMBER_FREE + 1, asset, 0), (1, 0, 0, 0, 0, 9, 1, b""))
         page = ask(contract, "balances", view, OWNER, None)
-        more = ask(contract, "balances", view, OWNER, page[-1][0])
+        more = ask(contract, "balances", view, OWNER, page[-1].asset)
         assert len(page) == QUERY_ITEMS_MAX
         assert page + more == tuple((asset, asset, asset, 0, 0) for asset in range(1, count + 1))

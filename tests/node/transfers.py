@@ -1,15 +1,10 @@
 """A transaction with one transfer."""
 
-from typing import Final
-
 from node.cli.payments import build_transaction
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import Transaction
-from protocol.codec import Value
-from protocol.contracts.assets import contract as assets
 from protocol.types import Address
-
-TRANSFER: Final = next(method.id for method in assets.CONTRACT.methods if method.name == "transfer")
+from tests.protocol.calls import assets
 
 
 def build_transfer(
@@ -22,5 +17,5 @@ def build_transfer(
     now: int | None = None,
 ) -> Transaction:
     """Build the transaction that pays another account."""
-    call: Value = (assets.CONTRACT.id, TRANSFER, 0, (payer, payee, asset, amount, memo or None))
+    call = assets.transfer(payer, payee, asset, amount, memo or None)
     return build_transaction(genesis, payer, (call,), now=now)

@@ -7,6 +7,7 @@ import pytest
 
 from node.rpc.failure import RpcFailure
 from node.rpc.methods import loans
+from node.rpc.values import choice_json
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.contract import VERSION_2
@@ -199,7 +200,8 @@ def test_an_application_is_shown_as_secured_and_an_approval_as_lapsed() -> None:
 
 
 def test_every_status_has_a_name() -> None:
-    assert len(loans.STATUSES) == LoanStatus.LAPSED
+    names = " ".join(choice_json(LoanStatus, number) for number in range(1, LoanStatus.LAPSED + 1))
+    assert names == "applied approved active closed charged_off rejected withdrawn recovered lapsed"
 
 
 def test_quotes_and_payoffs_follow_the_version_that_runs() -> None:

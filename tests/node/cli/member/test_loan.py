@@ -14,8 +14,9 @@ from node.cli.terminal import Failure
 from node.exports.schedule_form import show_date
 from node.localnet.demo_genesis import demo_address, demo_phrase
 from node.rpc.methods import loans as rpc
+from node.rpc.values import choice_json
 from node.typed_input import BadInput
-from protocol.contracts.lending.records import OFFER_DAYS
+from protocol.contracts.lending.records import OFFER_DAYS, LoanStatus
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import savings
@@ -106,4 +107,4 @@ def test_all_is_said_in_chinese(chain: SmallChain, capsys: Output) -> None:
 
 
 def test_every_status_has_its_words() -> None:
-    assert set(STATUSES) == {*rpc.STATUSES, rpc.SECURED}
+    assert set(STATUSES) == {*[choice_json(LoanStatus, n) for n in LoanStatus.words()], rpc.SECURED}

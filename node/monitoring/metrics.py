@@ -26,7 +26,7 @@ DAEMON_METRICS: Final = (
     Metric("signatures_checked_total", "counter", "Signatures of transactions checked by this process."),
     Metric("outlines_total", "counter", "Proposals that came without their transactions."),
     Metric("transactions_fetched_total", "counter", "Transactions of proposals that had to be fetched."),
-    Metric("phase_seconds_total", "counter", "Time spent in one phase of the life of a block.", ("phase",)),
+    Metric("phase_seconds_total", "counter", "Time spent in one stage of the life of a block.", ("phase",)),
     Metric("starving_attested_total", "counter", "Words of this validator that a transaction starves."),
     Metric("blocks_unwelcome_total", "counter", "Valid proposals that left out what starved."),
     Metric("double_sign_evidence_total", "counter", "Proofs against validators that this process has seen."),

@@ -38,7 +38,7 @@ ADMISSION: Final = Form(
             "shares",
             ("shares",),
             Money(),
-            Bilingual("share capital that is paid in before admission", "入社前须缴的股金"),
+            Bilingual("share capital that is paid in for admission", "入社前须缴的股金"),
         ),
         Key(
             "papers",
@@ -86,7 +86,7 @@ OFFICE: Final = Form(
             ("guardian",),
             Words(),
             Bilingual(
-                "office that can stop it before it begins; empty: members",
+                "office that can stop it until it begins; empty: members",
                 "上任前可以叫停的职务；空着表示由社员表决",
             ),
         ),
@@ -160,22 +160,22 @@ VOTE: Final = Form(
             Bilingual("of all votes have to be yes", "赞成票至少占全体的多少"),
         ),
         Key(
-            "member_for", ("member_days",), Span(DAYS), Bilingual("before one may vote", "入社多久后可以投票")
+            "member_for", ("member_days",), Span(DAYS), Bilingual("until one may vote", "入社多久后可以投票")
         ),
         Key(
             "sponsors",
             ("sponsors",),
             Count(),
-            Bilingual("members who sign before it is discussed", "讨论前需要几位社员联名"),
+            Bilingual("members who sign for it to be discussed", "讨论前需要几位社员联名"),
         ),
-        Key("discussion", ("discussion",), Span(SECONDS), Bilingual("before the vote", "投票前的讨论时间")),
+        Key("discussion", ("discussion",), Span(SECONDS), Bilingual("ahead of the vote", "投票前的讨论时间")),
         Key("voting", ("voting",), Span(SECONDS), Bilingual("votes are taken", "投票时间")),
         Key(
             "extension",
             ("quiet",),
             Span(SECONDS),
             Bilingual(
-                "before the end: a change of the result adds as much",
+                "near the end: a change of the result adds as much",
                 "截止前这段时间内结果有变，就延长同样时间",
             ),
         ),
@@ -187,7 +187,7 @@ VOTE: Final = Form(
             "cooldown",
             ("cooldown",),
             Span(SECONDS),
-            Bilingual("before the same is proposed again", "未通过的事项多久后可以再提"),
+            Bilingual("until the same may be proposed again", "未通过的事项多久后可以再提"),
         ),
         Key(
             "currency",
@@ -234,7 +234,7 @@ VOTE: Final = Form(
             ("notice",),
             Span(SECONDS),
             Bilingual(
-                "to the one concerned, before a hearing; 0 days: none",
+                "to the one concerned, ahead of a hearing; 0 days: none",
                 "提前多久通知当事人申辩；0 days 表示没有申辩",
             ),
         ),

@@ -342,7 +342,7 @@ LOAN: Final = Form(
             "member_for",
             ("months_min",),
             Span(MONTHS),
-            Bilingual("before one may borrow", "入社多久后可以借款"),
+            Bilingual("until one may borrow", "入社多久后可以借款"),
         ),
         Key("shares", ("shares_min",), Money(), Bilingual("share capital that is paid in", "须已缴的股金")),
         Key("loans", ("loans_max",), Count(), Bilingual("of one member at a time", "每位社员同时最多几笔")),

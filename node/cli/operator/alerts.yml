@@ -123,7 +123,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A decided change needs a version or a key that {{ $labels.instance }} does not have"
-          do: "coopd status names it: install it before the block from which it counts"
+          do: "coopd status names it: install it ahead of the block from which it counts"
 
       - alert: CoopdRestartUnknown
         expr: coopd_warnings{kind="restart_unknown"} > 0

@@ -1,4 +1,4 @@
-"""`coop`: what a member types. Reads, builds, signs and proves on the member's own machine.
+"""`coop`, the members' command line: it builds, signs and verifies on the member's own machine.
 
 It never loads the database or the network, and it never believes a node about money: receipts are checked
 against the chain that was pinned at `coop connect`.

@@ -1,4 +1,4 @@
-"""Decide as the council, with those of its keys that lie in one folder.
+"""Sign and send a decision of the council, with those of its keys that are in one folder.
 
 The folder holds `account.json` (threshold and public keys, from which the address is made) and the keys that
 its owner has. When they are as many as decide, they sign one transaction. When they are fewer, one of them
@@ -33,11 +33,11 @@ from protocol.chain.transaction import (
     make_signature,
 )
 from protocol.codec import Value
-from protocol.contracts.policies import address_of_key, compute_address
+from protocol.contracts.multisig.methods import propose, reveal
+from protocol.contracts.policies import LeafTag, address_of_key, compute_address
+from protocol.contracts.registry import contract as registry
 from protocol.crypto import SecretKey
 from protocol.types import Address, Hash32
-from protocol.vm.contract import Contract
-from protocol.vm.program import literal
 
 GAS_LIMIT: Final = 200_000
 """Above what any call of the registry takes; what is not used is not taken from the quota."""
@@ -128,7 +128,7 @@ def read_council(home: Path) -> Council:
         ) from None
     ring = Keyring(home / "keys")
     names = tuple(name for name in ring.names() if ring.entry(name).public_key in keys)
-    policy: Value = (account.threshold, tuple((0, key, 1) for key in keys))
+    policy: Value = (account.threshold, tuple((LeafTag.KEY, key, 1) for key in keys))
     return Council(policy, account.threshold, len(keys), ring, names)
 
 
@@ -136,9 +136,7 @@ def send_as_council(
     client: RpcClient,
     genesis: Genesis,
     council: Council,
-    contract: Contract,
-    method: str,
-    arguments: tuple[Value, ...],
+    call: Value,
 ) -> dict[str, Any]:
     """Sign a call with as many keys as decide, send it, and return the receipt.
 
@@ -150,9 +148,7 @@ def send_as_council(
     known = _ask_account(client, genesis, council.address)
     is_revealed = known is not None and known["policy"] is not None
     if not council.is_complete:
-        number = next(known.id for known in contract.methods if known.name == method)
-        call: Value = (contract.id, number, 0, arguments)
-        program = codec.encode((((contract.id, contract.version),), (call,)))
+        program = codec.encode((((registry.CONTRACT.id, registry.CONTRACT.version),), (call,)))
         _propose_to_others(client, genesis, council, program, is_revealed=is_revealed)
 
     def sign(tx: Transaction) -> SignedTransaction:
@@ -162,26 +158,25 @@ def send_as_council(
         reveals = () if is_revealed else ((0, council.policy),)
         return assemble(tx, genesis_hash, tuple(signatures), reveals)
 
-    return send_call(client, genesis, council.address, contract, method, arguments, sign)
+    return send_call(client, genesis, council.address, call, sign)
 
 
 def _propose_to_others(
     client: RpcClient, genesis: Genesis, council: Council, program: bytes, *, is_revealed: bool
 ) -> NoReturn:
     """Propose a program with one of the keys that are here, and end the command: the others decide."""
-    multisig = REGISTRY.by_name["multisig"]
-    numbers = {method.name: method.id for method in multisig.methods}
+
     name = _find_proposer(client, genesis, council)
     secret = _open_key(council, name)
     proposer, now = address_of_key(secret.public_key), read_clock(client, genesis)
-    arguments = (proposer, council.address, program, now + APPROVAL_SECONDS)
-    calls: tuple[Value, ...] = ((multisig.id, numbers["propose"], 0, tuple(map(literal, arguments))),)
+    calls: tuple[Value, ...] = (
+        propose.instruction(proposer, council.address, program, now + APPROVAL_SECONDS),
+    )
     if not is_revealed:
-        revealed = (literal(council.address), literal(council.policy))
-        calls = ((multisig.id, numbers["reveal"], 0, revealed), *calls)
+        calls = (reveal.instruction(council.address, council.policy), *calls)
     tx = build_transaction(genesis, proposer, calls, GAS_LIMIT, now)
     receipt = check_receipt(send(client, sign_transaction(genesis, tx, secret)))
-    pending = int(receipt["results"][-1][0])
+    pending = int(propose.read(receipt["results"][-1]).pending)
     others = council.threshold - 1
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "pending": pending, "approvalsMissing": others},
@@ -237,9 +232,7 @@ def send_call(
     client: RpcClient,
     genesis: Genesis,
     actor: Address,
-    contract: Contract,
-    method: str,
-    arguments: tuple[Value, ...],
+    call: Value,
     sign: Callable[[Transaction], SignedTransaction],
 ) -> dict[str, Any]:
     """Build one call of a contract, sign it, send it, and return the receipt.
@@ -247,8 +240,7 @@ def send_call(
     Raises:
         Failure: refused with the rule, limit and actual value, or the outcome is unknown.
     """
-    number = next(known.id for known in contract.methods if known.name == method)
-    call: Value = (contract.id, number, 0, arguments)
+
     tx = build_transaction(genesis, actor, (call,), GAS_LIMIT, read_clock(client, genesis))
     return check_receipt(send(client, sign(tx)))
 

@@ -1,4 +1,4 @@
-"""What the exports of members and of operators share: the form and the days that were typed, and the file."""
+"""Options and output files shared by `coop export` and `coopd export`."""
 
 import datetime
 from collections.abc import Collection

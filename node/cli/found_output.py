@@ -1,4 +1,4 @@
-"""What `coopd found` and `coop found` share: a folder is made, checked and accepted, and told in words."""
+"""Steps and output shared by `coopd found` and `coop found`: make, check and accept a founding folder."""
 
 import time
 from collections.abc import Callable, Mapping

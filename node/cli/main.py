@@ -1,4 +1,4 @@
-"""`coopd`: what an operator types. Each command loads what it needs inside its function: all start fast."""
+"""`coopd`, the operators' command line. Each command imports what it needs inside its function."""
 
 import os
 import sys

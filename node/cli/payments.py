@@ -1,4 +1,4 @@
-"""Build, sign and send a payment, and bring its proved receipt home.
+"""Build, sign and send a transaction; find the currency of a typed amount.
 
 A payment uses the unordered lane: a random number instead of a counter, remembered by the chain until the
 expiry, so that two programs of one member never wait for each other, and sending twice pays once.

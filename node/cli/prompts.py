@@ -1,4 +1,4 @@
-"""Ask a person at the terminal for what no option has said; Enter takes what stands in brackets."""
+"""Interactive prompts for options that were not given; Enter takes the default."""
 
 import sys
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""What the flags that every command of `coopd` has said in this run."""
+"""The global options of one run of `coopd`."""
 
 from pathlib import Path
 

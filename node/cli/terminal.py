@@ -1,7 +1,7 @@
-"""What every command shares: exit codes, three-line messages, JSON or text, asking before signing.
+"""Terminal input and output of all commands: exit codes, error messages, JSON or text, confirmation.
 
 Results go to standard output, progress and warnings to standard error; colours only on a terminal, and never
-with NO_COLOR. It knows no command.
+with NO_COLOR.
 """
 
 import os

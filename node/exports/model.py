@@ -8,10 +8,10 @@ import datetime
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Final, Protocol
+from typing import Final
 
 from node.exports.postings import Posting, format_day
-from node.messages.vocabulary import reword
+from node.messages.translation import Say, speak
 from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.money import SECONDS_PER_DAY, compute_day
@@ -19,20 +19,6 @@ from protocol.types import Address
 
 _format_address: Final = lru_cache(4_096)(format_address)
 """The checksum costs more than the rest of a row, and the same owners come again and again."""
-
-
-class Say(Protocol):
-    """Choose the language of an export."""
-
-    def __call__(self, english: str, chinese: str, /, **values: object) -> str:
-        """Return one of two sentences, with its values in place."""
-
-
-def speak(language: str) -> Say:
-    """Return what says sentences in a language, `zh` or any other for English."""
-    return lambda english, chinese, /, **values: (reword(chinese) if language == "zh" else english).format(
-        **values
-    )
 
 
 IN_ENGLISH: Final = speak("en")

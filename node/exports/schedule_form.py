@@ -9,7 +9,8 @@ import io
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from node.exports.model import IN_ENGLISH, Say, write_amount
+from node.exports.model import IN_ENGLISH, write_amount
+from node.messages.translation import Say
 from protocol.money import SECONDS_PER_DAY, date_from_days
 
 LINE_OCTETS_MAX = 75

@@ -2,10 +2,11 @@
 
 import re
 from functools import cache
-from typing import Final
+from typing import Final, Protocol
 
 from node.messages.common import ABOUT
 from node.messages.message import Bilingual, Template, join_messages, verbatim
+from node.messages.vocabulary import reword
 from protocol.errors import Rejected
 
 _GAP: Final = r"\{(\w+)[^}]*\}"
@@ -65,3 +66,17 @@ def _compile_templates() -> list[tuple[re.Pattern[str], Template]]:
         unformatted = Template(*[re.sub(_GAP, r"{\1}", text) for text in template])
         compiled.append((re.compile("".join(parts), re.DOTALL), unformatted))
     return compiled
+
+
+class Say(Protocol):
+    """Says sentences in one language."""
+
+    def __call__(self, english: str, chinese: str, /, **values: object) -> str:
+        """Return one of two sentences, with its values in place."""
+
+
+def speak(language: str) -> Say:
+    """Return what says sentences in a language, `zh` or any other for English."""
+    return lambda english, chinese, /, **values: (reword(chinese) if language == "zh" else english).format(
+        **values
+    )

@@ -12,10 +12,10 @@ from protocol import crypto
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.policies import KeyLeaf, Policy, RoleLeaf
+from protocol.contracts.policies import KeyLeaf, LeafTag, Policy, RoleLeaf
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
-from protocol.vm.program import literal
+from protocol.vm.program import acted_by
 
 DESK: Final = "desk"
 CLAIM_LANE: Final = 0
@@ -23,7 +23,6 @@ CLAIM_LANE: Final = 0
 
 _SIGNS: Final = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"
 _CODE_SIGNS: Final = 20
-_AUTH: Final = {method.name: method.id for method in auth.CONTRACT.methods}
 
 
 def draw_code() -> str:
@@ -52,7 +51,7 @@ def derive_letter_key(chain: str, code: str) -> SecretKey:
 
 def letter_policy(letter_key: PublicKey) -> tuple[int, Value]:
     """Return the policy "letter and desk", from which the account has its address."""
-    return (2, ((0, letter_key, 1), (2, DESK, 1)))
+    return (2, ((LeafTag.KEY, letter_key, 1), (LeafTag.ROLE, DESK, 1)))
 
 
 def list_letter_keys(policy: Policy) -> list[PublicKey]:
@@ -87,9 +86,9 @@ class Claim(NamedTuple):
     def make_call(self, actor: int) -> Value:
         """Return the one instruction of its transaction."""
         if not self.keeps_letter:
-            return (auth.ID, _AUTH["rotate"], actor, (self.account, self.new_key))
-        policy = (1, ((0, self.new_key, 1), (3, *letter_policy(self.letter_key), 1)))
-        return (auth.ID, _AUTH["set_policy"], actor, (self.account, literal(policy)))
+            return acted_by(actor, auth.rotate.instruction(self.account, self.new_key))
+        policy = (1, ((LeafTag.KEY, self.new_key, 1), (LeafTag.TREE, *letter_policy(self.letter_key), 1)))
+        return acted_by(actor, auth.set_policy.instruction(self.account, policy))
 
 
 def read_claim(signed: SignedTransaction) -> tuple[Claim, Address] | None:

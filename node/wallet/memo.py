@@ -1,4 +1,4 @@
-"""Private memos: words about a payment that payer, payee and an auditor can read, and nobody else.
+"""Private memos, encrypted for the payer, the payee and an optional auditor.
 
     memo = FF 01 | count | ephemeral public key (33) | wrapped key (24) a reader | sealed text | tag (16)
 

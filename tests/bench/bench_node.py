@@ -12,7 +12,6 @@ from functools import partial
 from pathlib import Path
 from statistics import median
 
-from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction
 from node.founding.genesis import choose_tree_bits
 from node.net.wire import decode_batch, encode_batch, split
@@ -35,7 +34,7 @@ from protocol.transition import apply_genesis, check_admissions
 from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
-from tests.protocol.calls import assets
+from tests.protocol.calls import assets, make_call
 
 BLOCKS = 9
 TRANSFERS = 1_000

@@ -10,7 +10,7 @@ from typing import Any
 from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.codec import Value
 from protocol.vm.contract import GOV, Contract, Method
-from protocol.vm.program import NO_ACTOR, TAG_RESULT, acted_by
+from protocol.vm.program import NO_ACTOR, TAG_RESULT, acted_by, literal
 
 Instruction = tuple[int, int, Value, tuple[Value, ...]]
 """Contract, method, actor, arguments."""
@@ -44,6 +44,12 @@ class Calls:
     def __init__(self, contract: Contract) -> None:
         self.id = int(contract.id)
         vars(self).update({method.name: Call(contract, method) for method in contract.methods})
+
+
+def make_call(name: str, *values: Value) -> Instruction:
+    """Return the first actor's call of `contract.method`, from plain values."""
+    contract, method = name.split(".")
+    return getattr(_NEWEST[contract], method)(*map(literal, values), actor=0)
 
 
 def as_vote(*calls: Any) -> tuple[Value, ...]:

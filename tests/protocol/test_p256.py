@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member.arguments import make_call
 from node.localnet import demo_genesis
 from node.localnet.demo_genesis import demo_address
 from protocol import crypto
@@ -19,6 +18,7 @@ from protocol.p256 import ORDER, PASSKEY_BYTES_MAX, PASSKEY_BYTES_MIN
 from protocol.transition import BlockContext, apply_genesis, execute_block, rules_of
 from tests.node.small_chain import SmallChain, make_operators
 from tests.protocol.browser_keys import DEVICE, PASSKEY
+from tests.protocol.calls import make_call
 from tests.protocol.test_crypto import wycheproof
 
 DIGEST = sha256(b"sample").digest()

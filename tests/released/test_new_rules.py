@@ -8,7 +8,6 @@ from typing import Any
 
 import pytest
 
-from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.founding.programs import call
@@ -26,6 +25,7 @@ from protocol.contracts.savings.records import ID as SAVINGS
 from protocol.contracts.voting.records import Vote
 from protocol.money import SECONDS_PER_DAY
 from tests.cluster.real_cluster import assert_same_chain, coop, coopd, own_port, wait_ready, wait_until
+from tests.protocol.calls import make_call
 from tests.released.stored_books import ARCHIVES, unpack_books
 from tests.released.test_stored_books import assert_whole
 

@@ -5,7 +5,6 @@ from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
-from node.cli.member.arguments import make_call
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
 from node.founding.programs import call
@@ -15,6 +14,7 @@ from node.localnet.demo_genesis import demo_address, demo_key
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from tests.cluster.real_cluster import coop, coopd, own_port
+from tests.protocol.calls import make_call
 from tests.web.browser import INSECURE_HOST
 
 FOUNDED_MS = 2_840_745_600_000

@@ -1,1 +1,1 @@
-"""The Chinese of what is declared in English elsewhere: calls and events of contracts, and help pages."""
+"""Chinese texts of help pages, and of the calls and events of contracts."""

@@ -1,1 +1,1 @@
-"""The commands of `coop`: what a member reads, signs and proves. See `submit.py`, `cash.py`."""
+"""The commands of `coop`. Start at `paying.py` and `submit.py`."""

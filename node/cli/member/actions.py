@@ -6,8 +6,8 @@ from typing import Any, Final
 from node.cli.chinese.sentences import join
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_call, describe_event, describe_sums
+from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.outbox import calls_of
 from node.cli.member.signers import note_new_keys
 from node.cli.member.submit import Actor, deliver, find_gas_terms, open_actor, sign, try_out, warn_of_equal
 from node.messages.message import Bilingual
@@ -75,7 +75,11 @@ def act_and_show(
 
 def describe_calls(tx: Transaction, words: Words) -> list[str]:
     """Write the calls of a transaction, one a line."""
-    return [describe_call(call, words) for call in calls_of(tx) if isinstance(call, tuple) and call[0] != 0]
+    return [
+        describe_call(call, words)
+        for call in list_calls(tx.program)
+        if isinstance(call, tuple) and call[0] != 0
+    ]
 
 
 def show_receipt(receipt: dict[str, Any], words: Words) -> None:

@@ -1,4 +1,4 @@
-"""What people type for an argument, as the value of its kind: names, amounts, dates, files, programs.
+"""Parse typed arguments by their kinds: names, amounts, dates, files, programs.
 
 It reads by the schema of the contracts alone, so an argument that is added to one can be typed at once. The
 rules are those that `coop call --help` shows.
@@ -11,15 +11,16 @@ import unicodedata
 from collections.abc import Sequence
 from contextlib import suppress
 from difflib import get_close_matches
-from functools import cache
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from node.cli.member.instructions import name_call
 from node.cli.member.lookups import find_currency
 from node.cli.member.member_home import MemberHome
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.plugin_words import find_plugin_words
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
@@ -47,11 +48,6 @@ from protocol.params import MEMO_BYTES_MAX
 from protocol.types import Address
 from protocol.vm.contract import Contract, Method
 from protocol.vm.kinds import (
-    U8,
-    U16,
-    U32,
-    U48,
-    U63,
     Anything,
     Data,
     Field,
@@ -61,16 +57,23 @@ from protocol.vm.kinds import (
     Kind,
     Many,
     Maybe,
+    Named,
 )
 from protocol.vm.program import NO_ACTOR, literal
 
 NOTHING: Final = "-"
 UNIT_SECONDS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}
 _CHINESE_UNITS: Final = {"秒": "s", "分钟": "m", "小时": "h", "天": "d", "周": "w"}
-PLAIN_KINDS: Final = (U8, U16, U32, U48, U63)
 _SPAN: Final = re.compile(rf"(\+?)([0-9]{{1,9}}) ?([smhdw]|{'|'.join(_CHINESE_UNITS)})")
-_WORDS: Final = re.compile(r"(?:^|, )([0-9]+) ([A-Za-z][A-Za-z ]*)")
+
 _YES: Final = {"yes": True, "true": True, "no": False, "false": False, "是": True, "否": False}
+
+
+class FoundMethod(NamedTuple):
+    """A method with its contract."""
+
+    contract: Contract
+    method: Method
 
 
 class NoMember(Failure, ValueError):
@@ -229,9 +232,9 @@ class Words:
                 raise ValueError(
                     f"contract {contract} is not known here: give the number of its {field.name}"
                 )
-            return find_method(f"{known_contracts().by_id[contract].name}.{text}")[1].id
-        words = {word: number for number, word in (read_words(field.doc) or words_of(kind)).items()}
-        if word := find_name(text, words):
+            return find_method(f"{known_contracts().by_id[contract].name}.{text}").method.id
+        words = {word: number for number, word in words_of(kind, field.doc).items()}
+        if word := find_name(text, words) or find_name(f"{text}/{text}", words):  # ACT is short for ACT/ACT
             return words[word]
         raise ValueError("a whole number" if not words else f"one of {', '.join(words)}")
 
@@ -358,40 +361,22 @@ def read_memo(text: str) -> bytes:
     return memo
 
 
-@cache
-def words_of(kind: Integer) -> dict[int, str]:
-    """Return what the numbers of a kind mean, as the contracts say; nothing for plain numbers."""
-    if kind in PLAIN_KINDS:
-        return {}
-    fields: list[Field] = []
-    for contract in known_contracts().contracts:
-        fields += [field for table in contract.tables for field in table.fields]
-        fields += [field for method in contract.methods for field in method.arguments]
-    found = [words for f in fields if f.kind == kind and (words := read_words(f.doc))]
-    return found[0] if found and all(words == found[0] for words in found) else {}
-
-
-def read_words(doc: str) -> dict[int, str]:
-    """Return what numbers mean by the text of a field, as in `1 yes, 2 no`; nothing when it lists none."""
-    found = _WORDS.findall(doc)
-    return {int(number): word.strip() for number, word in found} if len(found) > 1 else {}
+def words_of(kind: Integer, doc: str) -> dict[int, str]:
+    """Return the words for the numbers of a field; nothing for plain numbers."""
+    if isinstance(kind, Named):
+        return kind.words
+    return find_plugin_words(kind, doc) if session.has_plugins else {}
 
 
 def pin_program(calls: tuple[Value, ...]) -> bytes:
     """Return the bytes of a stored program that runs with today's versions of its contracts, or fails."""
     from protocol.builtins import NEWEST
 
-    used = sorted({call[0] for call in calls if isinstance(call, tuple) and isinstance(call[0], int)})
+    used: list[int] = sorted({call.contract.id for call in map(name_call, calls) if call})
     versions = {number: known_contracts().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):
         versions = dict.fromkeys(used, 1) | dict(session.ask_versions())
     return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
-
-
-def make_call(name: str, *arguments: Value) -> Value:
-    """Return the instruction by which the only actor calls `contract.method`."""
-    contract, method = find_method(name)
-    return (contract.id, method.id, 0, tuple(map(literal, arguments)))
 
 
 def split_call(text: str) -> list[str]:
@@ -432,7 +417,7 @@ def find_contract(name: str) -> Contract:
     return found
 
 
-def find_method(name: str) -> tuple[Contract, Method]:
+def find_method(name: str) -> FoundMethod:
     """Return `contract.method`, also as it is written in JSON.
 
     Raises:
@@ -442,7 +427,7 @@ def find_method(name: str) -> tuple[Contract, Method]:
     wanted = name.partition(".")[2]
     for method in contract.methods:
         if wanted in (method.name, camel(method.name)):
-            return contract, method
+            return FoundMethod(contract, method)
     names = ", ".join(method.name for method in contract.methods)
     raise _refused(
         Bilingual(

@@ -1,4 +1,4 @@
-"""What a board does: payments of the treasury, and programs that wait for the signers of an account."""
+"""`coop treasury` and `coop multisig`: the co-op's payments, and programs that need several signers."""
 
 from pathlib import Path
 from typing import Any
@@ -10,10 +10,10 @@ from node.cli.columns import pad
 from node.cli.council import Account
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NOTHING, Words
-from node.cli.member.call_words import list_calls
 from node.cli.member.calls import show_answer
 from node.cli.member.decision_words import describe_program
 from node.cli.member.decisions import Asked, Values, check_account, make_program, read_shown
+from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import say, session
 from node.cli.member.names import add_contact
 from node.cli.member.submit import ask, ask_all, open_actor, open_words
@@ -27,7 +27,9 @@ from node.typed_input import find_name, read_json_file, read_name
 from protocol import crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
-from protocol.contracts.policies import compute_address, read_policy
+from protocol.contracts.multisig.records import PendingState
+from protocol.contracts.policies import LeafTag, compute_address, read_policy
+from protocol.contracts.treasury.records import PaymentState
 from protocol.errors import Rejected
 from protocol.params import POLICY_LEAVES_MAX
 
@@ -35,10 +37,10 @@ treasury_app = App(name="treasury", help="The co-op's money: funds, budget, paym
 multisig_app = App(name="multisig", help="Decide together: programs that wait for the signers of an account.")
 
 STATES = {
-    1: ("requested", "待审批"),
-    2: ("approved, waits until {due}", "已批准，{due} 起可付"),
-    3: ("paid", "已付"),
-    4: ("rejected", "未批准"),
+    PaymentState.REQUESTED: ("requested", "待审批"),
+    PaymentState.APPROVED: ("approved, waits until {due}", "已批准，{due} 起可付"),
+    PaymentState.PAID: ("paid", "已付"),
+    PaymentState.REJECTED: ("rejected", "未批准"),
 }
 BUDGET = (("budget", "预算"), ("spent", "已付"), ("promised", "待付"), ("left", "剩余"))
 REPORT = {
@@ -174,7 +176,7 @@ def _account_file(name: str) -> Path:
 
 
 def _policy_of(threshold: int, publics: list[str]) -> Value:
-    policy = (threshold, tuple([(0, bytes.fromhex(key), 1) for key in publics]))
+    policy = (threshold, tuple([(LeafTag.KEY, bytes.fromhex(key), 1) for key in publics]))
     try:
         read_policy(policy)
     except Rejected:
@@ -272,7 +274,7 @@ def show_pending(number: int, /) -> None:
     row = ask(client, "multisig_pending", pending=number)
     kind = next(q for q in REGISTRY.by_name["multisig"].queries if q.name == "pending").result
     lines = show_answer(kind, row, words)
-    if row["state"] == 0:
+    if row["state"] == PendingState.OPEN:
         lines += _read_pending(number)[0]
     session.terminal.show(row, "\n".join(lines))
 

@@ -12,6 +12,7 @@ from typing import Any, Final
 from node.catalog import by_code, fill
 from node.cli.chinese.sentences import fill_gaps, join, list_gaps, load_table
 from node.cli.member.arguments import Words
+from node.cli.member.instructions import list_calls, name_call, unwrap
 from node.cli.member.lookups import find_title, try_asking
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
 from node.cli.member.value_words import (
@@ -29,15 +30,14 @@ from node.cli.member.value_words import (
 from node.exports.memo_text import show_line
 from node.messages.vocabulary import reword
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
-from protocol import codec
 from protocol.addresses import parse_address
 from protocol.codec import Value
+from protocol.contracts.policies import LeafTag
 from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.errors import Rejected
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
 from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text
-from protocol.vm.program import TAG_LIST
 
 PROGRAM_DEPTH_MAX: Final = 2
 """Programs inside of programs that are put into words; a deeper one is shown as bytes."""
@@ -60,20 +60,6 @@ class _Piped:
     reference: Any
 
 
-def list_calls(raw: bytes) -> tuple[Value, ...]:
-    """Return the calls of a stored program."""
-    program = codec.decode(raw, len(raw))
-    calls = program[1] if isinstance(program, tuple) and len(program) == 2 else ()
-    return calls if isinstance(calls, tuple) else ()
-
-
-def unwrap(argument: Value) -> Value:
-    """Return a literal list without its tag; references stay as they are."""
-    if isinstance(argument, tuple) and argument[:1] == (TAG_LIST,):
-        return tuple([unwrap(item) for item in argument[1:]])
-    return argument
-
-
 def describe_call(call: Value, words: Words, signer: Address | None = None, depth: int = 0) -> str:
     """Write a call on one line; what is not known here is written as plain values.
 
@@ -85,12 +71,11 @@ def describe_call(call: Value, words: Words, signer: Address | None = None, dept
         case (0, _, _, terms):
             return _say_condition(plain_json(terms))
         case (int(contract_id), int(method_id), _, tuple(arguments)):
-            found = known_contracts().methods.get((contract_id, method_id))
-            if found is None or len(found[1].arguments) != len(arguments):
+            if (found := name_call(call)) is None:
                 return f"{contract_id}.{method_id} {plain_json(arguments)}"
         case _:
             return str(plain_json(call))
-    contract, method = found
+    contract, method = found.contract, found.method
     values, hrp = dict[str, Any](), session.home.chain().hrp
     for field, argument in zip(method.arguments, arguments, strict=True):
         value = unwrap(argument)
@@ -329,16 +314,16 @@ def _name_field(field: Field) -> str:
 def _say_policy(tree: Any) -> str:
     """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
     match tree:
-        case [1, [[0, str(key), 1]]]:
+        case [1, [[LeafTag.KEY, str(key), 1]]]:
             return f"只认密钥 {show_line(key)}"
         case [int(threshold), list(leaves)]:
             return f"签名满 {threshold} 份有效（{'、'.join(map(_say_policy, leaves))}）"
-        case [0, str(key), int(weight)]:
+        case [LeafTag.KEY, str(key), int(weight)]:
             return f"密钥 {show_line(key)} 算 {weight} 份"
-        case [1, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
+        case [LeafTag.ACCOUNT, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
             return join(name_of(Address(from_hex(address))), f"算 {weight} 份")
-        case [2, str(role), int(weight)]:
+        case [LeafTag.ROLE, str(role), int(weight)]:
             return f"{show_role(role)}算 {weight} 份"
-        case [3, threshold, leaves, int(weight)]:
+        case [LeafTag.TREE, threshold, leaves, int(weight)]:
             return f"{_say_policy([threshold, leaves])}算 {weight} 份"
     return repr(tree)

@@ -177,7 +177,7 @@ def _list_methods(contract: str) -> None:
             "arguments": [
                 {"name": field.name, "typed": explain_kind(field.kind), "doc": field.doc}
                 for at, field in enumerate(method.arguments)
-                if at != find_method(f"{found.name}.{method.name}")[1].owner_at
+                if at != find_method(f"{found.name}.{method.name}").method.owner_at
             ],
         }
         for method in found.methods

@@ -1,10 +1,12 @@
-"""Cash over the counter, and payments that wait or come back every month."""
+"""`coop cash`, `coop escrow` and `coop order`: cash at the counter, escrow and standing orders."""
+
+from typing import Any
 
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
-from node.cli.member.arguments import NOTHING, Words, find_method, make_call, pin_program
-from node.cli.member.call_words import list_calls
+from node.cli.member.arguments import NOTHING, Words, find_method, pin_program
+from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
 from node.cli.member.value_words import name_of
@@ -15,6 +17,8 @@ from node.rpc.values import from_hex
 from node.typed_input import fold_name
 from protocol import codec
 from protocol.codec import Value
+from protocol.contracts import grants, sched
+from protocol.contracts.periods import Period, Unit
 from protocol.money import SECONDS_PER_DAY
 from protocol.params import JOB_AHEAD_SECONDS_MAX
 from protocol.types import Address
@@ -26,11 +30,12 @@ order_app = App(name="order", help="Standing orders: payments that the chain mak
 
 JOB_GAS = 100_000
 NO_PARAMETERS = codec.encode(())
-DEBIT = 0
-EACH_DAY = 1
-UNITS = {"once": 0, "day": EACH_DAY, "week": 2, "month": 3}
+UNITS = {"once": Unit.ONCE, "day": Unit.DAYS, "week": Unit.WEEKS, "month": Unit.MONTHS}
 CHINESE_UNITS = ("一次", "每天", "每周", "每月")
-STATES = {0: ("waits", "等待中"), 1: ("in quarantine", "因出错停用")}
+STATES = {
+    sched.JobState.WAITING: ("waits", "等待中"),
+    sched.JobState.QUARANTINED: ("in quarantine", "因出错停用"),
+}
 GRANT_SPARE_SECONDS = 30 * SECONDS_PER_DAY
 """A grant outlives its order: the last payment runs after its time, and is tried again when it fails."""
 ORDER_TRIES = 3
@@ -171,7 +176,7 @@ def make_order(
     words = actor.words
     unit = read_unit(every)
     contract, method = find_method(name)
-    known: dict[str, Value] = {} if asset is None else {"asset": asset}
+    known: dict[str, Any] = {} if asset is None else {"asset": asset}
     for field, text in zip(method.arguments[1:], texts, strict=True):
         known[field.name] = words.read(field, text, known)
     minor = known["amount"]
@@ -180,8 +185,8 @@ def make_order(
     place_order(
         actor,
         payment,
-        ((known["asset"], minor, minor),),
-        (known.get("to", to),),
+        (grants.Cap(known["asset"], per_call=minor, per_period=minor),),
+        (to or known["to"],),
         words.seconds(first),
         unit,
         ends,
@@ -193,8 +198,8 @@ def make_order(
 def place_order(
     actor: Actor,
     payment: tuple[int, int, list[Value]],
-    caps: Value,
-    payees: Value,
+    caps: tuple[grants.Cap, ...],
+    payees: tuple[Address, ...],
     first: int,
     unit: int,
     ends: int,
@@ -214,16 +219,17 @@ def place_order(
     """
     me, (contract, method, values) = actor.address, payment
     _check_times(actor.words, first, ends)
-    period = (1, 1, 0) if per_period else (0, 1, 0)
+    period = Period(Unit.DAYS if per_period else Unit.ONCE, every=1, anchor_day=0)
     uses, expires = 1 if unit == UNITS["once"] else None, ends and ends + GRANT_SPARE_SECONDS
-    granting = make_call(
-        "grants.create", me, me, ((contract, method),), caps, payees, uses, expires, period, 0
+    methods = (grants.GrantedMethod(contract, method),)
+    granting = grants.create.instruction(
+        grants.Terms(me, me, methods, caps, payees, uses, expires, period, gas=0)
     )
     for tries_left in reversed(range(ORDER_TRIES)):
         # The job names its grant by number, so the program asserts that it gets the number of the trial.
         grant = int(try_out(actor, (granting,), find_gas_terms(actor))["results"][0])
         program = pin_program(((contract, method, (0, grant), (me, *values)),))
-        job = make_call("sched.create", me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS)
+        job = sched.create.instruction(me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS)
         is_that_grant = (0, 0, int(Operator.EQ), (TAG_RESULT, 0), grant, 0)
         try:
             made = act(actor, (granting, job, is_that_grant), said=said, dry_run=dry_run)
@@ -313,11 +319,11 @@ def _list_own_grants(actor: Actor, order: int) -> list[int]:
     """List the grants to oneself that an order uses, and no other order."""
     client = actor.client
     used: dict[int, set[int]] = {job: set() for job in ask_all(client, "sched_byOwner", owner=actor.account)}
-    for job, grants in used.items():
+    for job, numbers in used.items():
         for call in list_calls(from_hex(ask(client, "sched_program", job=job))):
             match call:
                 case (_, _, (_, int(grant)), _):
-                    grants.add(grant)
+                    numbers.add(grant)
     alone = used.pop(order, set()).difference(*used.values())
     given, held = (
         ask_all(client, f"grants_by{side}", address=actor.account) for side in ("Grantor", "Grantee")

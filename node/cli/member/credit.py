@@ -90,7 +90,7 @@ def explain(member: str = "", /) -> None:
         member: Contact or address; you without it.
     """
     client, chain = session.client(), session.home.chain()
-    address = session.home.find_address(member) if member else session.me()[1]
+    address = session.home.find_address(member) if member else session.me().address
     found = client.call("member_getCredit", address=format_address(address, chain.hrp))
     lines = [_show_score(found)]
     for part in found["parts"]:

@@ -1,6 +1,4 @@
-"""What a co-op has now, read from the chain: its currencies, funds and types of votes, and each thing by name
-with the values that would make it.
-"""
+"""Read a co-op's current currencies, funds, products and types of votes from the chain."""
 
 from collections.abc import Callable
 from functools import cache
@@ -108,7 +106,7 @@ def _find_rest(form: str, row: Row, words: Words) -> Row:
 
 def _read(form: str, number: int, name: str, row: Row) -> Existing:
     """Return a row of the chain as the arguments that would make it."""
-    method, hrp = find_method(FORMS[form].method)[1], session.home.chain().hrp
+    method, hrp = find_method(FORMS[form].method).method, session.home.chain().hrp
     values = [kind_value(f.kind, row[camel(f.name)], hrp, f.name) for f in method.arguments]
     return Existing(number, name, tuple(values))
 

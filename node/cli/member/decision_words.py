@@ -1,11 +1,12 @@
-"""Decisions in words, as whoever signs reads them: what is new or changes, and the values that differ."""
+"""Describe a decision to its signer: what is new or changes, and the values that differ."""
 
 from typing import Any, Final
 
 from node.cli.member.arguments import Words
-from node.cli.member.call_words import describe_call, list_calls, unwrap
+from node.cli.member.call_words import describe_call
 from node.cli.member.current_terms import open_coop
-from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.instructions import list_calls, name_call, unwrap
+from node.cli.member.member_session import say, session
 from node.cli.member.value_words import quote
 from node.exports.memo_text import show_line
 from node.messages.common import ABOUT
@@ -35,18 +36,15 @@ def describe_program(raw: bytes, words: Words) -> list[str]:
 
 def _describe_named(call: Value, words: Words) -> list[str]:
     """Write a call as the decision that it makes; nothing when it has few values, or no form."""
-    match call:
-        case (int(contract), int(method), _, tuple(arguments)):
-            found = known_contracts().methods.get((contract, method))
-        case _:
-            return []
-    values = tuple([unwrap(argument) for argument in arguments])
-    if found is None or not Fields(found[1].arguments).holds(values):
+    if (found := name_call(call)) is None:
+        return []
+    values = tuple(map(unwrap, found.arguments.values()))
+    if not Fields(found.method.arguments).holds(values):
         return []
     for form in FORMS.values():
-        typed = Terms(form, *found, values)
+        typed = Terms(form, found.contract, found.method, values)
         if typed.name == form.closed_by:
-            closed = open_coop(words).find_existing(form.name, str(values[0]))
+            closed = open_coop(words).find_existing(form.name, str(found.arguments["product"]))
             return [] if closed is None else [_name(form, closed.name) + say(", closed", "（不再接受申请）")]
         if typed.name in (form.method, form.set_by) and len(form.keys) > KEYS_SHORT:
             decision = recognise(typed, open_coop(words))

@@ -1,6 +1,4 @@
-"""Decisions by name: a file or options say what the co-op shall have. Proposals to members and programs of a
-board take the same.
-"""
+"""Turn a TOML file or options into the program of a decision, for a vote or for the board."""
 
 import tomllib
 from collections.abc import Iterator, Mapping

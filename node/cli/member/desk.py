@@ -8,11 +8,11 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_calls, show_receipt
-from node.cli.member.arguments import NOTHING, make_call, split_call
+from node.cli.member.arguments import NOTHING, split_call
 from node.cli.member.claiming import offer_file, open_letter
 from node.cli.member.devices import find_page
+from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.outbox import calls_of
 from node.cli.member.papers import find_entries, open_vault
 from node.cli.member.printed_letter import PrintedLetter
 from node.cli.member.submit import Actor, deliver, open_actor, warn_of_equal
@@ -36,7 +36,10 @@ from node.wallet.letters import (
 from node.wallet.register import Entry
 from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed, make_signature
 from protocol.codec import Value
+from protocol.contracts import auth, recovery
+from protocol.contracts.members import methods as members
 from protocol.contracts.members.records import MemberKind
+from protocol.contracts.multisig import methods as multisig
 from protocol.contracts.policies import address_of_key, compute_address, read_policy
 from protocol.types import Address, PublicKey
 
@@ -109,8 +112,8 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_ru
     read_policy(policy)
     account = compute_address(policy)
     calls = [
-        make_call("multisig.reveal", account, policy),
-        *[make_call("auth.open", one) for one in accounts],
+        multisig.reveal.instruction(account, policy),
+        *[auth.open_.instruction(one) for one in accounts],
     ]
     receipt = _apply(actor, MemberKind.GROUP, account, Entry(name, papers), *calls, dry_run=dry_run)
     if dry_run:
@@ -144,7 +147,7 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
     printed = printed._replace(member=member)
     receipt = act(
         actor,
-        (make_call("recovery.attest", account, letter_policy(key), bytes(32)),),
+        (recovery.attest.instruction(account, letter_policy(key), bytes(32)),),
         keep=lambda: _write(file, printed),
         dry_run=dry_run,
     )
@@ -331,7 +334,7 @@ def _show_untried(actor: Actor, tx: Transaction) -> None:
 
 
 def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
-    warn_of_equal(actor, half.tx.actors, calls_of(half.tx))
+    warn_of_equal(actor, half.tx.actors, list_calls(half.tx.program))
     session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
     secret = session.load_key(actor.name)
     signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
@@ -406,7 +409,7 @@ def _apply(
         keep()
         open_vault().keep(record)
 
-    application = make_call("members.apply", kind, account, record.compute_commitment(), None)
+    application = members.apply.instruction(kind, account, record.compute_commitment(), None)
     receipt = act(actor, (application, *further), dry_run=dry_run, keep=keep_both)
     if not dry_run:
         open_vault().keep(replace(record, member=receipt["results"][0]))

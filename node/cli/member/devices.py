@@ -6,7 +6,7 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import make_call, read_plain
+from node.cli.member.arguments import read_plain
 from node.cli.member.member_session import say, session
 from node.cli.member.signers import not_opened
 from node.cli.member.submit import Actor, open_actor
@@ -17,8 +17,9 @@ from node.rpc.values import from_hex, to_hex
 from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number
 from protocol import p256
+from protocol.contracts import auth
+from protocol.contracts.policies import LeafTag
 
-KEY_LEAF: Final = 0
 _KINDS: Final = {
     0: Bilingual("the coop program", "coop 程序"),
     p256.SCHEME_DEVICE: Bilingual("key of a browser", "浏览器密钥"),
@@ -39,14 +40,14 @@ def find_page(named: str = "") -> str:
 @device_app.command
 def link() -> None:
     """Print the address at which a browser makes its key for your account."""
-    url = f"{find_page()}#link/{session.home.write_address(session.me()[1])}"
+    url = f"{find_page()}#link/{session.home.write_address(session.me().address)}"
     session.terminal.show({"link": url}, url)
 
 
 @device_app.command(name="ls")
 def list_devices() -> None:
     """List the keys that sign for you, with their check numbers."""
-    keys = [key for kind, key, *_ in list_leaves(open_actor()) if kind == KEY_LEAF]
+    keys = [key for kind, key, *_ in list_leaves(open_actor()) if kind == LeafTag.KEY]
     rows = [
         {"check": compute_check_number(key), "kind": _KINDS[p256.SCHEMES.get(key[0], 0)], "key": to_hex(key)}
         for key in keys
@@ -77,7 +78,7 @@ def add(key: str, /, *, dry_run: bool = False) -> None:
         "核对号为 {check} 的设备将能动用您所有的钱。",
         check=check,
     )
-    leaves, new = list_leaves(actor), (KEY_LEAF, public_key, 1)
+    leaves, new = list_leaves(actor), (LeafTag.KEY, public_key, 1)
     _set_leaves(actor, leaves if new in leaves else [*leaves, new], session.terminal.translate(said), dry_run)
 
 
@@ -95,7 +96,7 @@ def remove(check: str, /, *, dry_run: bool = False) -> None:
     kept = [
         (kind, key, *rest)
         for kind, key, *rest in leaves
-        if kind != KEY_LEAF or key == own or compute_check_number(key) != check
+        if kind != LeafTag.KEY or key == own or compute_check_number(key) != check
     ]
     if kept == leaves:
         raise _refused(
@@ -121,7 +122,7 @@ def list_leaves(actor: Actor) -> list[Any]:
         raise not_opened(actor.address)
     policy = account["policy"]
     if policy is None:
-        return [(KEY_LEAF, session.home.keyring.entry(actor.name).public_key, 1)]
+        return [(LeafTag.KEY, session.home.keyring.entry(actor.name).public_key, 1)]
     threshold, leaves = policy
     if threshold != 1:
         raise _refused(
@@ -132,7 +133,7 @@ def list_leaves(actor: Actor) -> list[Any]:
 
 
 def _set_leaves(actor: Actor, leaves: list[Any], said: str, dry_run: bool) -> None:
-    call = make_call("auth.set_policy", actor.address, (1, tuple(leaves)))
+    call = auth.set_policy.instruction(actor.address, (1, tuple(leaves)))
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 
 

@@ -1,4 +1,4 @@
-"""The epochs of a chain as far as a member has proved them, and what no node may tell the member any more.
+"""The epochs that a member has verified, and the detection of forks and rollbacks against them.
 
 Each step from one epoch to the next is a final header that names the next record (`protocol/light.py`). What
 was proved once is kept: a node that later shows another history has at least one quorum that signed twice,

@@ -1,4 +1,4 @@
-"""What the gas of a program costs: nothing within the free quota of who pays, and a price above one's own.
+"""Gas limit and fee of a transaction: free within the payer's quota, priced above it.
 
 Free gas is enough for hundreds of payments a day. What a program may use beyond it is bought at the price in
 force, if the co-op sells any. A sponsor lends free gas to those to whom he has granted it, and buys none for

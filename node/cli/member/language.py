@@ -1,4 +1,4 @@
-"""Which Chinese words the co-op has chosen: learnt from its node, and remembered for when none is asked."""
+"""The co-op's Chinese vocabulary: named by its node, and remembered for commands that ask no node."""
 
 import os
 from contextlib import suppress

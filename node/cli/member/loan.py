@@ -14,7 +14,7 @@ from node.cli.exporting import save_export
 from node.cli.member import loan_words as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NoMember, Words, find_method
-from node.cli.member.cash import EACH_DAY, place_order
+from node.cli.member.cash import place_order
 from node.cli.member.member_session import say, session
 from node.cli.member.refusals import show_bound
 from node.cli.member.submit import ask, ask_all, open_actor, open_words
@@ -26,8 +26,10 @@ from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
 from node.typed_input import read_amount, read_date, read_number
 from protocol.codec import Value
+from protocol.contracts.grants import Cap
 from protocol.contracts.lending import repayments
 from protocol.contracts.lending.records import ID, LOAN, PRODUCT, LoanStatus
+from protocol.contracts.periods import Unit
 from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
 from protocol.vm.kinds import U32
@@ -67,7 +69,7 @@ def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
     read_number(rows, kept["rowsMin"], kept["rowsMax"], "ROWS")
     asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
     if income:
-        asked["address"] = session.home.write_address(session.me()[1])
+        asked["address"] = session.home.write_address(session.me().address)
         asked["income"] = str(read_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
     found = client.call("loan_quote", **asked)
     lines = told.show_quote(kept["name"], principal, found, _money(words))
@@ -112,7 +114,7 @@ def apply_for(
         "lending.apply", [str(product), amount, str(rows), income, purpose], actor.address
     )
     contract, method = find_method("lending.decide")
-    decided: Value = (contract.id, method.id, 0, ((TAG_RESULT, 0),))
+    decided: Value = (contract.id, method.id, 0, ((TAG_RESULT, 0),))  # of the loan that `asked` returns
     try:
         receipt = act(actor, (asked, decided), dry_run=dry_run)
     except Failure as refused:
@@ -182,7 +184,7 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
     client, words = _open()
     numbers = [read_number(loan, 0, LOAN.high, "--loan")]
     if not loan:
-        who = member or session.home.write_address(session.me()[1])
+        who = member or session.home.write_address(session.me().address)
         try:
             rows = client.call("lending_loans", member=words.member(who))["value"]
         except NoMember:
@@ -274,8 +276,10 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
     if most:
         said += say(", at most {amount} a day", "每天最多 {amount}。", amount=words.show_amount(at_most))
     payment: tuple[int, int, list[Value]] = (contract.id, method.id, [loan, at_most])
-    caps = ((asset.number, at_most, AMOUNT_MAX),)
-    place_order(actor, payment, caps, (), first, EACH_DAY, ends, per_period=False, said=said, dry_run=dry_run)
+    caps = (Cap(asset.number, per_call=at_most, per_period=AMOUNT_MAX),)
+    place_order(
+        actor, payment, caps, (), first, Unit.DAYS, ends, per_period=False, said=said, dry_run=dry_run
+    )
 
 
 @loan_app.command
@@ -286,9 +290,8 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     if kept["status"] != LoanStatus.ACTIVE:
         raise _not_running(loan, kept)
     payoff = int(ask(actor.client, "lending_state", loan=loan)["payoff"])
-    contract, method = find_method("lending.repay")
     # Only a payment closes a loan that its money in advance has come to cover.
-    call: Value = (contract.id, method.id, 0, (actor.address, loan, max(payoff, 1)))
+    call = repayments.repay.instruction(actor.address, loan, max(payoff, 1))
     receipt = act(actor, (call,), dry_run=dry_run)
     show_receipt(receipt, actor.words)
     if not dry_run and (left := int(ask(actor.client, "lending_state", loan=loan)["payoff"])):

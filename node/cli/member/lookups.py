@@ -1,4 +1,4 @@
-"""What a number in a call or an event stands for: the name of a fund or a product, and its currency.
+"""Look up the name and the currency of a fund, product or loan that a call or an event refers to.
 
 The node is believed here, so a name is always shown beside its number. What it does not tell is left out.
 """

@@ -1,4 +1,4 @@
-"""What a member's program keeps on disk: the chain it is pinned to, its epochs, contacts, keys, receipts.
+"""The member's folder: pinned chain, epochs, contacts, keys and receipts.
 
 The genesis document is pinned once, at `coop connect`; from then on no node can pass off another chain. It
 does not talk to a node. A file that is missing counts as empty; one that cannot be read is refused, and so is

@@ -1,10 +1,10 @@
-"""What the flags of this run of `coop` say; every command of a member reads it."""
+"""The state of one run of `coop`: global options, gateways, opened keys."""
 
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
 from node.cli.member.gateways import Gateways
 from node.cli.member.language import learn_vocabulary
@@ -13,7 +13,7 @@ from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.own_node import find_own_token
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Terminal, default_language
-from node.messages.vocabulary import reword
+from node.messages.translation import speak
 from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
@@ -21,6 +21,13 @@ from protocol.vm.contract import Registry
 
 SIGNED_IN_SECONDS: Final = 3_600
 """How long a proof holds that a command shows to a gateway."""
+
+
+class Identity(NamedTuple):
+    """The name of the key that acts, and the account for which it does."""
+
+    name: str
+    address: Address
 
 
 class Session:
@@ -87,16 +94,16 @@ class Session:
         genesis_hash, expires = self.home.chain().genesis.compute_hash(), int(time.time()) + SIGNED_IN_SECONDS
         return sign_proof(self.load_key(name), genesis_hash, host, address, expires)
 
-    def me(self) -> tuple[str, Address]:
-        """Return the name of the key that acts, and the account for which it does.
+    def me(self) -> Identity:
+        """Return who acts.
 
         Raises:
             Failure: there is none, or one must be named.
         """
         name = self.home.pick_key(self.acts_as)
-        return name, self.home.account_of(name) if self.account is None else self.home.find_address(
-            self.account
-        )
+        if self.account is None:
+            return Identity(name, self.home.account_of(name))
+        return Identity(name, self.home.find_address(self.account))
 
     @contextmanager
     def aside(self, key: str, account: str) -> Iterator[None]:
@@ -172,4 +179,4 @@ def is_chinese() -> bool:
 
 def say(english: str, chinese: str, /, **values: object) -> str:
     """Return a sentence in the member's language; the values, such as names and memos, stay as they are."""
-    return (reword(chinese) if is_chinese() else english).format(**values)
+    return speak(session.terminal.language)(english, chinese, **values)

@@ -1,4 +1,4 @@
-"""Joining, standing, shares: what a member does with the membership."""
+"""`coop apply`, `join`, `attest`, `member` and `shares`."""
 
 import json
 import secrets
@@ -12,7 +12,7 @@ from node.cli.member.arguments import NOTHING
 from node.cli.member.member_session import say, session
 from node.cli.member.national_number import ask_national_number
 from node.cli.member.papers import open_vault
-from node.cli.member.submit import ask, ask_all, number_of_member, open_actor, open_words
+from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.member.value_words import show_role
 from node.exports.memo_text import show_line
 from node.files import write_whole
@@ -27,7 +27,6 @@ STATUSES = {
     4: ("suspended", "暂停"), 5: ("leaving", "退社中"), 6: ("has left", "已退社"),
     7: ("deceased", "已故"), 8: ("expelled", "已除名"), 9: ("declined", "未获批准"),
 }  # fmt: skip
-KINDS = {"person": "1", "organisation": "2", "group": "3"}
 
 
 def apply_for_membership(
@@ -47,10 +46,10 @@ def apply_for_membership(
     """
     salt = secrets.token_bytes(32)
     commitment = crypto.sha256(salt) if papers is None else digest_file(papers, salt)
-    file = session.home.path / f"papers-{session.me()[0]}.json"
+    file = session.home.path / f"papers-{session.me().name}.json"
     kept = {"salt": salt.hex(), "papers": "" if papers is None else str(papers.absolute())}
     act_and_show(
-        [("members.apply", [KINDS[kind], "0x" + commitment.hex(), referrer])],
+        [("members.apply", [kind, "0x" + commitment.hex(), referrer])],
         dry_run=dry_run,
         keep=lambda: write_whole(file, json.dumps(kept).encode()),
     )
@@ -111,7 +110,7 @@ def show_member(who: str = "", /) -> None:
     """
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    number = number_of_member(words, who or format_address(session.me()[1], chain.hrp))
+    number = words.member(who or format_address(session.me().address, chain.hrp))
     member = ask(client, "members_member", member=number)
     holdings = ask_all(client, "shares_holdings", "class", member=number)
     offices = ask_all(client, "members_offices", "role", holder=member["account"])
@@ -158,8 +157,8 @@ def list_shares() -> None:
     """List your shares, and what waits to be paid back."""
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    account = format_address(session.me()[1], chain.hrp)
-    number = number_of_member(words, account)
+    account = format_address(session.me().address, chain.hrp)
+    number = words.member(account)
     classes = {c["class"]: c for c in ask_all(client, "shares_classes", "class")}
     rows = ask_all(client, "shares_holdings", "class", member=number)
     waiting = ask_all(client, "shares_requests", member=number)

@@ -11,17 +11,15 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.exports.memo_text import show_line, show_memo
 from node.messages.message import Bilingual
+from node.rpc.values import from_hex
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
-from protocol.chain.receipt import Event, decode_receipt
+from protocol.chain.receipt import decode_receipt
 from protocol.contracts import documents
-from protocol.contracts.assets import contract as assets
 from protocol.contracts.assets.payments import Transferred
 from protocol.types import Address, PublicKey
 
 memo_app = App(name="memo", help="Private memos of payments.")
-
-SET_VIEW_KEY = 4
 
 
 @memo_app.command
@@ -33,7 +31,7 @@ def publish(*, dry_run: bool = False) -> None:
     """
     actor = open_actor()
     key = crypto.public_key_of(derive_view_key(session.load_key(actor.name)))
-    call = (documents.CONTRACT.id, SET_VIEW_KEY, 0, (actor.address, key))
+    call = documents.set_view_key.instruction(actor.address, key)
     receipt = act(actor, (call,), dry_run=dry_run)
     session.terminal.show(receipt, lambda: "\n".join(describe_receipt(receipt, actor.words)))
 
@@ -48,7 +46,7 @@ def read(tx_id: str, /) -> None:
     name, _ = session.me()
     answer = session.client().call("tx_getReceipt", id=tx_id)
     events = decode_receipt(bytes.fromhex(str(answer["receipt"]["raw"])[2:])).events
-    found = [text for event in events if (text := _open(event, name)) is not None]
+    found = [text for paid in Transferred.find_all(events) if (text := _open(paid, name)) is not None]
     if not found:
         raise Failure(
             Bilingual("There is no private memo for you.", "没有给您的私密附言。"),
@@ -64,17 +62,13 @@ def read(tx_id: str, /) -> None:
     session.terminal.show({"memos": found}, "\n".join(map(show_line, found)))
 
 
-def _open(event: Event, name: str) -> str | None:
-    if (event.contract, event.event) != (assets.CONTRACT.id, Transferred.TYPE.id):
-        return None
-    payer, payee, *_, memo = event.fields
-    assert isinstance(payer, bytes) and isinstance(payee, bytes), "a proven event is of its schema"
-    if not isinstance(memo, bytes) or not memo:
+def _open(paid: Transferred, name: str) -> str | None:
+    if not (memo := paid.memo):
         return None
     if not is_private(memo):
         return show_memo(memo, "")
     views = map(derive_view_key, chain([session.load_key(name)], session.load_other_keys()))
-    texts = (open_memo(memo, one, Address(payer), Address(payee)) for one in views)
+    texts = (open_memo(memo, one, paid.from_, paid.to) for one in views)
     return next((text for text in texts if text is not None), None)
 
 
@@ -90,10 +84,14 @@ def seal_for(client: RpcClient, name: str, text: str, payer: Address, payee: Add
     return seal(text, payer, payee, tuple(readers))
 
 
+def ask_view_key(client: RpcClient, owner: Address) -> PublicKey | None:
+    """Ask for the view key that an account has published."""
+    key = client.call("docs_viewKey", owner=session.home.write_address(owner))["value"]
+    return None if key is None else PublicKey(from_hex(key))
+
+
 def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
-    text = session.home.write_address(owner)
-    key = client.call("docs_viewKey", owner=text)["value"]
-    if key is None:
+    if (key := ask_view_key(client, owner)) is None:
         raise Failure(
             Bilingual("The memo cannot be sealed.", "附言无法加密。"),
             Bilingual(
@@ -107,4 +105,4 @@ def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
             ),
             "memo.no_view_key",
         )
-    return PublicKey(bytes.fromhex(str(key)[2:]))
+    return key

@@ -8,8 +8,7 @@ from cyclopts import App
 
 from node.cli.columns import pad
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import make_call
-from node.cli.member.devices import KEY_LEAF, list_leaves
+from node.cli.member.devices import list_leaves
 from node.cli.member.member_home import is_address
 from node.cli.member.member_session import say, session
 from node.cli.member.signers import ask_is_signer, is_unused, not_signer
@@ -24,7 +23,8 @@ from node.typed_input import find_name, read_name
 from node.wallet.derivation import BOARD_KEY_INDEX
 from node.wallet.letters import compute_check_number
 from protocol.addresses import format_address
-from protocol.contracts.policies import address_of_key
+from protocol.contracts import auth
+from protocol.contracts.policies import LeafTag, address_of_key
 from protocol.types import Address
 
 if TYPE_CHECKING:
@@ -152,16 +152,18 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
         why = Bilingual("the key {name} is in use already.", "密钥 {name} 已经在用。", name=name)
         do = Bilingual("make a new one: coop key new NAME", "请新建一把：coop key new 名称")
         raise Failure(NOTHING_SIGNED, why, do, "cli.bad_key", Exit.USAGE)
-    others = [leaf for leaf in list_leaves(actor) if not alone and leaf[1] not in (old, key)]
+    others = [
+        (tag, who, *rest) for tag, who, *rest in list_leaves(actor) if not alone and who not in (old, key)
+    ]
     said = say(
         "The key with the check number {check} will sign for your account, and {old} no longer.",
         "您的账户将改用校验码为 {check} 的密钥，密钥 {old} 将不能再签名。",
         check=compute_check_number(key),
         old=actor.name,
     )
-    call = make_call("auth.rotate", actor.address, key)
+    call = auth.rotate.instruction(actor.address, key)
     if others:
-        call = make_call("auth.set_policy", actor.address, (1, ((KEY_LEAF, key, 1), *others)))
+        call = auth.set_policy.instruction(actor.address, (1, ((LeafTag.KEY, key, 1), *others)))
         said += say(" Your other devices and your letter stay.", "其他设备和开户信仍然有效。")
     try:
         show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)

@@ -1,4 +1,4 @@
-"""Ask for a national number. Nobody sees it, and a wrong one lets somebody join twice or blocks another."""
+"""Prompt for a national identity number without echo, and check it for typing errors."""
 
 import re
 import sys

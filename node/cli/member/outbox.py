@@ -1,4 +1,4 @@
-"""What was signed here and has no answer yet: on disk before it is sent, so that nobody signs it anew.
+"""Signed transactions without a receipt, saved on disk so that they are resent and not signed twice.
 
 A transaction leaves the folder when its receipt is saved, when it was refused or has failed, or when a block
 is later than its expiry. No silence of a node ends it.
@@ -13,8 +13,8 @@ from typing import Final
 
 import msgspec
 
+from node.cli.member.instructions import list_calls, name_call
 from node.cli.member.member_home import MemberHome
-from node.cli.member.member_session import known_contracts
 from node.cli.rpc_client import NOT_YOURS, RpcClient
 from node.cli.terminal import Failure, slug_of
 from node.errors import disk_errors
@@ -24,7 +24,7 @@ from node.messages.message import Bilingual
 from node.messages.translation import as_message
 from node.typed_input import BadInput, read_json_file
 from protocol.addresses import format_tx_id
-from protocol.chain.transaction import SignedTransaction, Transaction, decode_signed
+from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import Value
 from protocol.errors import Rejected
 from protocol.types import Address, TxId
@@ -78,9 +78,9 @@ class Unanswered:
 
         The same words give other arguments where they say `+30d`, or "all that I owe".
         """
-        own, other = ([_without_memo(call) for call in one] for one in (calls_of(self.signed.tx), calls))
-        if command and command == self.record.command:
-            own, other = [call[:2] for call in own], [call[:2] for call in other]
+        is_retyped = bool(command) and command == self.record.command
+        own = [_summarise(call, is_retyped) for call in list_calls(self.signed.tx.program)]
+        other = [_summarise(call, is_retyped) for call in calls]
         return (self.signed.tx.actors, own) == (actors, other)
 
     def ask_standing(self, client: RpcClient) -> Standing:
@@ -165,23 +165,14 @@ class Outbox:
         return Unanswered(signed, record)
 
 
-def calls_of(tx: Transaction) -> tuple[Value, ...]:
-    """Return the instructions of a transaction."""
-    match tx.program:
-        case (_, tuple(calls)):
-            return calls
-    return ()
-
-
-def _without_memo(call: Value) -> tuple[Value, ...]:
+def _summarise(call: Value, is_retyped: bool) -> Value:
+    """Return what two equal calls share: the method, and unless retyped all arguments but the memo."""
     match call:
-        case (int(contract), int(method), _, tuple(values)) if (
-            contract,
-            method,
-        ) in known_contracts().methods:
-            fields = known_contracts().methods[contract, method][1].arguments
-            return (contract, method, *[v for f, v in zip(fields, values, strict=False) if f.name != "memo"])
-    return call if isinstance(call, tuple) else (call,)
+        case (contract, method, *_) if is_retyped:
+            return contract, method
+    if named := name_call(call):
+        return named.name, *[value for name, value in named.arguments.items() if name != "memo"]
+    return call
 
 
 def _ask_final_status(client: RpcClient, ref: str) -> Standing | None:

@@ -1,4 +1,4 @@
-"""`coop me`: what a member has, and what waits for him."""
+"""`coop me`: a member's balances, instalments and open votes."""
 
 from collections.abc import Iterator
 from typing import Any, NamedTuple

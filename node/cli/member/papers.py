@@ -1,4 +1,4 @@
-"""A registrar's vault of members' papers: keep, show, list, erase; and the tags by which nobody joins twice.
+"""`coop papers`: a registrar's vault of identity papers, and the tags that detect a second application.
 
 The chain has commitments, tags and how long papers must be kept; the papers themselves never leave this
 machine (`node/wallet/vault.py`). A desk gets a sealed copy of the register's entries (`register.py`).
@@ -15,8 +15,9 @@ from cyclopts import App
 from node.cli.member.actions import act_and_show
 from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
+from node.cli.member.memos import ask_view_key
 from node.cli.member.national_number import ask_national_number
-from node.cli.member.submit import ask, number_of_member, open_words
+from node.cli.member.submit import ask, open_words
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.errors import OperationError, disk_errors
@@ -31,7 +32,7 @@ from node.wallet.register import ENTRY_FILE, Entry, open_copy, read_entry, seal_
 from node.wallet.vault import Papers, Vault, shape_name
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
-from protocol.types import Address, Hash32, PublicKey
+from protocol.types import Address, Hash32
 
 KIND = "papers"
 
@@ -207,9 +208,7 @@ def share(officer: str, file: Path, /) -> None:
         officer: Contact or address.
         file: Where to write them; it must not exist.
     """
-    home = session.home
-    key = session.client().call("docs_viewKey", owner=home.write_address(home.find_address(officer)))
-    if key["value"] is None:
+    if (key := ask_view_key(session.client(), session.home.find_address(officer))) is None:
         raise Failure(
             Bilingual("The papers were not written.", "没有写出证件。"),
             Bilingual(
@@ -221,7 +220,7 @@ def share(officer: str, file: Path, /) -> None:
     vault = open_vault()
     records = [one for one in map(vault.open, vault.commitments()) if one.name == ENTRY_FILE]
     with disk_errors("papers.file", KEEP_THE_PAPERS):
-        write_new(file, seal_copy(session.me()[1], records, PublicKey(from_hex(key["value"]))))
+        write_new(file, seal_copy(session.me().address, records, key))
     session.terminal.show(
         {"entries": len(records), "file": str(file)},
         say(
@@ -285,7 +284,7 @@ def pepper(*, take: bool = False) -> None:
 
 
 def _find_folder() -> Path:
-    return session.home.path / f"papers-{session.me()[1].hex()[:16]}"
+    return session.home.path / f"papers-{session.me().address.hex()[:16]}"
 
 
 def _open_copy(copy: bytes) -> tuple[Address, dict[bytes, Entry]]:
@@ -307,7 +306,7 @@ def _load_secret() -> SecretKey:
 def _find_member(who: str) -> tuple[Words, dict[str, Any]]:
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    found: dict[str, Any] = ask(client, "members_member", member=number_of_member(words, who))
+    found: dict[str, Any] = ask(client, "members_member", member=words.member(who))
     return words, found
 
 

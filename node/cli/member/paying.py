@@ -3,7 +3,7 @@
 import time
 from urllib.parse import quote, urlencode
 
-from node.cli.member.arguments import make_call, read_memo
+from node.cli.member.arguments import read_memo
 from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.submit import Actor, find_gas_terms, open_actor, send_once, sign, try_out, warn_of_equal
 from node.cli.payments import GAS_LIMIT, Asset, read_typed_amount
@@ -15,6 +15,7 @@ from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.rpc.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
 from protocol.addresses import format_tx_id
+from protocol.contracts.assets import payments as assets
 from protocol.types import Address
 
 
@@ -63,7 +64,7 @@ def pay(
         from node.cli.member.memos import seal_for
 
         note = seal_for(actor.client, actor.name, memo, actor.address, payee, auditor)
-    calls = (make_call("assets.transfer", actor.address, payee, asset.number, minor, note or None),)
+    calls = (assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None),)
     if dry_run:
         trial = try_out(actor, calls, terms, GAS_LIMIT)
         said = say(

@@ -1,6 +1,4 @@
-"""`coop product`: what the co-op offers and how it decides, by name: listed, shown, and written as a file to
-change and to propose.
-"""
+"""`coop product`: list and show products, offices and types of votes, or write one as a TOML file."""
 
 from textwrap import wrap
 from typing import Any, Final

@@ -1,4 +1,4 @@
-"""A receipt that proves itself: the file that `coop pay` saves and `coop verify receipt` checks.
+"""The receipt file with its proof, which `coop pay` saves and `coop verify receipt` checks.
 
 The check needs the genesis document whose hash the member pinned, and what the member has proved of the
 chain's epochs before (`epoch_chain.py`): no node, no network. What it proves: the validators of the chain

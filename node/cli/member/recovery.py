@@ -5,7 +5,7 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import NOTHING, make_call
+from node.cli.member.arguments import NOTHING
 from node.cli.member.member_session import say, session
 from node.cli.member.names import use_account
 from node.cli.member.signers import ask_is_signer, list_policy_keys, not_signer
@@ -18,6 +18,7 @@ from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number
 from protocol.addresses import parse_address
 from protocol.codec import Value
+from protocol.contracts import recovery
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.recovery import DELAY_SECONDS
 from protocol.money import SECONDS_PER_DAY
@@ -42,7 +43,12 @@ def guardian(who: str, /, *, board: bool = True, dry_run: bool = False) -> None:
         "今后能找回您账户的将是：{who}。",
         who=_say_who(named, board),
     )
-    _act(actor, make_call("recovery.set_guardian", actor.address, named, board), said, dry_run)
+    _act(
+        actor,
+        recovery.set_guardian.instruction(actor.address, recovery.Guardians(named, board)),
+        said,
+        dry_run,
+    )
 
 
 @recover_app.command
@@ -93,7 +99,7 @@ def confirm(account: str, /, *, dry_run: bool = False) -> None:
     except Failure as failure:
         if slug_of(failure) != NOT_YOURS:
             raise
-    _act(actor, make_call("recovery.confirm", address), said, dry_run)
+    _act(actor, recovery.confirm.instruction(address), said, dry_run)
 
 
 @recover_app.command
@@ -111,7 +117,7 @@ def stop(account: str = "", /, *, dry_run: bool = False) -> None:
         "将停止找回 {name} 的账户，现有密钥不变。",
         name=name_of(address),
     )
-    _act(actor, make_call("recovery.cancel", actor.address, address), said, dry_run)
+    _act(actor, recovery.cancel.instruction(actor.address, address), said, dry_run)
 
 
 @recover_app.command
@@ -131,7 +137,7 @@ def finish(account: str = "", /, *, dry_run: bool = False) -> None:
     if account and actor.client.call("auth_account", address=actor.account)["value"] is None:
         raise not_signer(actor.name, address)
     said = say("End the recovery of {name}.", "将办结 {name} 的账户找回。", name=name_of(address))
-    _act(actor, make_call("recovery.finish", address), said, dry_run)
+    _act(actor, recovery.finish.instruction(address), said, dry_run)
 
 
 @recover_app.command

@@ -3,7 +3,7 @@
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import make_call, pin_program
+from node.cli.member.arguments import pin_program
 from node.cli.member.decision_words import describe_program
 from node.cli.member.decisions import find_vote_for
 from node.cli.member.member_session import say, session
@@ -13,6 +13,7 @@ from node.cli.terminal import Failure
 from node.messages.common import NOTHING_PROPOSED
 from node.messages.message import Bilingual
 from node.messages.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
+from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 
 rules_app = App(name="rules", help="Newer rules that this software has: see them, put them to the vote.")
@@ -46,7 +47,7 @@ def propose(*, dry_run: bool = False) -> None:
     subjects = say(", ", "、").join([say(*SUBJECTS[one.name]).lower() for one in wanted])
     title = say("New rules for {subjects}", "新规则：{subjects}", subjects=subjects)
     session.terminal.note("\n".join([title, *describe_program(program, actor.words)]))
-    call = make_call("voting.propose", actor.address, kind, title, NO_DOCUMENT, program)
+    call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 

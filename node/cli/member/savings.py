@@ -38,7 +38,7 @@ MARKS = {"locked": ("locked", "锁定"), "waiting": ("waits", "排队"), "notice
 
 def _run(actor: Actor, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
     """Call a method whose first text is an account or a product; a refusal is in the currency of that."""
-    words, field = actor.words, find_method(name)[1].arguments[1]
+    words, field = actor.words, find_method(name).method.arguments[1]
     words.usual_asset = words.asset(words.find_currency([field], {field.name: int(texts[0])}))
     return act(actor, (words.read_call(name, texts, actor.address),), dry_run=dry_run)
 
@@ -197,7 +197,9 @@ def show(member: str = "", /) -> None:
     words = open_words(client, chain.genesis)
     if member:
         number = words.member(member)
-    elif own := client.call("members_byAccount", account=format_address(session.me()[1], chain.hrp))["value"]:
+    elif own := client.call("members_byAccount", account=format_address(session.me().address, chain.hrp))[
+        "value"
+    ]:
         number = own["member"]
     else:
         session.terminal.show([], say("no savings yet: you are no member yet", "还没有存款：您还不是社员"))

@@ -1,4 +1,4 @@
-"""Sealed ballots: sealing one, and seeing to it that it is opened in time.
+"""Sealed ballots: commit to one, and reveal it in time.
 
 Choice and salt are on disk before anything is sent. Beside them lies a reminder, by which any later command
 opens the ballot once the vote has ended: the member agrees to that when he seals it.
@@ -15,7 +15,6 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.arguments import make_call
 from node.cli.member.member_home import REMINDERS
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import Actor, open_actor, open_words
@@ -27,6 +26,7 @@ from node.exports.schedule_form import write_appointment
 from node.files import write_whole
 from node.messages.message import Bilingual
 from node.typed_input import fold_name, read_json_file, read_text_file
+from protocol.contracts.voting import ballots as voting
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.contracts.voting.records import Vote
 
@@ -95,7 +95,7 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
         "将对 {n} 号提案{title}密封一张{zh}票。截止后本机会拆封公开，不是无记名投票。",
         **told,
     )
-    call = make_call("voting.commit", actor.address, proposal, commitment)
+    call = voting.commit.instruction(actor.address, proposal, commitment)
     receipt = act(actor, (call,), dry_run=dry_run, keep=keep, said=said)
     if dry_run:
         show_receipt(receipt, words)
@@ -147,7 +147,7 @@ def _reveal(actor: Actor, proposal: int, *, dry_run: bool = False) -> dict[str, 
         "cli.nothing",
     )
     for choice, salt in reversed(_load_ballots(file)):  # The newest may never have reached the chain.
-        call = make_call("voting.reveal", actor.address, proposal, _NUMBERS[choice], bytes.fromhex(salt))
+        call = voting.reveal.instruction(actor.address, proposal, _NUMBERS[choice], bytes.fromhex(salt))
         try:
             receipt = act(actor, (call,), dry_run=dry_run)
         except Failure as failure:

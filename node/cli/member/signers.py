@@ -3,7 +3,8 @@
 from typing import Any, Final
 
 from node.cli.member.arguments import read_plain
-from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.instructions import name_call
+from node.cli.member.member_session import say, session
 from node.cli.rpc_client import FIND_KEY, WRONG_KEY, RpcClient
 from node.cli.terminal import Failure, slug_of
 from node.messages.message import Bilingual
@@ -13,8 +14,13 @@ from protocol.codec import Value
 from protocol.contracts.policies import address_of_key, list_keys, read_policy
 from protocol.types import Address, Hash32, PublicKey
 
-_SET_KEYS: Final = {"auth.rotate": 0, "auth.set_policy": 0, "recovery.start": 1, "recovery.attest": 0}
-"""Methods that give an account other keys: where the account stands among the arguments; the keys follow."""
+_SET_KEYS: Final = {
+    "auth.rotate": ("address", "public_key"),
+    "auth.set_policy": ("address", "policy"),
+    "recovery.start": ("account", "policy"),
+    "recovery.attest": ("account", "policy"),
+}
+"""Methods that give an account other keys: the arguments that name the account and the keys."""
 
 
 def label_of_refusal(slug: str) -> str:
@@ -56,15 +62,12 @@ def is_unused(client: RpcClient, name: str) -> bool:
 
 def note_new_keys(client: RpcClient, calls: tuple[Value, ...]) -> None:
     """Remember the account of each unused key of this folder that a program lets sign for it alone."""
-    for call in calls:
-        match call:
-            case (int(contract), int(method), _, tuple(values)):
-                found = known_contracts().methods.get((contract, method))
-                at = _SET_KEYS.get(f"{found[0].name}.{found[1].name}") if found else None
-                if at is not None and isinstance(account := values[at], bytes):
-                    for name in filter(None, map(session.home.name_of_key, _list_sole_keys(values[at + 1]))):
-                        if is_unused(client, name):
-                            session.home.save_account(name, Address(account))
+    for call in filter(None, map(name_call, calls)):
+        match [call.arguments[name] for name in _SET_KEYS.get(call.name, ())]:
+            case [bytes(account), keys]:
+                for name in filter(None, map(session.home.name_of_key, _list_sole_keys(keys))):
+                    if is_unused(client, name):
+                        session.home.save_account(name, Address(account))
 
 
 def _list_sole_keys(argument: Value) -> list[bytes]:
@@ -73,7 +76,8 @@ def _list_sole_keys(argument: Value) -> list[bytes]:
         case bytes(key):
             return [key]
         case (_, 1, (_, *leaves)):
-            return [leaf[2] for leaf in leaves if isinstance(leaf, tuple) and isinstance(leaf[2], bytes)]
+            listed = [leaf for leaf in leaves if isinstance(leaf, tuple)]
+            return [key for _list_tag, _leaf_tag, key, *_ in listed if isinstance(key, bytes)]
     return []
 
 

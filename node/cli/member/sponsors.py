@@ -5,13 +5,13 @@ from typing import Final, Literal
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import make_call
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import ask, ask_all, open_actor
 from node.cli.member.value_words import name_of
 from node.typed_input import read_number
 from protocol.addresses import parse_address
-from protocol.contracts.periods import Unit
+from protocol.contracts import grants
+from protocol.contracts.periods import Period, Unit
 from protocol.money import SECONDS_PER_DAY
 
 sponsor_app = App(name="sponsor", help="Pay for the gas of somebody else's programs.")
@@ -44,18 +44,18 @@ def give(
     words = actor.words
     today = (words.now + actor.genesis.utc_offset_seconds) // SECONDS_PER_DAY
     ends = words.last_second(until) if until else 0
-    terms = (
-        actor.address,
-        session.home.find_address(who),
-        (),
-        (),
-        (),
-        None,
-        ends,
-        (UNITS[every], 1, today),
-        read_number(gas, 1, name="--gas"),
+    terms = grants.Terms(
+        grantor=actor.address,
+        grantee=session.home.find_address(who),
+        methods=(),
+        caps=(),
+        counterparties=(),
+        uses=None,
+        expires=ends,
+        period=Period(UNITS[every], every=1, anchor_day=today),
+        gas=read_number(gas, 1, name="--gas"),
     )
-    call = make_call("grants.create", *terms)
+    call = grants.create.instruction(terms)
     show_receipt(act(actor, (call,), dry_run=dry_run), words)
 
 

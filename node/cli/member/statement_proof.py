@@ -1,4 +1,4 @@
-"""Statements that trust no node.
+"""Fetch an account statement and verify it against a certified header.
 
 Rows come from any node; one record of the state, under a header that a quorum signed, proves them all
 (`node/exports/postings.py`). The record of the asset proves its symbol and where the point of its amounts
@@ -14,12 +14,12 @@ import msgspec
 
 from node.cli.member.epoch_chain import EpochChain, Seal, read_hex, read_proof
 from node.cli.member.receipts import make_bundle, verify_bundle
+from node.cli.rows import decode_row
 from node.cli.rpc_client import RpcClient
 from node.exports.model import Asset
 from node.exports.postings import Posting, asset_of, check_statement, read_record
 from node.exports.wording import SAVINGS_CLASSES
 from node.messages.message import Bilingual
-from protocol import codec
 from protocol.addresses import format_address
 from protocol.chain.block import Header
 from protocol.chain.receipt import RECEIPT_BYTES_MAX, Receipt
@@ -92,9 +92,9 @@ def fetch_statement(client: RpcClient, account: bytes, hrp: str, epochs: EpochCh
 
 def _check_asset(proof: dict[str, Any] | None, account: bytes, epochs: EpochChain) -> Asset:
     _, value, _ = check_record_proof(proof, ASSETS.key(asset_of(account)), epochs)
-    match value and codec.decode(value, STATE_VALUE_BYTES_MAX):
-        case (_, str(symbol), _, int(decimals), *_):
-            return Asset(symbol, decimals)
+    if value:
+        asset = decode_row(ASSETS, value)
+        return Asset(asset.symbol, asset.decimals)
     raise Rejected(
         Code.BAD_PROOF,
         Bilingual(

@@ -133,7 +133,7 @@ def _open_account(currency: str, savings: int | None) -> tuple[bytes, Place]:
     genesis, words = chain.genesis, open_words(client, chain.genesis)
     if savings is None:
         asset = find_asset(client, straighten(currency) or None)
-        account = account_key(session.me()[1], MEMBER_FREE, asset.number)
+        account = account_key(session.me().address, MEMBER_FREE, asset.number)
     else:
         from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS, TERM_DEPOSIT
 
@@ -269,7 +269,7 @@ def _say_what(posting: Posting, place: Place) -> str:
 
 def _is_own(account: bytes) -> bool:
     try:
-        return owner_of(account) == session.me()[1]
+        return owner_of(account) == session.me().address
     except Failure:  # An officer's token reads savings without a key.
         return False
 

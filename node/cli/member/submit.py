@@ -1,4 +1,4 @@
-"""Do something as a member: try it out, ask, sign, send, prove the receipt, and say in words what happened.
+"""Submit a member's transaction: simulate, confirm, sign, send, and verify the receipt.
 
 What is done is a program of calls (`arguments.py` reads them). Everything is tried on the node's state before
 it is signed, so a refusal costs nothing; what is shown afterwards is what the proven receipt says.
@@ -63,15 +63,6 @@ def open_actor() -> Actor:
 def open_words(client: RpcClient, genesis: Genesis) -> Words:
     """Return what reads and writes names, amounts and times of a chain."""
     return Words(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
-
-
-def number_of_member(words: Words, who: str) -> int:
-    """Read the number of a member, by number or name.
-
-    Raises:
-        Failure: whoever it is has not applied.
-    """
-    return words.member(who)
 
 
 def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:

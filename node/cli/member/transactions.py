@@ -1,4 +1,4 @@
-"""`coop tx`: where a transaction stands, and how one whose answer was lost comes to its end."""
+"""`coop tx`: show the status of a transaction, wait for it, or resend it."""
 
 import os
 import re
@@ -135,7 +135,7 @@ def _fetch_receipt(client: RpcClient, signed: SignedTransaction) -> dict[str, An
 
 def _named_account() -> Address | None:
     """Return the account that the flags name; without them, what any key of this folder signed is meant."""
-    return session.me()[1] if session.acts_as or session.account else None
+    return session.me().address if session.acts_as or session.account else None
 
 
 def _load_unanswered(account: Address | None) -> list[Unanswered]:

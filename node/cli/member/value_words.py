@@ -3,7 +3,7 @@
 from typing import Any, Final
 
 from node.cli.chinese.sentences import load_table
-from node.cli.member.arguments import Words, read_words, words_of
+from node.cli.member.arguments import Words, words_of
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
 from node.exports.memo_text import show_line, show_memo
 from node.messages.vocabulary import reword
@@ -38,8 +38,9 @@ def find_word(field: Field, values: dict[str, Any]) -> str | None:
     if field.name == "contract" and value in contracts.by_id:
         return contracts.by_id[value].name
     if field.name == "method" and (found := contracts.methods.get((values.get("contract", 0), value))):
-        return found[1].name
-    word = read_words(field.doc).get(value) or words_of(kind).get(value)
+        _, method = found
+        return method.name
+    word = words_of(kind, field.doc).get(value)
     if not is_chinese():
         return word
     table = load_table("contracts")["words"]

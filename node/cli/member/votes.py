@@ -1,4 +1,4 @@
-"""Proposals and votes, delegation, documents: what members decide, and what it rests on."""
+"""Commands for proposals, votes, petitions, delegation and documents."""
 
 import json
 import secrets
@@ -17,21 +17,21 @@ from node.cli.member.sealed import open_ballot, read_choice, seal
 from node.cli.member.statement_proof import check_record_proof
 from node.cli.member.submit import Actor, ask, check_list_length, open_actor, open_words
 from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
+from node.cli.rows import decode_row
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection
 from node.exports.memo_text import show_line
 from node.files import write_whole
 from node.messages.common import NAME_ONE, NONE, NOTHING_PROPOSED
 from node.messages.message import Bilingual, join_messages
+from node.rpc.values import camel
 from node.typed_input import digest_file, find_name, read_number
-from protocol import codec
 from protocol.codec import Value
 from protocol.contracts.voting.elections import CountMethod
-from protocol.contracts.voting.records import TALLIES
+from protocol.contracts.voting.records import TALLIES, CastWeights
 from protocol.errors import Code, Rejected
 from protocol.vm.kinds import HASH, Field
 from protocol.vm.program import NO_ACTOR, literal
-from protocol.vm.tables import SCHEMA
 
 docs_app = App(
     name="docs", help="Documents on record: their digests stand on the chain, their content stays with you."
@@ -331,9 +331,8 @@ def _prove_tally(found: dict[str, Any], words: Words) -> str:
         )
     except Rejected as rejected:
         raise failure_of_rejection(rejected, session.terminal.language) from None
-    row = (SCHEMA, 0, 0, 0, 0, 0, 0) if value is None else codec.decode(value, len(value))
-    names = ("yes", "no", "abstain", "carriedYes", "carriedNo", "carriedAbstain")
-    if not isinstance(row, tuple) or row[1:] != tuple([answer[name] for name in names]):
+    told = CastWeights(**{field.name: answer[camel(field.name)] for field in TALLIES.fields})
+    if told != (CastWeights() if value is None else decode_row(TALLIES, value)):
         wrong = Rejected(
             Code.BAD_PROOF, Bilingual("the figures are not those of the record", "数字与账本的记录不符")
         )

@@ -1,4 +1,4 @@
-"""What `coopd check` looks at on this machine before a node starts; it changes nothing.
+"""The read-only checks of `coopd check` on this machine.
 
 Each look returns findings; what our machine could not do becomes one that stands in the way.
 """

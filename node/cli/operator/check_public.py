@@ -1,4 +1,4 @@
-"""What `coopd check --public URL` sees of a node as a stranger: no token, no proof, no header of a proxy.
+"""The checks of `coopd check --public URL`, made without a token, a proof or a proxy's header.
 
 It asks the address that it is given and no other: no redirect is followed.
 """

@@ -24,11 +24,11 @@ from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.messages.common import SIGN_AS_COUNCIL
 from node.messages.message import Bilingual
+from protocol.types import PublicKey
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
     from node.cli.rpc_client import RpcClient
-    from protocol.codec import Value
 
 consensus_app = App(name="consensus", help="Which engine and validators certify blocks.")
 migrate_app = App(name="migrate", help="Change engine or validators while the chain runs.")
@@ -115,7 +115,7 @@ def decide(
         Failure: refused, the keys are not here, or the outcome is unknown.
     """
     from node.cli.council import load_council, send_as_council
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import epochs
 
     council = load_council(board or place.board)
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
@@ -127,12 +127,12 @@ def decide(
             "Raft bears no liar. Programs of members refuse what it certifies until their owners accept it."
         )
     session.terminal.confirm(SIGN_AS_COUNCIL)
-    keys = sorted(bytes.fromhex(one["consensusKey"][2:]) for one in chosen)
-    is_return = _is_return(answer, engine)
-    method = "return_to_raft" if is_return else "propose"
-    terms: tuple[Value, ...] = ((0, *keys), at_height, not_before)
-    arguments = terms if is_return else (ENGINES[engine], *terms)
-    receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, method, arguments)
+    keys = tuple(sorted(PublicKey(bytes.fromhex(one["consensusKey"][2:])) for one in chosen))
+    if _is_return(answer, engine):
+        call = epochs.return_to_raft.instruction(keys, at_height, not_before)
+    else:
+        call = epochs.propose.instruction(ENGINES[engine], keys, at_height, not_before)
+    receipt = send_as_council(client, place.genesis, council, call)
     seal = int(receipt["results"][0])
     decided = client.call("chain_getMigration")["pending"]
     return {
@@ -185,7 +185,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     """
     from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import epochs
 
     place = find_place()
     client = place.client()
@@ -207,8 +207,8 @@ def migrate_cancel(*, board: Path | None = None) -> None:
         f"{say_left(pending)}"
     )
     session.terminal.confirm(SIGN_AS_COUNCIL)
-    method = "cancel_return" if _is_return(answer, pending["protocol"]) else "cancel"
-    receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, method, ())
+    method = epochs.cancel_return if _is_return(answer, pending["protocol"]) else epochs.cancel
+    receipt = send_as_council(client, place.genesis, council, method.instruction())
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
         f"Cancelled in block {receipt['height']:,}: the epoch goes on.",

@@ -11,6 +11,7 @@ from cyclopts import App, Parameter
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
+from protocol.types import Hash32
 from protocol.vm.contract import Contract
 
 contract_app = App(name="contract", help="Newer rules of this software, and contracts that plugins bring.")
@@ -87,7 +88,7 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     """
     from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import upgrades
 
     place = find_place()
     fingerprint, package = bytes(32), ""
@@ -102,8 +103,8 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
             version=version,
         )
     )
-    arguments = (number, version, fingerprint, package, from_height)
-    receipt = send_as_council(place.client(), place.genesis, council, registry.CONTRACT, "upgrade", arguments)
+    call = upgrades.upgrade.instruction(number, version, Hash32(fingerprint), package, from_height)
+    receipt = send_as_council(place.client(), place.genesis, council, call)
     first = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "firstHeight": first},
@@ -122,7 +123,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     """
     from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import upgrades
 
     place = find_place()
     council = load_council(board or place.board)
@@ -133,9 +134,9 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
             number=number,
         )
     )
-    arguments = (number,)
+    call = upgrades.cancel_upgrade.instruction(number)
     client, genesis = place.client(), place.genesis
-    receipt = send_as_council(client, genesis, council, registry.CONTRACT, "cancel_upgrade", arguments)
+    receipt = send_as_council(client, genesis, council, call)
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
         f"Cancelled in block {receipt['height']:,}: contract {number} stays as it is.",
@@ -151,7 +152,7 @@ def contract_installed(number: int, version: int, /) -> None:
     from node.config import NODE_KEY
     from node.wallet.keyring import Keyring
     from protocol.contracts.policies import address_of_key
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import upgrades
 
     place, said = find_place(), list[dict[str, Any]]()
     genesis = place.genesis
@@ -164,9 +165,7 @@ def contract_installed(number: int, version: int, /) -> None:
                 client_of(config),
                 genesis,
                 address,
-                registry.CONTRACT,
-                "installed",
-                (address, key.public_key, number, version, fingerprint),
+                upgrades.installed.instruction(address, key.public_key, number, version, Hash32(fingerprint)),
                 lambda tx, key=key: sign_transaction(genesis, tx, key),  # type: ignore[misc]
             )
         except Failure:

@@ -10,10 +10,11 @@ from node.cli.exporting import read_days, read_form, save_export
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.exports import beancount_form, csv_form
-from node.exports.model import Asset, Place, speak
+from node.exports.model import Asset, Place
 from node.exports.postings import Posting, format_day, owner_of, read_record
 from node.exports.remarks import add_remarks
 from node.messages.message import Bilingual
+from node.messages.translation import speak
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
 from node.store.state import StateView
 from node.store.store import Store
@@ -138,7 +139,7 @@ def _days_missing(first_day: str) -> Failure:
 def _list_assets(state: StateView) -> dict[int, Asset]:
     found = {}
     for key, row in ASSETS.scan(View(state)):
-        number = ASSETS.parts(key)[0]
+        (number,) = ASSETS.parts(key)
         assert isinstance(number, int)
-        found[number] = Asset(row[1], row[3])
+        found[number] = Asset(row.symbol, row.decimals)
     return found

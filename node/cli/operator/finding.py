@@ -1,4 +1,4 @@
-"""What `coopd check` finds: fine, worth a look, or in the way, each with its reason and its cure."""
+"""A finding of `coopd check`: fine, warning or refused, with its reason and remedy."""
 
 from enum import Enum
 from typing import Any, NamedTuple

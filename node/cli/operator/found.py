@@ -1,4 +1,4 @@
-"""`coopd found`: one person founds a co-operative in one sitting; several do it with cards and a number."""
+"""`coopd found`: found a co-operative, alone or with several founders."""
 
 from pathlib import Path
 from typing import Annotated

@@ -1,4 +1,4 @@
-"""The sitting of `coopd found`: it asks, shows what will be, gives the recovery phrase, and writes all."""
+"""`coopd found` with one founder: questions, summary, recovery phrase, files."""
 
 import sys
 import unicodedata

@@ -1,4 +1,4 @@
-"""The ceremony of `coopd found`: what the secretary and the operators do on their own machines."""
+"""`coopd found` with several founders: the steps of the secretary and of the operators."""
 
 import time
 import tomllib

@@ -1,4 +1,4 @@
-"""`coopd load`: how much a cluster does."""
+"""`coopd load`: measure the throughput and latency of a cluster."""
 
 import math
 from typing import Literal

@@ -1,6 +1,6 @@
-"""What `coopd db check` asks of the books: no asset is ever made or lost.
+"""The accounting invariants that `coopd db check` verifies.
 
-Reads every ledger account of a state once and compares sums; it changes nothing and knows no disk.
+Reads every ledger account of a state once and compares sums.
 
 Rules:
     1. For each asset the debits of all accounts equal their credits, posted and pending.
@@ -11,48 +11,48 @@ Rules:
 from collections import defaultdict
 from collections.abc import Iterator
 
-from protocol import codec
-from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_CREDIT, NONNEG_DEBIT, TOTAL, AccountName
-from protocol.params import STATE_VALUE_BYTES_MAX
+from node.cli.rows import decode_row
+from protocol.contracts.ledger.accounts import (
+    ACCOUNT,
+    NONNEG_CREDIT,
+    NONNEG_DEBIT,
+    TOTAL,
+    Account,
+    Total,
+    read_account_key,
+)
+from protocol.vm.tables import Key
 from protocol.vm.view import StateReader
-
-Counters = list[int]
-"""Debits pending, debits posted, credits pending, credits posted."""
 
 
 def find_money_faults(state: StateReader) -> Iterator[str]:
     """Yield one sentence for everything that does not add up."""
-    by_asset: dict[int, Counters] = defaultdict(lambda: [0, 0, 0, 0])
-    by_class: dict[tuple[int, int], Counters] = defaultdict(lambda: [0, 0, 0, 0])
+    by_asset: dict[int, Total] = defaultdict(Total)
+    by_class: dict[Key, Total] = defaultdict(Total)
     for key, raw in state.scan(ACCOUNT.prefix):
-        account = key[len(ACCOUNT.prefix) :]
-        name = AccountName.from_key(account)
-        flags, counters = _read_row(raw)
-        for sums in (by_asset[name.asset], by_class[name.asset, name.class_]):
-            for at, number in enumerate(counters):
-                sums[at] += number
-        debits_pending, debits, credits_pending, credits = counters
-        if (flags & NONNEG_CREDIT and debits + debits_pending > credits) or (
-            flags & NONNEG_DEBIT and credits + credits_pending > debits
+        account, row = key[len(ACCOUNT.prefix) :], decode_row(ACCOUNT, raw)
+        _, account_class, asset, _ = read_account_key(account)
+        by_asset[asset] = _add(by_asset[asset], row)
+        by_class[asset, account_class] = _add(by_class[asset, account_class], row)
+        if (row.flags & NONNEG_CREDIT and row.debits_posted + row.debits_pending > row.credits_posted) or (
+            row.flags & NONNEG_DEBIT and row.credits_posted + row.credits_pending > row.debits_posted
         ):
             yield f"account {account.hex()}: owes although it must not"
     for asset, sums in sorted(by_asset.items()):
-        if sums[:2] != sums[2:]:
-            yield f"asset {asset}: debits {sums[1]} and credits {sums[3]} differ"
+        if (sums.debits_pending, sums.debits_posted) != (sums.credits_pending, sums.credits_posted):
+            yield f"asset {asset}: debits {sums.debits_posted} and credits {sums.credits_posted} differ"
     for key, raw in state.scan(TOTAL.prefix):
-        asset = int.from_bytes(key[3:7], "big")
-        account_class = int.from_bytes(key[7:9], "big")
-        row = codec.decode(raw, STATE_VALUE_BYTES_MAX)
-        assert isinstance(row, tuple)
-        if list(row[1:]) != by_class.pop((asset, account_class), [0, 0, 0, 0]):
-            yield f"asset {asset}, class {account_class}: the total is not the sum over its accounts"
-    for (asset, account_class), sums in sorted(by_class.items()):
-        if any(sums):
-            yield f"asset {asset}, class {account_class}: has no total"
+        if decode_row(TOTAL, raw) != by_class.pop(TOTAL.parts(key), Total()):
+            yield "asset {}, class {}: the total is not the sum over its accounts".format(*TOTAL.parts(key))
+    for parts, sums in sorted(by_class.items()):
+        if sums != Total():
+            yield "asset {}, class {}: has no total".format(*parts)
 
 
-def _read_row(raw: bytes) -> tuple[int, Counters]:
-    row = codec.decode(raw, STATE_VALUE_BYTES_MAX)
-    assert isinstance(row, tuple)
-    flags, *counters = (number for number in row[1:6] if isinstance(number, int))
-    return flags, counters
+def _add(total: Total, account: Account) -> Total:
+    return Total(
+        debits_pending=total.debits_pending + account.debits_pending,
+        debits_posted=total.debits_posted + account.debits_posted,
+        credits_pending=total.credits_pending + account.credits_pending,
+        credits_posted=total.credits_posted + account.credits_posted,
+    )

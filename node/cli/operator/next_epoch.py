@@ -1,4 +1,4 @@
-"""Who would certify in the next epoch, and every rule of the registry that would refuse it now.
+"""The validators of a proposed epoch, and the rules of the registry that would refuse it.
 
 From what `chain_getMigration` and `chain_getEvidence` answered alone: nothing is asked or sent here, so a
 refusal names operators and numbers before anything is signed. The chain checks all of it again.

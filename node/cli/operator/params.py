@@ -46,7 +46,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     """
     from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import values
 
     place = find_place()
     client = place.client()
@@ -54,8 +54,8 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     council = load_council(board or place.board)
     session.terminal.note(f"Change {name} from {row['value']} to {value} {row['unit']}")
     session.terminal.confirm(SIGN_AS_COUNCIL)
-    arguments = (name, value, from_height)
-    receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, "set_parameter", arguments)
+    call = values.set_parameter.instruction(name, value, from_height)
+    receipt = send_as_council(client, place.genesis, council, call)
     first = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "name": name, "value": value, "fromHeight": first},

@@ -1,4 +1,4 @@
-"""`coopd status` and `coopd health`: how the node on this machine is."""
+"""`coopd status` and `coopd health`: the state of the node on this machine."""
 
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any

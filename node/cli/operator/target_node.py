@@ -1,4 +1,4 @@
-"""Which node a command of the operator means, and whose keys it signs with: by folder, found once.
+"""Find the node that an operator's command addresses, and the keys that it signs with.
 
 A folder is that of one node, or that of a local cluster; without one it is the node of this user, else the
 local cluster of this user. It knows folders and addresses, not what is asked there.

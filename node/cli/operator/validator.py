@@ -1,4 +1,4 @@
-"""`coopd validator ready|evidence|lift`: this node as a validator, and who signed what it must not.
+"""`coopd validator ready|evidence|lift`: declare readiness, show double signing, lift a suspension.
 
 A fresh key for it is `rotation.py`; which engine and validators certify is `consensus.py`.
 """
@@ -91,7 +91,7 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     """
     from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import conduct
 
     place = find_place()
     client = place.client()
@@ -120,7 +120,7 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
             operator=operator,
         )
     )
-    receipt = send_as_council(client, place.genesis, council, registry.CONTRACT, "lift", (operator,))
+    receipt = send_as_council(client, place.genesis, council, conduct.lift.instruction(operator))
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "operator": operator},
         f"Lifted in block {receipt['height']:,}: {operator} may be in the next epochs. "
@@ -161,7 +161,7 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     from protocol import crypto
     from protocol.chain.genesis import decode_genesis
     from protocol.contracts.policies import address_of_key
-    from protocol.contracts.registry import contract as registry
+    from protocol.contracts.registry import epochs
     from protocol.contracts.registry.epochs import compute_ready_digest
 
     client = client_of(config)
@@ -193,16 +193,8 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     genesis = decode_genesis(config.genesis_path.read_bytes())
     address = address_of_key(node.public_key)
     said = (config.operator, f"coopd {VERSION}", sum(ENGINES.values()), int(status["height"]))
-    arguments = (address, node.public_key, public_key, proof, *said)
-    receipt = send_call(
-        client,
-        genesis,
-        address,
-        registry.CONTRACT,
-        "ready",
-        arguments,
-        lambda tx: sign_transaction(genesis, tx, node),
-    )
+    call = epochs.ready.instruction(address, node.public_key, public_key, proof, *said)
+    receipt = send_call(client, genesis, address, call, lambda tx: sign_transaction(genesis, tx, node))
     return {"operator": config.operator, "height": receipt["height"], "consensusKey": "0x" + public_key.hex()}
 
 

@@ -4,7 +4,6 @@ import csv
 import io
 from dataclasses import replace
 
-from node.exports.model import speak
 from node.exports.schedule_form import (
     LINE_OCTETS_MAX,
     Schedule,
@@ -14,6 +13,7 @@ from node.exports.schedule_form import (
     write_csv,
     write_icalendar,
 )
+from node.messages.translation import speak
 
 ROWS = (ScheduleRow(20_454, 100_000, 1_000, 101_000), ScheduleRow(20_485, 100_001, 500, 40_000))
 SCHEDULE = Schedule("rice, 1", 7, "CNY", 2, ROWS)

@@ -7,10 +7,11 @@ import pytest
 
 import protocol.contracts
 from node.cli.operator.export import write_books
-from node.exports.model import Place, speak
+from node.exports.model import Place
 from node.exports.postings import Posting
 from node.exports.wording import CODES, describe
 from node.localnet.demo_genesis import demo_address
+from node.messages.translation import speak
 from node.store.store import Store
 from protocol.addresses import HRP_TEST
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key

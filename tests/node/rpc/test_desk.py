@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from node.cli.member.arguments import make_call
 from node.localnet.demo_genesis import demo_address, demo_key
 from node.rpc import pending_items
 from node.rpc.failure import RpcFailure
@@ -26,6 +25,7 @@ from tests.node.rpc.test_gov import at
 from tests.node.rpc.test_read_permissions import ask, proof_of
 from tests.node.small_chain import SmallChain
 from tests.protocol.browser_keys import PASSKEY
+from tests.protocol.calls import make_call
 
 CODE = "K7QFW3MZ9TCX2HRN6VPE"
 LETTER = derive_letter_key("lakeside-1", CODE)

@@ -10,6 +10,7 @@ import pytest
 
 from node.cli.member.arguments import Words, find_method, pin_program, read_digest
 from node.cli.member.member_home import MemberHome
+from node.cli.member.member_session import session
 from node.cli.member.refusals import show_bound
 from node.cli.member.value_words import show_field
 from node.cli.terminal import Exit, Failure
@@ -21,7 +22,7 @@ from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts import ledger
-from protocol.vm.kinds import Field, Fields, Kind, Many, Maybe
+from protocol.vm.kinds import U8, Field, Fields, Kind, Many, Maybe
 from protocol.vm.program import NO_ACTOR, parse_template
 from tests.protocol.calls import assets, members, registry
 
@@ -54,7 +55,7 @@ def words(tmp_path: Path) -> Iterator[Words]:
 
 
 def field_of(method: str, name: str) -> Field:
-    return next(field for field in find_method(method)[1].arguments if field.name == name)
+    return next(field for field in find_method(method).method.arguments if field.name == name)
 
 
 @pytest.mark.parametrize(
@@ -171,7 +172,7 @@ def test_numbers_are_shown_by_what_their_schema_says(words: Words) -> None:
     shares = {f.name: f for f in REGISTRY.by_name["shares"].tables[0].fields}
     assert show(shares["count"], count=1_020) == "count 1,020"
     assert show(shares["par"], par="10000") == "par 100.00 CNY"
-    pause = {f.name: f for f in find_method("registry.pause")[1].arguments}
+    pause = {f.name: f for f in find_method("registry.pause").method.arguments}
     assert show(pause["contract"], contract=16) == "contract assets"
     assert show(pause["method"], contract=16, method=7) == "method transfer"
     assert show(pause["method"], contract=16, method=9_999) == "method 9,999"
@@ -217,3 +218,16 @@ def test_the_limits_of_a_rule_are_shown_as_what_they_are(words: Words) -> None:
     assert show_bound("lending.dsr_bp", 3_410, words) == "34.10 %"
     assert show_bound("lending.coverage_bp", 3_410, words) == "34.10 CNY"
     assert show_bound("assets.second_cashier", None, words) == "-"
+
+
+def test_a_day_count_is_typed_by_its_name(words: Words) -> None:
+    for contract in ("savings", "lending"):
+        fields = {f.name: f for f in find_method(f"{contract}.create_product").method.arguments}
+        assert [words.read(fields["day_count"], text, {}) for text in ("act/360", "ACT")] == [3, 6]
+
+
+def test_a_plugin_names_its_numbers_in_the_text_of_a_field(
+    words: Words, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session, "has_plugins", True)
+    assert words.read(Field("turn", U8, "1 by lot, 2 by bid"), "by bid", {}) == 2

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from node.cli.chinese.sentences import list_gaps, load_table
-from node.cli.member.arguments import Words, make_call
+from node.cli.member.arguments import Words
 from node.cli.member.call_words import PROGRAM_DEPTH_MAX, describe_call, describe_event, say_code
 from node.cli.member.member_session import session
 from node.cli.member.submit import open_actor
@@ -18,6 +18,7 @@ from protocol.codec import Value
 from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
 from protocol.vm.program import literal
 from tests.node.cli.member.typing_member import Village
+from tests.protocol.calls import make_call
 
 NAMES = r"“[^”]*”|0x\w+|tcoop1[\w.]+|Raft|\b(?:ledger|auth|open|leg|set_policy)\b"
 

@@ -10,9 +10,10 @@ from node.cli.member import rules, votes
 from node.cli.member.member_session import session
 from node.cli.terminal import Failure, Terminal
 from node.localnet import demo_genesis
-from node.messages.rule_changes import UPGRADE, explain_upgrade, explain_version, list_newer, make_upgrade
+from node.messages.rule_changes import explain_upgrade, explain_version, list_newer, make_upgrade
 from node.monitoring.version_announcer import make_announcement
 from protocol.builtins import LATER_VERSIONS
+from protocol.contracts.registry.upgrades import upgrade
 from protocol.contracts.savings.contract import VERSION_2
 from protocol.params import UPGRADE_RETRY_SECONDS
 from tests.node.cli.member.in_process import open_session
@@ -60,7 +61,7 @@ def test_a_new_chain_has_nothing_to_decide(chain: SmallChain, capsys: pytest.Cap
 
 @pytest.mark.parametrize("chain", [((), False)], indirect=True)
 def test_another_fingerprint_gets_neither_our_words_nor_our_signature(chain: SmallChain) -> None:
-    strange = (*UPGRADE, 0, (VERSION_2.id, 2, bytes(32), "", 0))
+    strange = upgrade.instruction(VERSION_2.id, 2, bytes(32), "", 0)
     assert explain_upgrade(make_upgrade(VERSION_2)) and not explain_upgrade(strange)
     chain.commit(chain.sign_as_board(strange))
     assert session.client().call("registry_upgrades")["value"]
@@ -70,7 +71,7 @@ def test_another_fingerprint_gets_neither_our_words_nor_our_signature(chain: Sma
 @pytest.mark.parametrize("chain", [((), False)], indirect=True)
 def test_each_validator_says_once_that_it_has_what_is_decided(chain: SmallChain) -> None:
     chain.commit(
-        chain.sign_as_board((*UPGRADE, 0, (VERSION_2.id, 2, VERSION_2.compute_fingerprint(), "", 0)))
+        chain.sign_as_board(upgrade.instruction(VERSION_2.id, 2, VERSION_2.compute_fingerprint(), "", 0))
     )
     assert [one.contract for one in list_newer(session.client().call) if one.is_decided] == [VERSION_2]
     *validators, spare = [one.node_key for one in chain.operators]

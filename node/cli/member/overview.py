@@ -8,7 +8,6 @@ from node.cli.member.outbox import Outbox
 from node.cli.member.signers import is_signer, say_how_to_use
 from node.cli.member.submit import Actor, ask_all, ask_all_at, open_actor
 from node.exports.memo_text import show_line
-from node.exports.schedule_form import parse_rows, show_date
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting.records import ProposalState
 
@@ -62,6 +61,8 @@ def _list_instalments(actor: Actor, member: int) -> Iterator[Matter]:
     """List of each running loan what is due now, or else its next instalment."""
     client, words = actor.client, actor.words
     for number in [row["loan"] for row in client.call("lending_loans", member=member)["value"]]:
+        from node.exports.schedule_form import parse_rows, show_date
+
         loan = client.call("loan_get", loan=number)["loan"]
         rows = parse_rows(client.call("lending_rows", loan=number)["value"])
         row = next((row for row in rows if row.paid < row.principal + row.interest), None)

@@ -72,8 +72,6 @@ def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 
         Failure: it would be refused.
     """
 
-    from node.cli.member.refusals import failure_of
-
     def simulate(now: int, **at: int) -> Any:
         tx = terms.apply(
             build_transaction(actor.genesis, actor.address, calls, now=now), gas or terms.trial_gas
@@ -89,7 +87,7 @@ def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 
         head = actor.client.call("chain_getHeader", block="latest")
         trial = simulate(head["time"] // 1_000, at=head["height"])
     if not trial["ok"]:
-        raise failure_of(trial, actor.words)
+        raise _refuse(trial, actor.words)
     return trial
 
 
@@ -160,12 +158,10 @@ def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Prov
     Raises:
         Failure: the program has failed; or there is no proof, and the transaction stays.
     """
-    from node.cli.member.refusals import failure_of
-
     outbox = Outbox(session.home)
     if not receipt["ok"]:
         outbox.remove(one.signed.id)
-        raise failure_of(receipt, words)
+        raise _refuse(receipt, words)
     try:
         proven = prove(words.client, one.signed.id, one.record.transaction, session.home.epochs())
     except (Failure, OperationError) as error:
@@ -186,6 +182,12 @@ def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Prov
         raise failure from None
     outbox.remove(one.signed.id)
     return proven
+
+
+def _refuse(receipt: dict[str, Any], words: Words) -> Failure:
+    from node.cli.member.refusals import failure_of  # It loads all contracts, for their errors.
+
+    return failure_of(receipt, words)
 
 
 def leave_open(failure: Failure, one: Unanswered) -> Failure:

@@ -18,8 +18,8 @@ from protocol.contracts.ledger.accounts import (
     NONNEG_DEBIT,
     TOTAL,
     Account,
+    AccountName,
     Total,
-    read_account_key,
 )
 from protocol.vm.tables import Key
 from protocol.vm.view import StateReader
@@ -31,9 +31,9 @@ def find_money_faults(state: StateReader) -> Iterator[str]:
     by_class: dict[Key, Total] = defaultdict(Total)
     for key, raw in state.scan(ACCOUNT.prefix):
         account, row = key[len(ACCOUNT.prefix) :], decode_row(ACCOUNT, raw)
-        _, account_class, asset, _ = read_account_key(account)
-        by_asset[asset] = _add(by_asset[asset], row)
-        by_class[asset, account_class] = _add(by_class[asset, account_class], row)
+        name = AccountName.from_key(account)
+        by_asset[name.asset] = _add(by_asset[name.asset], row)
+        by_class[name.asset, name.class_] = _add(by_class[name.asset, name.class_], row)
         if (row.flags & NONNEG_CREDIT and row.debits_posted + row.debits_pending > row.credits_posted) or (
             row.flags & NONNEG_DEBIT and row.credits_posted + row.credits_pending > row.debits_posted
         ):

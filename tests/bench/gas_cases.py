@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from protocol import crypto
-from protocol.builtins import BUILTINS, REGISTRY
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value, encode
 from protocol.contracts import sched
@@ -22,6 +22,7 @@ from protocol.crypto import SecretKey, sha256, sign
 from protocol.money import compute_day
 from protocol.types import Address, Height, PublicKey, Seconds
 from protocol.vm.context import Environment
+from protocol.vm.contract import Registry
 from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import literal, parse_program
 from protocol.vm.view import MemoryState, View
@@ -72,6 +73,7 @@ class Case:
     system: str | None = None
     after: int = 0
     engine: EngineKind = EngineKind.RAFT
+    contracts: Registry = REGISTRY
 
 
 def by(who: Person, *calls: Value, after: int = 0) -> Case:
@@ -321,17 +323,15 @@ def make_cases(time: int) -> dict[tuple[int, int], Case]:
 
 
 def list_missing(cases: dict[tuple[int, int], Case]) -> list[str]:
-    """List the methods that have no case."""
+    """List the methods that have no case, those of later versions included."""
+    methods = REGISTRY.at(NEWEST).methods
     return [
-        f"{contract.name}.{method.name}"
-        for contract in BUILTINS
-        for method in contract.methods
-        if (int(contract.id), method.id) not in cases
+        f"{contract.name}.{method.name}" for key, (contract, method) in methods.items() if key not in cases
     ]
 
 
-def prepare(case: Case, world: World) -> tuple[Environment, Value]:
-    """Return the environment of a case and its program."""
+def prepare(case: Case, world: World) -> tuple[Registry, Environment, Value]:
+    """Return the contracts, the environment and the program of a case."""
     time = Seconds(world.time + case.after)
     environment = Environment(
         time,
@@ -344,13 +344,15 @@ def prepare(case: Case, world: World) -> tuple[Environment, Value]:
         epoch=replace(world.genesis.epoch, engine=case.engine),
         genesis_hash=world.genesis.compute_hash(),
     )
-    return environment, ((), case.calls)
+    return case.contracts, environment, ((), case.calls)
 
 
-def run_case(state: MemoryState, environment: Environment, value: Value) -> tuple[Outcome, int]:
+def run_case(
+    state: MemoryState, contracts: Registry, environment: Environment, value: Value
+) -> tuple[Outcome, int]:
     """Type and run a case and pack what it wrote; returns outcome and gas."""
     view = View(state)
-    typed = parse_program(value, REGISTRY, len(environment.actors))
-    outcome = run_program(view, REGISTRY, environment, typed)
+    typed = parse_program(value, contracts, len(environment.actors))
+    outcome = run_program(view, contracts, environment, typed)
     view.collect_writes()
     return outcome, view.gas_used

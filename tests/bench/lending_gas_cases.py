@@ -3,6 +3,7 @@
 Alice has applied twice, Bob is approved, Carol pays a loan with an instalment a day and has paid ahead once.
 """
 
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.codec import Value
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.collection import charge_off
@@ -10,7 +11,7 @@ from protocol.contracts.security import api
 from protocol.contracts.security.records import get_case, put_case
 from protocol.vm.records import replace
 from protocol.vm.view import View
-from tests.bench.gas_cases import Case, by, gov
+from tests.bench.gas_cases import Case, by, gov, index_by_method
 from tests.protocol.calls import auth, ledger, lending, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, product
@@ -109,3 +110,11 @@ def lending_cases(hall: Assembly) -> list[Case]:
         by(OFFICER, lending.call_in(FIRST + 5)),
         Case((lending.run_day(product=1, actor=NONE),), (), "sched:lending", 2 * DAY),
     ]
+
+
+def make_later_cases(hall: Assembly) -> dict[tuple[int, int], Case]:
+    """Return the cases of the methods that version 2 adds: Carol pays tomorrow, and it counts from today."""
+    paid, today = FIRST + 3, int(hall.time) // DAY
+    calls = lending.repay(CAROL, paid, amount=100), lending.backdate(paid, event=0, day=today, actor=1)
+    actors = CAROL.address, OFFICER.address
+    return index_by_method(Case(calls, actors, after=DAY, contracts=REGISTRY.at(NEWEST)))

@@ -1,4 +1,4 @@
-"""What a repayment pays: penalty, fee, interest and principal, past due, due and in advance, in one order.
+"""Payment allocation: the order in which a repayment pays penalty, fee, interest and principal.
 
 A product names the twelve `Bucket`s in the order in which money fills them; what is due always comes before
 what is not. Within a bucket the oldest row is filled first. Money in advance goes by the rule of the product:
@@ -9,8 +9,8 @@ instalment falls (REDUCE_INSTALMENT).
 Each unit of money goes where the rows alone say, whatever was paid before: so two payments on a day do what
 one payment of both does, and nothing is lost.
 
-It knows amounts and days; no loan, no ledger. Interest of the rows that follow a smaller principal is
-`schedule.restate_interest`; what of a future row can be paid early, its caller decides by what it hands over.
+Interest of the rows that follow a smaller principal is `schedule.restate_interest`; what of a future row can
+be paid early, its caller decides by what it hands over.
 
 *Source*: docs/internals/ledger.md#lending, #d19, #d20; the twelve buckets and the three rules are those of
 Apache Fineract's "advanced payment allocation".
@@ -122,7 +122,7 @@ def check_order(order: Sequence[int]) -> tuple[Bucket, ...]:
 
 
 def find_timing(due_day: int, today: int) -> Timing:
-    """Tell how a row that is due on a day lies to today."""
+    """Return whether a row is past due, due today or due later."""
     if due_day > today:
         return Timing.IN_ADVANCE
     return Timing.DUE if due_day == today else Timing.PAST_DUE

@@ -1,11 +1,11 @@
-"""What a loan costs a year, all fees included, as the law wants it said: for disclosure, and to be checked.
+"""The annual percentage rate of a loan, fees included: finding it, and checking a disclosed one.
 
 Two methods. The actuarial method of the United States discounts over unit periods, simple interest for the
 fraction of one, and multiplies by the periods of a year. The formula of the European Union discounts over
 years and fractions, compounding. A rate is found by halving an interval and proven by a change of sign, so
 that a chain can check a disclosed rate with two sums and without finding it.
 
-All in fixed point with 30 decimals: no floats, the same digits everywhere. It knows no product.
+All in fixed point with 30 decimals: no floats, the same digits everywhere.
 
 *Source*: 12 CFR 1026 (Regulation Z) Appendix J; Directive 2008/48/EC Annex I;
 docs/internals/ledger.md#lending.

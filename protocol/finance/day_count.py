@@ -1,4 +1,4 @@
-"""How much of a year lies between two days, exactly.
+"""Day count conventions: the exact fraction of a year between two days.
 
 A year has `YEAR_PARTS` parts, the least number that 360, 364, 365 and 366 all divide; so every day count is
 an integer, interest is an integer accumulator (amount * rate in ppm * parts), and nothing is rounded before

@@ -1,10 +1,8 @@
-"""How bad a loan is by its days past due, and how much of it the books must write down already.
+"""Loan classification by days past due, and the allowance for loan losses.
 
 Every loan is of the class its oldest unpaid day puts it in, and every class sets a part of the principal
-aside; nobody can put that off. A young portfolio of arrears would pass such a table with little, so there is
+aside automatically. A young portfolio of arrears would pass such a table with little, so there is
 a floor under the sum: all that is a year late, and 35 % of what is a month to a year late.
-
-It knows amounts and days; no loan, no ledger.
 
 *Source*: docs/internals/ledger.md#lending, #d11; the floor is that of PEARLS P1 and P2 (World Council of
 Credit Unions, "PEARLS Monitoring System", Protection).

@@ -1,4 +1,4 @@
-"""What a loan repays and when: the rows of a schedule, made once, stored, and never derived again.
+"""Repayment schedules: the due day, principal and interest of each instalment.
 
     interest of a row = outstanding * rate * year parts of its period, rounded half-even to a minor unit
     level instalment  = P * prod(1 + r_k) / fn,  fn_1 = 1,  fn_k = fn_(k-1) * (1 + r_k) + 1
@@ -12,7 +12,7 @@ due, so once for all rows that hold it back. 3. where no one multiple of the ins
 of at most two instalments, the first rows pay one unit more than the others; if that fails, too, the terms
 are refused.
 
-It knows no product, no loan, no repayment. Rows are an answer, not a state.
+A loan stores its rows; they are never derived again.
 
 Version 1, which chains still run, asks for all interest of a long period, rounds that of every row, and falls
 back from the instalment unit to one minor unit.

@@ -220,7 +220,7 @@ def approve(ctx: Context, loan: LoanId) -> Status:
 
     The status changes with the last approval that is needed.
 
-    Rules: 1. a vote of the members needs nobody else. 2. what the policy has approved and would not any more,
+    Rules: 1. a vote of the members is enough. 2. what the policy has approved and would not any more,
         people can approve.
 
     Raises:

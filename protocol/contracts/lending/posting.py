@@ -2,8 +2,8 @@
 
 A payment, a row that falls due, a reversal with all that followed from it: each is a state before and a state
 after. What changed between them is posted in the accounts of the product, and the sums of the product follow.
-What the loans of a product earn each day is one entry from the sum of their slopes; a loan that nobody has
-looked at for a month and the sum agree to the last part, since the sum counts what the loan's slope has made
+What the loans of a product earn each day is one entry from the sum of their slopes; a loan that was not
+read for a month and the sum agree to the last part, since the sum counts what the loan's slope has made
 meanwhile.
 
     interest that arises   Dr 1120  Cr 4010        paid   Dr 2010  Cr 1120

@@ -3,7 +3,7 @@
 A plugin declares with these; `world.py` is what its methods are given. Its functions are wrapped here, so
 that a mistake of a plugin aborts one program and never a node: whatever its code raises becomes INVARIANT
 with the rule `plugin.bug`. Only a stack or a memory that is used up ends the node, because where that
-happens differs from machine to machine. This file does not know where a plugin comes from.
+happens differs from machine to machine.
 
 *Source*: docs/internals/ledger.md#versions.
 """

@@ -123,7 +123,7 @@ class QueryCtx:
     def balance(self, asset: int, sub: int = 0) -> int:
         """Return what an own account can pay out now, minor units."""
         row = get_account(self._view, account_key(self._address, ESCROW, _typed(ASSET, asset), _sub(sub)))
-        return 0 if row is None else row[5] - row[3] - row[2]
+        return 0 if row is None else row.available
 
     def _key(self, records: Records, parts: Key, *, whole: bool) -> bytes:
         self._own(records)
@@ -267,7 +267,7 @@ class Ctx(QueryCtx):
         for field, value in zip(event.fields, fields, strict=True):
             if not field.kind.holds(value):
                 raise CallFailed(Code.TYPE, Reason("plugin.event", field.kind.name, field.name))
-        self._ctx.emit(event, *fields)
+        self._ctx.emit_fields(event, fields)
 
     def _authority(self, owner: Address) -> None:
         if owner != self._ctx.actor and not any(take.owner == owner for take in self._ctx.takes):

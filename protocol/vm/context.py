@@ -1,7 +1,6 @@
-"""What a method is given: its view, its time, its authority, and the door to lower contracts.
+"""The context of a call: its view of the state, its time, its authority, and calls of lower contracts.
 
-A method never sees keys or signatures, only the authority that they gave (docs/programs.md#authority). This
-file does not know where the authority came from (`transition.py`) nor what a method does with it.
+A method never sees keys or signatures, only the authority that they gave (docs/programs.md#authority).
 """
 
 from collections.abc import Callable
@@ -234,8 +233,8 @@ class Context:
         return Take(self, owner, asset, at_most)
 
     def enter(self, contract_id: int) -> "Context":
-        """Return the world in which a door of another builtin runs: as that contract, on its own account, and
-        with none of the user's authority. The order of imports says who may knock."""
+        """Return the context for a function of another builtin: as that contract, on its own account, and
+        with none of the user's authority. The order of imports says who may call it."""
         contract = self.registry.by_id[contract_id]
         return Context(self.view, self.registry, self.environment, contract, None, self.depth)
 
@@ -265,10 +264,12 @@ class Context:
             view.gas_limit = outer
         return None
 
-    def emit(self, event: EventRecord | EventType, *fields: Value) -> None:
+    def emit(self, event: EventRecord) -> None:
         """Emit an event of this or a lower contract."""
-        if isinstance(event, EventRecord):  # TRANSITION
-            fields, event = event.SHAPE.write(event), event.TYPE
+        self.emit_fields(event.TYPE, event.SHAPE.write(event))
+
+    def emit_fields(self, event: EventType, fields: tuple[Value, ...]) -> None:
+        """Emit an event from plain values, as plugins have them."""
         view = self.view
         view.charge(event.gas)
         view.emit(Event(event.contract, event.id, fields))

@@ -1,8 +1,7 @@
-"""The schema of a builtin contract: tables, methods, queries, events, errors. Everything about it that others
-derive.
+"""The schema of a builtin contract: tables, methods, queries, events, errors.
 
 JSON-RPC queries, command line and reference documentation come from these objects, so a contract is one
-module and one line in `protocol/builtins.py`. This file does not run anything (`vm/execute.py`).
+module and one line in `protocol/builtins.py`. Builtins make them by `declare.py`.
 
 *Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
 """

@@ -1,6 +1,6 @@
 """State keys: `[contract u16][table u8][fields, fixed width, big-endian]`, in the order of numbers.
 
-Knows widths only. Which table has which key is in the table's schema (`vm/tables.py`).
+Which table has which key is in the table's schema (`vm/tables.py`).
 
 *Source*: docs/internals/ledger.md#state.
 """

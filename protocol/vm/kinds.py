@@ -1,8 +1,7 @@
 """Kinds of values: the types of record fields, arguments, results and event fields.
 
 A kind can tell whether a value is of it, whether every value of another kind is (so that a program is typed
-before it runs), how large it can become, and what it is called in the documentation. It does not know where
-it is used.
+before it runs), how large it can become, and what it is called in the documentation.
 """
 
 from dataclasses import dataclass

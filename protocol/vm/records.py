@@ -81,12 +81,6 @@ _KIND_OF_TYPE: Final[dict[Any, Kind]] = {bool: BOOL, Address: ADDRESS, Hash32: H
 class Record(Struct, frozen=True, gc=False):
     """A row of a table, an answer, an event or a part of one; `replace` makes a changed copy."""
 
-    def __getitem__(self, at: Any) -> Any:  # TRANSITION
-        return (1, *to_value(self))[at]
-
-    def __iter__(self) -> Any:  # TRANSITION
-        return iter((1, *to_value(self)))
-
 
 @dataclass(frozen=True, slots=True)
 class AtMost:

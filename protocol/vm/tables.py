@@ -7,11 +7,10 @@ The view holds rows, plain tuples `(schema version, field...)`; a table turns th
 """
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from itertools import islice
 from typing import Any, Final, Generic, TypeAlias, TypeVar, cast
 
-from protocol.codec import Value
 from protocol.errors import CallFailed, Reason
 from protocol.params import QUERY_ITEMS_MAX, STATE_VALUE_BYTES_MAX
 from protocol.vm import gas
@@ -21,7 +20,6 @@ from protocol.vm.records import shape_of, summary_of
 from protocol.vm.view import Row, View
 
 R = TypeVar("R")
-T = TypeVar("T")
 
 Key: TypeAlias = tuple[Any, ...]
 """The parts of a key, each of the type that its layout says."""
@@ -29,18 +27,7 @@ Key: TypeAlias = tuple[Any, ...]
 SCHEMA: Final = 1
 """Schema version of every record so far; a record of an older one is upgraded when it is read."""
 
-_VERSION: Final[Row] = (SCHEMA,)
-INDEX_ROW: Final = _VERSION
-
-
-def pack_record(record: Any) -> tuple[Value, ...]:
-    """Return the row of a record that a contract reads as a dataclass, in the order of its fields."""
-    return (SCHEMA, *[getattr(record, known.name) for known in fields(record)])
-
-
-def read_record(kind: Callable[..., T], row: Row) -> T:
-    """Return the record of a row that `pack_record` made."""
-    return kind(*row[1:])
+INDEX_ROW: Final = (SCHEMA,)
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +51,8 @@ class Table(Generic[R]):
     """A table of one contract.
 
     Args:
-        record: the class of its records, whose docstring describes the table unless `doc` does.
+        record: the class of its records, whose docstring describes the table unless `doc` does. A plugin
+            gives fields instead, and gets whole rows: it has schema versions of its own.
     """
 
     def __init__(
@@ -77,21 +65,24 @@ class Table(Generic[R]):
         indexes: tuple[Index, ...] = (),
         doc: str = "",
     ) -> None:
-        self._shape = None if isinstance(record, tuple) else shape_of(record)  # TRANSITION
-        # A record without nested ones is made straight from its row: every transfer reads several.
-        shape = self._shape
-        self._make: Callable[..., R] = cast(Any, record)
-        if shape is None:  # TRANSITION
-            self._make = lambda *values: cast(R, (SCHEMA, *values))
-        elif not shape.is_flat:
-            self._make = lambda *values: shape.read(values)
+        self._make: Callable[..., R]
+        self._write: Callable[[Any], Row]
+        self._version: Row
+        if isinstance(record, tuple):
+            fields, self._make, self._write, self._version = record, lambda *row: cast(R, row), tuple, ()
+        else:
+            shape, doc = shape_of(record), doc or summary_of(record)
+            fields, self._write, self._version = shape.fields, shape.write, (SCHEMA,)
+            # A flat record is made straight from its row: every transfer reads several.
+            self._make = record if shape.is_flat else lambda *values: shape.read(values)
+        self._values = slice(len(self._version), None)
         self.contract: Final = contract
         self.number: Final = number
         self.name: Final = name
         self.key_fields: Final = key_fields
-        self.fields: Final = record if isinstance(record, tuple) else shape_of(record).fields
+        self.fields: Final = fields
         self.indexes: Final = indexes
-        self.doc: Final = doc if doc or isinstance(record, tuple) else summary_of(record)
+        self.doc: Final = doc
         size = 4 + sum([f.kind.size_bytes_max for f in self.fields])
         if size > STATE_VALUE_BYTES_MAX:
             raise ValueError(f"table {name}: records of {size} bytes, limit {STATE_VALUE_BYTES_MAX}")
@@ -104,14 +95,11 @@ class Table(Generic[R]):
 
     def read(self, row: Row) -> R:
         """Return the record of a row."""
-        return self._make(*row[1:])
+        return self._make(*row[self._values])
 
     def write(self, record: R) -> Row:
         """Return the row of a record."""
-        if self._shape is None or type(record) is tuple:  # TRANSITION
-            return cast(Row, record)
-        values: Row = self._shape.write(record)
-        return _VERSION + values
+        return self._version + self._write(record)
 
     def key(self, *parts: KeyPart) -> bytes:
         """Return the state key of a record, or the prefix of a scan when parts are left out."""
@@ -125,7 +113,7 @@ class Table(Generic[R]):
         """Return a record by its state key, or None."""
         view.charge(self.read_gas)
         row = view.get(key)
-        return None if row is None else self._make(*row[1:])
+        return None if row is None else self._make(*row[self._values])
 
     def need(self, view: View, key: bytes, code: int, rule: str, actual: int | str | bytes) -> R:
         """Return a record that a program names.
@@ -137,12 +125,12 @@ class Table(Generic[R]):
         row = view.get(key)
         if row is None:
             raise CallFailed(code, Reason(rule, None, actual))
-        return self._make(*row[1:])
+        return self._make(*row[self._values])
 
     def peek(self, view: View, key: bytes) -> R | None:
         """Return a record without counting gas: for the kernel's own checks, whose price is elsewhere."""
         row = view.get(key)
-        return None if row is None else self._make(*row[1:])
+        return None if row is None else self._make(*row[self._values])
 
     def put(self, view: View, key: bytes, record: R) -> None:
         """Add or replace a record, and its index rows."""

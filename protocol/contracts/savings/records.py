@@ -302,7 +302,7 @@ def ledger_key(number: int, product: Product) -> bytes:
 def find_balance(view: View, number: int, product: Product) -> int:
     """Return the balance of an account, minor units."""
     row = get_account(view, ledger_key(number, product))
-    return 0 if row is None else row[5] - row[3]
+    return 0 if row is None else row.credit_balance
 
 
 def list_saved(view: View, member: int) -> tuple[tuple[int, int], ...]:

@@ -187,8 +187,8 @@ def _walk_exit_plan(view: View, member: int) -> Iterator[ExitStep]:
     yield from sorted([found for found in steps if found.count or found.amount], key=lambda found: found.step)
     for asset in sorted({row.asset for _, row in CLASSES.scan(view)}):
         payable = get_account(view, account_key(ADDRESS_OF, PAYABLE, asset, member))
-        if payable is not None and payable[5] > payable[3]:
-            yield ExitStep(Step.AMOUNTS_TO_CLAIM, asset, amount=payable[5] - payable[3])
+        if payable is not None and payable.credit_balance > 0:
+            yield ExitStep(Step.AMOUNTS_TO_CLAIM, asset, amount=payable.credit_balance)
 
 
 @query(ID)

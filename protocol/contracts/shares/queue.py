@@ -314,13 +314,13 @@ def _find_payee(view: View, member: int, record: Member, asset: int) -> bytes:
     open_account(view, free)
     row = get_account(view, free)
     assert row is not None, "it was opened above"
-    if not row[1] & (FROZEN_IN | CLOSED):
+    if not row.flags & (FROZEN_IN | CLOSED):
         return free
     payable = account_key(ADDRESS_OF, PAYABLE, asset, member)
     open_account(view, payable)
     waiting = get_account(view, payable)
     assert waiting is not None, "it was opened above"
-    if waiting[5] == waiting[3]:
+    if not waiting.credit_balance:
         bind(view, member, ID)  # nobody leaves who is still owed
     return payable
 
@@ -332,7 +332,7 @@ def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
     member, _ = get_by_account(view, from_)
     payable = account_key(ADDRESS_OF, PAYABLE, asset, member)
     row = get_account(view, payable)
-    amount = 0 if row is None else row[5] - row[3]
+    amount = 0 if row is None else row.credit_balance
     if not amount:
         fail(SharesError.NOTHING, "shares.claim", 0, 0)
     leg(ctx, payable, account_key(from_, MEMBER_FREE, asset), amount, CODE_CLAIM)

@@ -234,9 +234,9 @@ def _check_allotted(view: View, number: int, fund: Fund, deficit: bool) -> None:
 
 def fund_balance(view: View, number: int, fund: Fund) -> int:
     """Return what a fund has."""
-    row = get_account(view, reserve_key(number, fund[3]))
+    row = get_account(view, reserve_key(number, fund.asset))
     assert row is not None, "create_fund has opened it"
-    return row[5] - row[3]
+    return row.credit_balance
 
 
 @method(ID, 7, GOV, gas=20)

@@ -74,7 +74,7 @@ class Bank(Coop):
         kept = s.get_product(view, account.product)
         total = s.TOTALS.get(view, s.TOTALS.key(account.product))
         assert total is not None
-        more, _, _ = compute_more(view, account, kept, self.balance(number), total[3])
+        more, _, _ = compute_more(view, account, kept, self.balance(number), total.as_of)
         return Fraction(account.earned + more, ACCRUAL_UNIT)
 
     def exact_total(self, number: int = 1) -> Fraction:

@@ -17,6 +17,7 @@ from protocol.contracts.members.records import MemberKind
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
+from protocol.contracts.savings.queries import AccountAnswer
 from protocol.contracts.savings.rates import list_bands
 from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.errors import CallFailed, Code
@@ -24,7 +25,7 @@ from protocol.finance.day_count import DayCount
 from protocol.money import date_from_days, days_from_date
 from protocol.transition import answer_query
 from protocol.types import Seconds
-from protocol.vm.records import replace
+from protocol.vm.records import from_value, replace
 from protocol.vm.view import View
 from tests.protocol.calls import members, savings
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
@@ -184,8 +185,8 @@ def test_bands_earn_each_their_own_rate_from_the_day_it_is_set() -> None:
     bank.days(10)
     days = bank.account(account).as_of
     total = s.TOTALS.get(View(bank.state), s.TOTALS.key(1))
-    assert total is not None and days < total[3]
-    passed = total[3] - days
+    assert total is not None and days < total.as_of
+    passed = total.as_of - days
     old = passed - 10
     expected = Fraction(1_000 * 10_000 + 2_000 * 100_000, 10**6) * old / 360
     expected += Fraction(1_000 * 20_000, 10**6) * 10 / 360
@@ -198,7 +199,7 @@ def test_tax_is_kept_back_and_rounding_is_half_even() -> None:
     bank.days(35)
     # The first of January to the first of February: 833.33 at the cent, a quarter of it kept back.
     tax = get_account(View(bank.state), account_key(s.ADDRESS_OF, s.TAX_PAYABLE, COOP))
-    assert tax is not None and tax[5] == 208
+    assert tax is not None and tax.credits_posted == 208
     assert bank.balance(account) == 100_000 + 833 - 208
     check_books(bank)
 
@@ -372,7 +373,7 @@ def test_interest_is_asked_for_by_the_calendar_of_the_co_op() -> None:
     def ask(time: int, offset: int) -> Value:
         answer = answer_query(bank.state, Seconds(time), "savings", "account", (account,), None, offset)
         assert isinstance(answer, tuple)
-        return answer[-1]
+        return from_value(AccountAnswer, answer).interest
 
     midnight = (opened + 1) * DAY
     assert (ask(midnight - 1, 0), ask(midnight, 0)) == (0, 100)
@@ -408,12 +409,12 @@ def test_interest_does_not_ask_on_which_days_there_were_blocks(kind: str, months
     for account in accounts.values():
         assert daily.balance(account) == rare.balance(account)
         assert daily.exact(account) == rare.exact(account)
-    assert find_total(daily)[:5] == find_total(rare)[:5] and find_total(daily)[6:] == find_total(rare)[6:]
+    assert replace(find_total(daily), job=0) == replace(find_total(rare), job=0)
     for account_class in (s.INTEREST_COST, s.INTEREST_PAYABLE, s.TAX_PAYABLE):
         number = 0 if account_class == s.TAX_PAYABLE else 1
         key = account_key(s.ADDRESS_OF, account_class, COOP, number)
         first, second = (get_account(View(bank.state), key) for bank in banks)
-        assert first is not None and second is not None and first[5] - first[3] == second[5] - second[3]
+        assert first is not None and second is not None and first.credit_balance == second.credit_balance
 
 
 def _split(random: Random, days: int, most: int) -> list[int]:
@@ -436,7 +437,7 @@ def test_a_period_is_credited_though_its_first_day_had_no_block() -> None:
     until(bank, year, 3, 5)
     january = days_from_date(year, 1, 1)
     posted = 365_000 + (january - opened) * 100
-    assert bank.balance(account) == posted and find_total(bank)[7] == january
+    assert bank.balance(account) == posted and find_total(bank).credited == january
     since = Fraction(posted * (days_from_date(year, 3, 5) - january), 3_650)
     assert bank.exact(account) == bank.exact_total() == since
     check_books(bank)
@@ -482,7 +483,7 @@ def test_the_sum_is_what_all_accounts_have_earned_whatever_happens(
         for at, amount in enumerate(list_bands((0, 10_000, 50_000), bank.balance(account))):
             bands[at] += amount
     total = s.TOTALS.get(View(bank.state), s.TOTALS.key(1))
-    assert total is not None and total[1] == tuple(bands)
+    assert total is not None and total.bands == tuple(bands)
     check_books(bank)
 
 
@@ -534,7 +535,7 @@ def test_a_product_in_which_nobody_saves_costs_nothing() -> None:
     def job_of() -> int:
         total = s.TOTALS.get(View(bank.state), s.TOTALS.key(1))
         assert total is not None
-        return total[5]
+        return total.job
 
     bank = Bank()
     assert job_of() == 0

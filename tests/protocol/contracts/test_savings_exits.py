@@ -13,6 +13,7 @@ from protocol.contracts.savings.exits import compute_budget
 from protocol.contracts.savings.methods import lock
 from protocol.contracts.savings.records import ProductKind
 from protocol.errors import CallFailed
+from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.calls import ledger, savings
 from tests.protocol.contracts.coop_world import DAY, check_books
@@ -106,7 +107,7 @@ def test_who_cannot_be_paid_holds_up_nobody() -> None:
     row = get_account(View(bank.state), key)
     assert row is not None
     view = View(bank.state)
-    ACCOUNT.put(view, ACCOUNT.prefix + key, (row[0], row[1] | CLOSED, *row[2:]))
+    ACCOUNT.put(view, ACCOUNT.prefix + key, replace(row, flags=row.flags | CLOSED))
     bank.state.apply(view.collect_writes())
     before = bank.free(BOB)
     runs = [*bank.run(seconds=DAY).job_receipts, *bank.run(seconds=DAY).job_receipts]

@@ -460,17 +460,22 @@ def check_shares(coop: Coop) -> None:
     """Check holdings against capital, escrow, the class's sums, requests, pledges and ties."""
     view = View(coop.state)
     held = {s.HOLDINGS.parts(key): row for key, row in s.HOLDINGS.scan(view)}
-    assert sum(row[1] for row in held.values()) * PAR == total(coop, s.SHARE_CAPITAL)
-    assert sum(row[2] for row in held.values()) == total(coop, s.ESCROW)
+    assert sum(row.count for row in held.values()) * PAR == total(coop, s.SHARE_CAPITAL)
+    assert sum(row.instalment for row in held.values()) == total(coop, s.ESCROW)
     share = s.get_class(view, 1)
-    assert share[11] == sum(row[1] for row in held.values())
+    assert share.count == sum(row.count for row in held.values())
     requests = [row for _, row in s.REQUESTS.scan(view)]
-    pledges = {s.PLEDGES.parts(key): row[1] for key, row in s.PLEDGES.scan(view)}
-    assert share[12] == sum(row[2] for row in requests)
-    for (member, _), (_, count, instalment, pledged, queued, _) in held.items():
-        assert type(member) is int
+    pledges = {s.PLEDGES.parts(key): row.shares for key, row in s.PLEDGES.scan(view)}
+    assert share.queued == sum(row.shares for row in requests)
+    for (member, _), holding in held.items():
+        count, instalment, pledged, queued = (
+            holding.count,
+            holding.instalment,
+            holding.pledged,
+            holding.queued,
+        )
         assert 0 <= instalment < PAR and pledged + queued <= count <= 20
-        assert queued == sum(row[2] for row in requests if row[1] == member)
+        assert queued == sum(row.shares for row in requests if row.member == member)
         assert pledged == sum(n for parts, n in pledges.items() if parts[0] == member)
         record = coop.member(member)
         assert record.shares_paid == count * PAR and record.status != MemberStatus.EXITED
@@ -495,7 +500,7 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
     plan = ((1, 31, 1, 0), (2, 1, 1, 0), (3, 1, 0, 7), (4, 1, 2, 0), (5, 1, 2, 0))
     assert coop.ask("shares", "exit_plan", 1, None) == plan
     for at, row in enumerate(plan, 1):
-        assert coop.ask("shares", "exit_plan", 1, row[:2]) == plan[at:]
+        assert coop.ask("shares", "exit_plan", 1, (row.step, row.of)) == plan[at:]
     assert coop.ask("shares", "exit_plan", 1, (1, 0)) == plan
     for limit in (4, 5, 6):
         monkeypatch.setattr(import_module("protocol.contracts.shares.queries"), "QUERY_ITEMS_MAX", limit)

@@ -221,7 +221,7 @@ def test_without_tiers_everything_needs_three() -> None:
         (PaymentState.APPROVED,),
     ]
     row = t.PAYMENTS.get(View(coop.state), t.PAYMENTS.key(1))
-    assert row is not None and len(row[7]) == t.APPROVALS_MAX
+    assert row is not None and len(row.approvals) == t.APPROVALS_MAX
     coop.gov(auth.grant_role(BOB, "treasurer"))
     assert coop.code(BOB, treasury.approve(payment=1)) == TreasuryError.STATE
 
@@ -495,24 +495,28 @@ def check_treasury(coop: Coop) -> None:
     lines = {t.LINES.parts(key)[0]: row for key, row in t.LINES.scan(view)}
     payments = [row for _, row in t.PAYMENTS.scan(view)]
     streams = [row for _, row in t.STREAMS.scan(view)]
-    for number, (_, _, _, amount, spent, committed, _, _, _) in lines.items():
-        assert spent + committed <= amount
-        paid = sum(p[3] for p in payments if p[1] == number and p[6] == PaymentState.PAID)
-        assert spent == paid + sum(s[7] for s in streams if s[1] == number)
-        promised = sum((s[6] - s[5]) * s[3] // s[4] - s[7] for s in streams if s[1] == number and s[8])
-        waiting = sum(p[3] for p in payments if p[1] == number and p[6] == PaymentState.APPROVED)
-        assert committed == promised + waiting
+    for number, budget in lines.items():
+        assert budget.spent + budget.committed <= budget.amount
+        paid = sum(p.amount for p in payments if p.line == number and p.state == PaymentState.PAID)
+        assert budget.spent == paid + sum(s.paid for s in streams if s.line == number)
+        promised = sum(
+            (s.until - s.from_time) * s.rate_numerator // s.rate_denominator - s.paid
+            for s in streams
+            if s.line == number and s.is_open
+        )
+        waiting = sum(p.amount for p in payments if p.line == number and p.state == PaymentState.APPROVED)
+        assert budget.committed == promised + waiting
     for key, row in t.FUNDS.scan(view):
         number = t.FUNDS.parts(key)[0]
-        assert row[5] == sum(line[3] - line[4] for line in lines.values() if line[1] == number)
+        assert row.allotted == sum(line.amount - line.spent for line in lines.values() if line.fund == number)
         assert type(number) is int
         shown = coop.ask("treasury", "fund", number)
         assert type(shown.balance) is int
-        assert row[5] <= shown.balance
+        assert row.allotted <= shown.balance
     for payment in payments:
-        assert payment[5] not in payment[7] and payment[2] not in payment[7]
-        assert len(payment[7]) == len(set(payment[7]))
-    assert sum(row[4] for row in lines.values()) == total(coop, t.COST)
+        assert payment.requester not in payment.approvals and payment.payee not in payment.approvals
+        assert len(payment.approvals) == len(set(payment.approvals))
+    assert sum(row.spent for row in lines.values()) == total(coop, t.COST)
     report = coop.ask("treasury", "report", COOP)
     assert report.is_balanced is True
 

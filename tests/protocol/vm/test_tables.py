@@ -17,9 +17,11 @@ from protocol.vm.keys import (
     uint_key,
     unpack_key,
 )
-from protocol.vm.kinds import U8, U32, Anything, Field
+from protocol.vm.kinds import U32, Anything, Field
+from protocol.vm.records import Record
 from protocol.vm.tables import Index, Table
-from protocol.vm.view import MemoryState, Row, View
+from protocol.vm.values import Uint8, Uint32
+from protocol.vm.view import MemoryState, View
 
 LAYOUT = (uint_key("day", 32), data_key("who", 4), text_key("name", 8))
 
@@ -61,16 +63,18 @@ def test_layout_at_the_limit_and_one_beyond() -> None:
 # --- tables
 
 
-def select(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    value = row[1]
-    assert type(value) is int
-    return (value,) if value else None
+class Thing(Record):
+    value: Uint8
 
 
-BY_VALUE = Index(2, "by_value", (uint_key("value", 8),), select)
-THINGS: Table[tuple[int, int]] = Table(
-    9, 1, "thing", (uint_key("id", 16),), (Field("value", U8),), (BY_VALUE,)
+class Number(Record):
+    value: Uint32
+
+
+BY_VALUE = Index(
+    2, "by_value", (uint_key("value", 8),), lambda _, thing: (thing.value,) if thing.value else None
 )
+THINGS = Table(9, 1, "thing", (uint_key("id", 16),), Thing, (BY_VALUE,))
 
 
 def index_rows(view: View) -> list[tuple[KeyPart, ...]]:
@@ -80,16 +84,16 @@ def index_rows(view: View) -> list[tuple[KeyPart, ...]]:
 def test_records_and_their_index() -> None:
     view = View(MemoryState())
     for number, value in ((1, 5), (2, 3), (3, 0)):
-        THINGS.put(view, THINGS.key(number), (1, value))
+        THINGS.put(view, THINGS.key(number), Thing(value))
     assert [(THINGS.parts(k), row) for k, row in THINGS.scan(view)] == [
-        ((1,), (1, 5)),
-        ((2,), (1, 3)),
-        ((3,), (1, 0)),
+        ((1,), Thing(5)),
+        ((2,), Thing(3)),
+        ((3,), Thing(0)),
     ]
     assert index_rows(view) == [(3, 2), (5, 1)]
-    THINGS.put(view, THINGS.key(1), (1, 2))
-    THINGS.put(view, THINGS.key(2), (1, 0))
-    THINGS.put(view, THINGS.key(3), (1, 9))
+    THINGS.put(view, THINGS.key(1), Thing(2))
+    THINGS.put(view, THINGS.key(2), Thing(0))
+    THINGS.put(view, THINGS.key(3), Thing(9))
     assert index_rows(view) == [(2, 1), (9, 3)]
     assert list(THINGS.scan_index(view, BY_VALUE, 9)) == [(9, 3)]
     THINGS.delete(view, THINGS.key(1))
@@ -107,7 +111,7 @@ def test_index_never_drifts_even_by_aborts(steps: list[tuple[int, int | None, bo
         if value is None:
             THINGS.delete(view, THINGS.key(number))
         else:
-            THINGS.put(view, THINGS.key(number), (1, value))
+            THINGS.put(view, THINGS.key(number), Thing(value))
         if is_aborted:
             view.rewind(mark)
         elif value is None:
@@ -129,8 +133,8 @@ def test_gas_of_each_operation() -> None:
 
     key = THINGS.key(1)
     assert cost(lambda: THINGS.get(view, key)) == THINGS.read_gas == gas.READ
-    assert cost(lambda: THINGS.put(view, key, (1, 4))) == THINGS.write_gas + gas.INDEX_ENTRY
-    assert cost(lambda: THINGS.put(view, key, (1, 4))) == THINGS.write_gas
+    assert cost(lambda: THINGS.put(view, key, Thing(4))) == THINGS.write_gas + gas.INDEX_ENTRY
+    assert cost(lambda: THINGS.put(view, key, Thing(4))) == THINGS.write_gas
     assert cost(lambda: THINGS.delete(view, key)) == gas.DELETE + gas.INDEX_ENTRY
     assert cost(lambda: THINGS.peek(view, key)) == 0
     view.gas_limit = view.gas_used + THINGS.read_gas
@@ -154,24 +158,16 @@ def test_record_size_at_the_limit_and_one_beyond() -> None:
 # --- pages
 
 
-def _select_parity(_: tuple[KeyPart, ...], row: Row) -> tuple[KeyPart, ...] | None:
-    value = row[1]
-    assert type(value) is int
-    return (value % 2,)
-
-
-PARITY = Index(31, "parity", (uint_key("parity", 8),), _select_parity)
-NUMBERS: Table[Row] = Table(
-    9, 30, "number", (uint_key("group", 8), uint_key("number", 32)), (Field("value", U32),), (PARITY,)
-)
+PARITY = Index(31, "parity", (uint_key("parity", 8),), lambda _, number: (number.value % 2,))
+NUMBERS = Table(9, 30, "number", (uint_key("group", 8), uint_key("number", 32)), Number, (PARITY,))
 
 
 @pytest.mark.parametrize("count", [0, QUERY_ITEMS_MAX, QUERY_ITEMS_MAX + 1])
 def test_pages_end_at_the_limit_and_continue_after_the_last_key(count: int) -> None:
     view = View(MemoryState())
     for number in range(count):
-        NUMBERS.put(view, NUMBERS.key(1, number), (1, 2 * number))
-    NUMBERS.put(view, NUMBERS.key(2, 0), (1, 1))
+        NUMBERS.put(view, NUMBERS.key(1, number), Number(2 * number))
+    NUMBERS.put(view, NUMBERS.key(2, 0), Number(1))
     first = NUMBERS.page_rows(view, 1)
     assert [key for key, _ in first] == [(1, n) for n in range(min(count, QUERY_ITEMS_MAX))]
     assert NUMBERS.page(view, PARITY, 0) == first

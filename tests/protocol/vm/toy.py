@@ -10,13 +10,13 @@ from protocol.vm.contract import (
     GOV,
     Capability,
     Contract,
-    EventType,
     Method,
     Owner,
     Registry,
     Role,
     Signed,
 )
+from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import uint_key
 from protocol.vm.kinds import (
     ADDRESS,
@@ -37,22 +37,33 @@ from protocol.vm.kinds import (
     Maybe,
     Text,
 )
+from protocol.vm.records import Record
 from protocol.vm.tables import Table
+from protocol.vm.values import Uint8, Uint63
 from protocol.vm.view import View
 from tests.protocol.calls import Calls
 
 TOY = ContractId(90)
 ACTOR, OTHER = Address(b"a" * 20), Address(b"b" * 20)
 PAIR = Fields((Field("n", U8), Field("who", ADDRESS)))
-CELLS: Table[tuple[int, int]] = Table(
-    TOY, 1, "cell", (uint_key("n", 8),), (Field("value", U63),), doc="A cell."
-)
-POKED = EventType(TOY, 1, "poked", (Field("n", U8),), "A cell has another value.")
+
+
+class Cell(Record):
+    value: Uint63
+
+
+@event(TOY, 1)
+class Poked(EventRecord):
+    n: Uint8
+
+
+CELLS = Table(TOY, 1, "cell", (uint_key("n", 8),), Cell)
+POKED = Poked.TYPE
 
 
 def _put(ctx: Context, n: int, value: int) -> Value:
-    CELLS.put(ctx.view, CELLS.key(n), (1, value))
-    ctx.emit(POKED, n)
+    CELLS.put(ctx.view, CELLS.key(n), Cell(value))
+    ctx.emit(Poked(n))
     return value
 
 

@@ -338,7 +338,8 @@ def charge_sponsor(view: View, day: int, number: int, gas: int, asset: int, fee:
         at = _find_cap(now.terms.caps, asset)
         # A program that spent from its own sponsor's cap cannot lift the sum above what an amount can say.
         spent = (*spent[:at], min(spent[at] + fee, AMOUNT_MAX), *spent[at + 1 :])
-    GRANTS.put(view, key, replace(now, spent=spent, gas_used=min(now.gas_used + gas, INT64_MAX)))
+    view.charge(GRANTS.write_gas)  # as `put` would; grantor and grantee stay, so no index changes
+    view.put(key, GRANTS.write(replace(now, spent=spent, gas_used=min(now.gas_used + gas, INT64_MAX))))
 
 
 # --- queries

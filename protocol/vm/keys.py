@@ -72,14 +72,14 @@ def pack_key(prefix: bytes, fields: tuple[KeyField, ...], parts: tuple[KeyPart, 
     """
     out = [prefix]
     for field, part in zip(fields, parts, strict=False):
-        match field.kind, part:
-            case "uint", int():
+        match field.kind:
+            case "uint" if isinstance(part, int):
                 assert 0 <= part < 1 << 8 * field.width, field.name
                 out.append(part.to_bytes(field.width, "big"))
-            case "data", bytes():
+            case "data" if isinstance(part, bytes):
                 assert len(part) == field.width, field.name
                 out.append(part)
-            case "text", str():
+            case "text" if isinstance(part, str):
                 data = part.encode()
                 assert len(data) <= field.width, field.name
                 out.append(data)

@@ -175,22 +175,33 @@ def shape_of(annotation: Any) -> Shape:
 def shape_of_fields(annotations: Iterable[tuple[str, Any]]) -> Shape:
     """Return the shape of a tuple with one item for each annotation: fields, or arguments."""
     fields: list[Field] = []
-    places: list[tuple[int | slice, Shape]] = []
-    for name, annotation in annotations:
-        shape, at = shape_of(annotation), len(fields)
+    nested: list[tuple[int, int, Shape]] = []  # (item, fields that it takes when inline, shape)
+    for at, (name, annotation) in enumerate(annotations):
+        shape = shape_of(annotation)
         fields += shape.fields if shape.is_inline else [Field(name.rstrip("_"), shape.kind, shape.doc)]
-        places.append((slice(at, len(fields)) if shape.is_inline else at, shape))
+        if not shape.is_plain:
+            nested.append((at, len(shape.fields) if shape.is_inline else 1, shape))
     kind = Fields(tuple(fields))
-    if all(shape.is_plain for _, shape in places):
-        return Shape(kind)
+
+    def read(values: tuple[Value, ...]) -> tuple[Any, ...]:
+        items = list(values)
+        for at, width, shape in nested:
+            if shape.is_inline:
+                items[at : at + width] = [shape.read(items[at : at + width])]
+            else:
+                items[at] = shape.read(items[at])
+        return tuple(items)
 
     def write(items: tuple[Any, ...]) -> tuple[Value, ...]:
-        values: list[Value] = []
-        for item, (_, shape) in zip(items, places, strict=True):
-            values += shape.write(item) if shape.is_inline else [shape.write(item)]
+        values = list(items)
+        for at, _, shape in reversed(nested):
+            if shape.is_inline:
+                values[at : at + 1] = shape.write(values[at])
+            else:
+                values[at] = shape.write(values[at])
         return tuple(values)
 
-    return Shape(kind, "", lambda value: tuple([shape.read(value[at]) for at, shape in places]), write)
+    return Shape(kind, "", read, write) if nested else Shape(kind)
 
 
 @cache

@@ -15,8 +15,8 @@ from types import MappingProxyType
 from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
-from node.messages.common import A_TEXT, ABOUT, CORRECT_THE_LINE, SENTENCE
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import A_TEXT, ABOUT, CORRECT_THE_LINE, SENTENCE
 from node.messages.translation import as_message
 from node.messages.vocabulary import LICENSED, VOCABULARIES
 from node.typed_input import BadInput, read_text_file

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TypeVar
 
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 from node.messages.translation import as_message
 
 E = TypeVar("E", bound=BaseException)

@@ -16,8 +16,8 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from node.errors import OperationError
-from node.messages.common import CHECK_THE_FILE, CORRECT_THE_LINE, SENTENCE, UNREADABLE_FILE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import CHECK_THE_FILE, CORRECT_THE_LINE, SENTENCE, UNREADABLE_FILE
 from node.messages.translation import as_message
 from protocol.params import AMOUNT_MAX
 

@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 from node.backup.folder import GENESIS, BackupFolder, StoredBlock, Stretch
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 from node.store.store import Store
 from node.sync.snapshots import create_snapshot
 from protocol import codec

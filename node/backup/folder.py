@@ -24,8 +24,8 @@ from typing import Final, NamedTuple
 
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
-from node.messages.common import ABOUT, SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import ABOUT, SENTENCE
 from node.messages.translation import as_message
 from node.sync.snapshot_files import SnapshotFolder
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX

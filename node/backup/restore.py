@@ -15,8 +15,8 @@ from node.backup.create import OnHeight
 from node.backup.folder import BackupFolder, StoredBlock, damaged, missing
 from node.consensus.chain_restart import begin_epoch
 from node.errors import OperationError
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 from node.store.opening import found_store
 from node.store.store import Store

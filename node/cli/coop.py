@@ -20,8 +20,8 @@ from node.cli.member.language import recall_vocabulary
 from node.cli.member.summaries import read_summary
 from node.cli.terminal import QUIET, Exit, Failure, Terminal, default_language, run_command
 from node.config import VERSION
-from node.messages.common import CHECK_THE_FILE, SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import CHECK_THE_FILE, SENTENCE
 from node.messages.translation import as_message
 from node.wallet.home import find_wallet
 

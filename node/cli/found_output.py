@@ -10,8 +10,8 @@ from node.catalog import label_of
 from node.cli.prompts import Unclear, ask
 from node.cli.terminal import Failure, Terminal
 from node.founding.problems import FoundingRefused
-from node.messages.common import ABOUT
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import ABOUT
 
 if TYPE_CHECKING:
     from node.founding.ceremony import Checked

@@ -11,8 +11,8 @@ from typing import Any, Final
 
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.messages.common import NONE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NONE
 from node.typed_input import fits_currency, read_amount, straighten
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (

@@ -15,8 +15,8 @@ from urllib.parse import urlsplit
 import msgspec
 
 from node.cli.terminal import Exit, Failure, failure_of_rpc, slug_of
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
 NOT_YOURS: Final = "rpc.not_yours"

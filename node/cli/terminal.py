@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn
 import msgspec
 
 from node.errors import OperationError
-from node.messages.common import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.message import Bilingual, verbatim
+from node.messages.stock_phrases import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.translation import as_message, translate
 from node.typed_input import BadInput, straighten
 from protocol.errors import Rejected

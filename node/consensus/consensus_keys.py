@@ -24,8 +24,8 @@ from node.config import CONSENSUS_KEY, Config
 from node.consensus.signer import Signer, has_signed, remove_record
 from node.errors import OperationError
 from node.log import get_logger
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.typed_input import BadInput, read_passphrase_text
 from node.wallet.keyring import Keyring

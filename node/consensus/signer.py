@@ -31,8 +31,8 @@ import trio
 
 from node.errors import OperationError
 from node.files import write_new
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 from protocol import crypto
 from protocol.chain.certificate import Vote, VoteKind

@@ -8,8 +8,8 @@ from datetime import date, datetime
 from typing import Any, Final
 
 from node.founding.problems import Fault
-from node.messages.common import ONE_OF
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import ONE_OF
 from node.messages.translation import as_message
 from node.terms.context import Coop
 from node.terms.form import Key

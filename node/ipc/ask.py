@@ -6,8 +6,8 @@ from pathlib import Path
 from node.errors import OperationError
 from node.ipc.framing import FrameReader
 from node.ipc.messages import Answer, Committed, Refused, Request, decode_message, encode_message
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 from node.messages.translation import as_message
 from protocol.errors import Rejected
 

@@ -38,8 +38,8 @@ from node.ipc.messages import (
     decode_request,
     encode_message,
 )
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 from protocol.errors import Code, Rejected
 from protocol.types import Height

@@ -26,8 +26,8 @@ from node.ipc.messages import AskStatus, Status
 from node.localnet.demo_genesis import LOAD_MEMBERS_MAX, Operator, demo_phrase
 from node.localnet.processes import Started, fork_into, is_alive, reap, spawn, stop_all
 from node.localnet.scenarios import PLAIN, SCENARIOS, Scenario
-from node.messages.common import NAME_ONE, NO_CLUSTER_MADE, SEE_LOCALNET_STATUS
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NAME_ONE, NO_CLUSTER_MADE, SEE_LOCALNET_STATUS
 from node.process.garbage_collection import calm_collector
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_TEST, format_address
@@ -132,22 +132,7 @@ class LocalNet:
                     "继续使用：coopd localnet up，或清除：coopd localnet clean",
                 ),
             )
-        low = BFT_VALIDATORS_MIN if engine is EngineKind.BFT else 1
-        if not (low <= nodes and spare >= 0 and nodes + spare <= NODES_MAX):
-            raise OperationError(
-                "localnet.nodes",
-                NO_CLUSTER_MADE,
-                Bilingual(
-                    "{nodes} nodes and {spare} spare; {name} has {low} to {nodes_max} in all.",
-                    "{nodes} 个节点加 {spare} 个备用；{name} 共可有 {low} 到 {nodes_max} 个。",
-                    nodes=nodes,
-                    spare=spare,
-                    name=engine.name,
-                    low=low,
-                    nodes_max=NODES_MAX,
-                ),
-                Bilingual("choose another number", "请换一个数"),
-            )
+        _check_nodes(nodes, spare, engine)
         if not 0 <= load_members <= LOAD_MEMBERS_MAX:
             raise OperationError(
                 "localnet.load_members",
@@ -436,3 +421,22 @@ def _write_members(home: Path, scenario: Scenario, genesis: Genesis, url: str) -
     (home / "contacts.json").write_bytes(msgspec.json.format(msgspec.json.encode(contacts)))
     (home / "genesis.bin").write_bytes(genesis.encode())
     (home / "connection.json").write_bytes(msgspec.json.encode({"url": url, "token": None}))
+
+
+def _check_nodes(nodes: int, spare: int, engine: EngineKind) -> None:
+    low = BFT_VALIDATORS_MIN if engine is EngineKind.BFT else 1
+    if not (low <= nodes and spare >= 0 and nodes + spare <= NODES_MAX):
+        raise OperationError(
+            "localnet.nodes",
+            NO_CLUSTER_MADE,
+            Bilingual(
+                "{nodes} nodes and {spare} spare; {name} has {low} to {nodes_max} in all.",
+                "{nodes} 个节点加 {spare} 个备用；{name} 共可有 {low} 到 {nodes_max} 个。",
+                nodes=nodes,
+                spare=spare,
+                name=engine.name,
+                low=low,
+                nodes_max=NODES_MAX,
+            ),
+            Bilingual("choose another number", "请换一个数"),
+        )

@@ -20,8 +20,8 @@ from node.ipc.ask import ask
 from node.ipc.messages import Admin
 from node.localnet.cluster import READY_SECONDS, LocalNet, LocalNode
 from node.localnet.processes import is_alive, is_paused
-from node.messages.common import SEE_LOCALNET_STATUS
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SEE_LOCALNET_STATUS
 
 STEPS_MAX: Final = 400
 FOLLOWS_MS: Final = 1_000

@@ -7,7 +7,7 @@ from node.messages.message import Template
 LIBRARIES: Final = (
     Template("{subject}: {text}", "{subject}：{text}"),
     Template("{text} - at {path}", "{text}（位置 {path}）"),
-    Template("{subject}: [Errno 2] No such file or directory", "{subject}：[Errno 2] 没有这个文件或文件夹"),
+    Template("[Errno 2] No such file or directory", "[Errno 2] 没有这个文件或文件夹"),
     Template("No such file or directory", "没有这个文件或文件夹"),
     Template("File exists", "文件已存在"),
     Template("Is a directory", "这是文件夹，不是文件"),

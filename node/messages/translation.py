@@ -4,8 +4,8 @@ import re
 from functools import cache
 from typing import Final, Protocol
 
-from node.messages.common import ABOUT
 from node.messages.message import Bilingual, Template, join_messages, verbatim
+from node.messages.stock_phrases import ABOUT
 from node.messages.vocabulary import reword
 from protocol.errors import Rejected
 

@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.errors import OperationError
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.plugins.lint import lint
 from node.plugins.loading import Source, load, read_modules
 from node.plugins.trial import open_source

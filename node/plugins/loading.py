@@ -18,8 +18,8 @@ from pathlib import Path
 from typing import Any, Final, NoReturn
 
 from node.errors import OperationError
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual, verbatim
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 from node.plugins.lint import lint
 from node.typed_input import read_text_file

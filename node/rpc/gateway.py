@@ -21,8 +21,8 @@ from node.config import Config, is_loopback, read_token
 from node.errors import OperationError
 from node.ipc.client import DaemonClient
 from node.log import get_logger, set_up
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.messages.vocabulary import choose_vocabulary
 from node.plugins.loading import install_plugins

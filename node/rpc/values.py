@@ -7,8 +7,8 @@ numbers are JSON numbers below 2^53 and strings above.
 import re
 from typing import Any, Final, assert_never, cast
 
-from node.messages.common import HEX_NEEDED
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import HEX_NEEDED
 from protocol.addresses import format_address, parse_address
 from protocol.codec import Value
 from protocol.errors import Code, Rejected

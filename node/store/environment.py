@@ -32,8 +32,8 @@ import lmdb
 
 from node.errors import OperationError
 from node.files import sync
-from node.messages.common import SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.store.tables import META, Schema
 

@@ -7,8 +7,8 @@ from node.config import Config
 from node.errors import OperationError
 from node.files import find_file_system
 from node.log import get_logger
-from node.messages.common import MISSING_FILE, SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import MISSING_FILE, SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.store.conversion import convert_store
 from node.store.history import list_journal_rows

@@ -17,8 +17,8 @@ from typing import Final
 
 from node.errors import OperationError
 from node.files import sync, write_part, write_whole
-from node.messages.common import ABOUT, NONE, SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import ABOUT, NONE, SENTENCE
 from node.messages.translation import as_message
 from protocol.errors import Rejected
 from protocol.sync.snapshot import (

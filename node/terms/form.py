@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from typing import Any, Final, NamedTuple
 
-from node.messages.common import ONE_OF
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import ONE_OF
 from node.messages.translation import as_message
 from node.terms.context import Coop
 from node.terms.notation import Notation, Unreadable, Values
@@ -213,12 +213,8 @@ def read_terms(
     for key in sorted(form.keys, key=lambda key: key.name != CURRENCY):
         name, written = given.get(key.name, (key.name, template.get(key.name)))
         if written is None:
-            refuse(
-                "terms.missing",
-                name,
-                None,
-                Bilingual("it is missing: {doc}", "缺少这一项（{doc}）", doc=key.doc),
-            )
+            right = Bilingual("it is missing: {doc}", "缺少这一项（{doc}）", doc=key.doc)
+            refuse("terms.missing", name, None, right)
             continue
         try:
             read = key.notation.read(written, coop)

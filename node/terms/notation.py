@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final, Protocol, TypeAlias
 
-from node.messages.common import A_TEXT, ONE_OF
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import A_TEXT, ONE_OF
 from node.rpc.amounts import format_amount
 from node.terms.context import Coop
 from node.typed_input import BadInput, fold_name, read_amount, respell_amount, straighten

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any, Final, TypeAlias
 
 from node.errors import OperationError
-from node.messages.common import CORRECT_THE_LINE, SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import CORRECT_THE_LINE, SENTENCE
 from node.messages.translation import as_message
 from node.typed_input import BadInput, read_text_file
 

@@ -22,8 +22,8 @@ import msgspec
 
 from node.errors import OperationError, disk_errors
 from node.files import sync, wipe, write_new, write_over
-from node.messages.common import MISSING_FILE, NO_KEY_SAVED, NONE, SENTENCE
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import MISSING_FILE, NO_KEY_SAVED, NONE, SENTENCE
 from node.typed_input import BadInput, decode_text
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, read_phrase

@@ -28,8 +28,8 @@ from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurv
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from node.errors import OperationError
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.typed_input import BadInput, decode_text
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected

@@ -21,8 +21,8 @@ from cryptography.hazmat.primitives.keywrap import InvalidUnwrap, aes_key_unwrap
 
 from node.errors import OperationError
 from node.exports.memo_text import SEALED_PREFIX
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
 from protocol.errors import Rejected

@@ -29,8 +29,8 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.errors import OperationError, disk_errors
 from node.files import wipe, write_whole
-from node.messages.common import KEEP_THE_PAPERS, MISSING_FILE, SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import KEEP_THE_PAPERS, MISSING_FILE, SENTENCE
 from protocol import codec, crypto
 from protocol.codec import Reader
 from protocol.crypto import Domain, SecretKey

@@ -216,7 +216,7 @@ AROUND = (
     Mutant(
         "copied-key-signs-at-once",
         PERMISSION,
-        '            return "it listens whether its key is in use elsewhere"',
+        "            return LISTENING_FOR_KEY()",
         '            return ""',
         T_PERMISSION + "test_a_copy_listens_and_signs_when_nobody_else_does",
     ),

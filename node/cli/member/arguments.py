@@ -24,8 +24,8 @@ from node.cli.member.plugin_words import find_plugin_words
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NOTHING_SIGNED, SENTENCE
 from node.messages.message import Bilingual, join_messages, verbatim
+from node.messages.stock_phrases import NOTHING_SIGNED, SENTENCE
 from node.rpc.amounts import format_amount
 from node.rpc.values import AMOUNT_NAMES, camel, from_hex, kind_value
 from node.typed_input import (

@@ -20,8 +20,8 @@ from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.files import write_whole
-from node.messages.common import NOTHING_PROPOSED
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_PROPOSED
 from node.rpc.amounts import format_amount
 from node.typed_input import find_name, read_json_file, read_name
 from protocol import crypto

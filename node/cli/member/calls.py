@@ -11,8 +11,8 @@ from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.submit import open_actor, open_words
 from node.cli.member.value_words import show_field, show_value
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NAME_ONE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NAME_ONE
 from node.rpc.values import camel, kind_json
 from protocol.codec import Value
 from protocol.vm.contract import Query

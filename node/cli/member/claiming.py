@@ -11,8 +11,8 @@ from node.cli.member.papers import read_secret
 from node.cli.payments import build_transaction, read_time
 from node.cli.terminal import Exit, Failure
 from node.files import write_new
-from node.messages.common import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.rpc.values import to_hex
 from node.typed_input import BadInput, read_text_file

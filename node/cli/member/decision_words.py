@@ -9,9 +9,9 @@ from node.cli.member.instructions import list_calls, name_call, unwrap
 from node.cli.member.member_session import say, session
 from node.cli.member.value_words import quote
 from node.exports.memo_text import show_line
-from node.messages.common import ABOUT
 from node.messages.message import Bilingual
 from node.messages.rule_changes import explain_upgrade, format_changes
+from node.messages.stock_phrases import ABOUT
 from node.terms.all_forms import FORMS
 from node.terms.decision import Decision, recognise
 from node.terms.form import Form, Terms

@@ -14,8 +14,8 @@ from node.cli.member.decision_words import describe_decision
 from node.cli.member.member_session import session
 from node.cli.member.submit import ask
 from node.cli.terminal import Exit, Failure
-from node.messages.common import SENTENCE, SENTENCE_ABOUT
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import SENTENCE, SENTENCE_ABOUT
 from node.terms.all_forms import FORMS, SECTIONS
 from node.terms.context import Coop, Existing
 from node.terms.decision import Decision, decide

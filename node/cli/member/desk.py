@@ -19,8 +19,8 @@ from node.cli.member.submit import Actor, deliver, open_actor, warn_of_equal
 from node.cli.payments import read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.files import write_whole
-from node.messages.common import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.rpc.values import from_hex, to_hex

@@ -11,8 +11,8 @@ from node.cli.member.member_session import say, session
 from node.cli.member.signers import not_opened
 from node.cli.member.submit import Actor, open_actor
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED
 from node.rpc.values import from_hex, to_hex
 from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number

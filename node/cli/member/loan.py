@@ -22,8 +22,8 @@ from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, in_language
 from node.exports.schedule_form import Schedule, parse_rows, write_csv, write_icalendar
-from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED
 from node.typed_input import read_amount, read_date, read_number
 from protocol.codec import Value
 from protocol.contracts.grants import Cap

@@ -20,8 +20,8 @@ from node.cli.member.receipts import Bundle
 from node.cli.terminal import Exit, Failure
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
-from node.messages.common import NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT, UNREADABLE_FILE
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT, UNREADABLE_FILE
 from node.messages.translation import as_message
 from node.typed_input import (
     BadInput,

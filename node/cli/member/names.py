@@ -16,8 +16,8 @@ from node.cli.member.submit import open_actor
 from node.cli.rpc_client import WRONG_KEY
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError
-from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED
 from node.rpc.values import to_hex
 from node.typed_input import find_name, read_name
 from node.wallet.derivation import BOARD_KEY_INDEX

@@ -19,8 +19,8 @@ from node.cli.rpc_client import NOT_YOURS, RpcClient
 from node.cli.terminal import Failure, slug_of
 from node.errors import disk_errors
 from node.files import sync, write_whole
-from node.messages.common import SENTENCE, UNREADABLE_FILE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE, UNREADABLE_FILE
 from node.messages.translation import as_message
 from node.typed_input import BadInput, read_json_file
 from protocol.addresses import format_tx_id

@@ -22,8 +22,8 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.errors import OperationError, disk_errors
 from node.files import write_new, write_over
-from node.messages.common import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
 from node.messages.translation import as_message
 from node.rpc.values import from_hex
 from node.typed_input import read_json_file

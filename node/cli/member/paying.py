@@ -9,12 +9,13 @@ from node.cli.member.submit import Actor, find_gas_terms, open_actor, send_once,
 from node.cli.payments import GAS_LIMIT, Asset, read_typed_amount
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.rpc.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
 from protocol.addresses import format_tx_id
+from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.assets import payments as assets
 from protocol.types import Address
 
@@ -74,7 +75,10 @@ def pay(
         )
         return terminal.show({"ok": True, "gas": trial["gas"], "height": trial["height"]}, said)
     warn_of_equal(actor, (actor.address,), calls)
-    signed = sign(actor, calls, terms, GAS_LIMIT)
+    _send_payment(actor, sign(actor, calls, terms, GAS_LIMIT), minor, asset)
+
+
+def _send_payment(actor: Actor, signed: SignedTransaction, minor: int, asset: Asset) -> None:
     began = time.monotonic()
     receipt, proven, file = send_once(actor, signed)
     paid = {
@@ -93,7 +97,7 @@ def pay(
         all=len(proven.record.validators),
         **paid,
     )
-    terminal.show(paid, f"{said}\n  {file}")
+    session.terminal.show(paid, f"{said}\n  {file}")
 
 
 def request_payment(

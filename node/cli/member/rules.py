@@ -10,9 +10,9 @@ from node.cli.member.member_session import say, session
 from node.cli.member.submit import open_actor
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
-from node.messages.common import NOTHING_PROPOSED
 from node.messages.message import Bilingual
 from node.messages.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
+from node.messages.stock_phrases import NOTHING_PROPOSED
 from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 

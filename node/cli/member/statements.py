@@ -27,8 +27,8 @@ from node.exports.memo_text import SEALED_PREFIX
 from node.exports.model import AccountExport, Asset, Days, Place
 from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
 from node.exports.wording import PAYMENT, describe, is_personal, name_party, tell_memo
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten

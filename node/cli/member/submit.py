@@ -20,8 +20,8 @@ from node.cli.payments import build_transaction, read_clock, read_time, send, si
 from node.cli.rpc_client import WRONG_KEY, RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
-from node.messages.common import NOTHING_SIGNED
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED
 from protocol.addresses import format_address
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import SignedTransaction

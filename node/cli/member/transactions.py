@@ -17,8 +17,8 @@ from node.cli.member.submit import leave_open, open_words, settle
 from node.cli.payments import send
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NOTHING_SENT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SENT
 from node.rpc.values import from_hex
 from node.typed_input import straighten
 from protocol.addresses import format_tx_id, parse_tx_id

@@ -22,8 +22,8 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_rejection
 from node.exports.memo_text import show_line
 from node.files import write_whole
-from node.messages.common import NAME_ONE, NONE, NOTHING_PROPOSED
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import NAME_ONE, NONE, NOTHING_PROPOSED
 from node.rpc.values import camel
 from node.typed_input import digest_file, find_name, read_number
 from protocol.codec import Value

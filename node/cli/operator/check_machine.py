@@ -20,8 +20,8 @@ from typing import Final, NamedTuple
 from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
 from node.errors import OperationError
-from node.messages.common import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
 from node.messages.translation import as_message
 
 DIAL_SECONDS: Final = 3.0
@@ -226,21 +226,7 @@ def check_chain(config: Config) -> Iterator[Finding]:
     unknown = [
         one.operator for one in founders.values() if one.node_key not in {p.node_key for p in config.peers}
     ]
-    if unknown:
-        yield warn(
-            "chain",
-            Bilingual("Some founders cannot be reached.", "有些创始节点无法联系。"),
-            Bilingual(
-                "no [[peers]] has the key of: {names}.",
-                "[[peers]] 中没有这些节点的密钥：{names}。",
-                names=", ".join(unknown),
-            ),
-            Bilingual(
-                "write their addresses into {path}",
-                "请把它们的地址写进 {path}",
-                path=config.home / CONFIG_FILE,
-            ),
-        )
+    yield from _check_founders_known(config, unknown)
     if me is None:
         yield fine(
             "chain",
@@ -521,3 +507,21 @@ def _dial(peer: Peer) -> str:
     except OSError as failure:
         return failure.strerror or type(failure).__name__
     return ""
+
+
+def _check_founders_known(config: Config, unknown: list[str]) -> Iterator[Finding]:
+    if unknown:
+        yield warn(
+            "chain",
+            Bilingual("Some founders cannot be reached.", "有些创始节点无法联系。"),
+            Bilingual(
+                "no [[peers]] has the key of: {names}.",
+                "[[peers]] 中没有这些节点的密钥：{names}。",
+                names=", ".join(unknown),
+            ),
+            Bilingual(
+                "write their addresses into {path}",
+                "请把它们的地址写进 {path}",
+                path=config.home / CONFIG_FILE,
+            ),
+        )

@@ -18,8 +18,8 @@ from node.cli.operator.finding import Finding, fine, refuse, warn
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
 from node.config import is_loopback, load
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 
 TIMEOUT_SECONDS: Final = 10.0
 CERTIFICATE_DAYS_MIN: Final = 14
@@ -174,6 +174,10 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
                 Bilingual("let the proxy lead to this node's gateway", "请让代理指向本节点的网关"),
             )
             return
+    yield from _check_privacy(address, info)
+
+
+def _check_privacy(address: Address, info: dict[str, Any]) -> Iterator[Finding]:
     rows = _call(address, "members_members", after=0)
     public = _call(address, "registry_parameters")
     decided = not isinstance(public, Failure) and any(

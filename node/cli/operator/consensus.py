@@ -22,8 +22,8 @@ from node.cli.operator.next_epoch import (
 )
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
-from node.messages.common import SIGN_AS_COUNCIL
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SIGN_AS_COUNCIL
 from protocol.types import PublicKey
 
 if TYPE_CHECKING:

@@ -22,8 +22,8 @@ from node.founding.plan_writer import find_lost, write_founding
 from node.founding.problems import Fault, FoundingRefused
 from node.founding.summary import describe_founding
 from node.founding.words import say
-from node.messages.common import NOTHING_WRITTEN
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_WRITTEN
 from node.terms.form import BadTerms, describe_problems
 from node.terms.toml_file import read_toml_file
 from node.typed_input import read_text_file

@@ -7,8 +7,8 @@ from cyclopts import App
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NOTHING_SENT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SENT
 
 load_app = App(name="load", help="Measure a cluster under load.")
 

@@ -16,8 +16,8 @@ from cyclopts import App, Parameter
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
 from node.config import DEFAULT_HOME
-from node.messages.common import NO_CLUSTER_MADE, NONE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NO_CLUSTER_MADE, NONE
 
 if TYPE_CHECKING:
     from node.ipc.messages import Status
@@ -94,17 +94,7 @@ def up(
     else:
         net = LocalNet.open(home)
     if net.processes and not is_new:
-        raise Failure(
-            Bilingual("The cluster runs already.", "集群已在运行。"),
-            Bilingual(
-                "{count} of its processes are alive.", "有 {count} 个进程在运行。", count=len(net.processes)
-            ),
-            Bilingual(
-                "see it: coopd localnet status, or end it: coopd localnet down",
-                "查看：coopd localnet status，或结束：coopd localnet down",
-            ),
-            "localnet.running",
-        )
+        raise _runs_already(net)
     try:
         net.start()
         _await_first_block(net)
@@ -525,3 +515,17 @@ def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
             return  # cleaned from another terminal
     session.terminal.note("stopping")
     LocalNet.open(net.home).stop()
+
+
+def _runs_already(net: "LocalNet") -> Failure:
+    return Failure(
+        Bilingual("The cluster runs already.", "集群已在运行。"),
+        Bilingual(
+            "{count} of its processes are alive.", "有 {count} 个进程在运行。", count=len(net.processes)
+        ),
+        Bilingual(
+            "see it: coopd localnet status, or end it: coopd localnet down",
+            "查看：coopd localnet status，或结束：coopd localnet down",
+        ),
+        "localnet.running",
+    )

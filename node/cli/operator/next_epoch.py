@@ -7,8 +7,8 @@ refusal names operators and numbers before anything is signed. The chain checks 
 from typing import Any, Final
 
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NOBODY
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOBODY
 from protocol.params import BFT_VALIDATORS_MIN
 
 ENGINES: Final = {"raft": 1, "bft": 2}
@@ -61,26 +61,7 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
     """List every rule of the registry that would refuse this change now, in the order of the registry."""
     found, pending = [], answer["pending"]
     if pending is not None:
-        found.append(
-            Failure(
-                Bilingual(
-                    "Nothing was decided: another change is decided already.", "未作决定：已有另一变更。"
-                ),
-                Bilingual(
-                    "rule: one change at a time; that to {protocol} seals at block {seal_height:,}, "
-                    "{pending}.",
-                    "规则：一次一个变更；改为 {protocol} 者在区块 {seal_height:,} 交接，{pending}。",
-                    protocol=pending["protocol"].upper(),
-                    seal_height=pending["sealHeight"],
-                    pending=say_left(pending),
-                ),
-                Bilingual(
-                    "wait for it, or cancel it: coopd consensus migrate cancel",
-                    "请等待，或取消：coopd consensus migrate cancel",
-                ),
-                "registry.change_pending",
-            )
-        )
+        found.append(_change_pending(pending))
     low = BFT_VALIDATORS_MIN if engine == "bft" else 1
     names = ", ".join(one["operator"] for one in chosen) or NOBODY
     if len(chosen) < low:
@@ -109,55 +90,14 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
     for one in chosen:
         said = ready.get(one["consensusKey"])
         if said is None or said["blocksLeft"] <= 0:
-            when = "never said so" if said is None else f"said so at block {said['height']:,}"
-            found.append(
-                Failure(
-                    Bilingual(
-                        "Nothing was decided: {operator} is not ready.",
-                        "未作决定：{operator} 未就绪。",
-                        operator=one["operator"],
-                    ),
-                    Bilingual(
-                        "rule: every validator says so at most {ready_blocks:,} blocks before; {operator} "
-                        "{when}, the chain is at {height:,}.",
-                        "规则：每个验证者须在 {ready_blocks:,} 个区块内声明；{operator} {when}，账本在 "
-                        "{height:,}。",
-                        ready_blocks=answer["readyBlocks"],
-                        operator=one["operator"],
-                        when=when,
-                        height=answer["height"],
-                    ),
-                    Bilingual(
-                        "on the node of {operator}: coopd validator ready",
-                        "请在 {operator} 的节点执行：coopd validator ready",
-                        operator=one["operator"],
-                    ),
-                    "registry.not_ready",
+            when = Bilingual("never said so", "从未声明")
+            if said is not None:
+                when = Bilingual(
+                    "said so at block {height:,}", "在区块 {height:,} 声明过", height=said["height"]
                 )
-            )
+            found.append(_not_ready(one, when, answer))
         elif engine not in said["engines"]:
-            found.append(
-                Failure(
-                    Bilingual(
-                        "Nothing was decided: the software of {operator} lacks the engine.",
-                        "未作决定：{operator} 的软件没有这个引擎。",
-                        operator=one["operator"],
-                    ),
-                    Bilingual(
-                        "rule: every validator knows {engine}; {software} knows {names}.",
-                        "规则：每个验证者须支持 {engine}；{software} 支持 {names}。",
-                        engine=engine.upper(),
-                        software=said["software"],
-                        names=", ".join(said["engines"]),
-                    ),
-                    Bilingual(
-                        "upgrade the node of {operator}, then there: coopd validator ready",
-                        "请升级 {operator} 的节点，然后在其上：coopd validator ready",
-                        operator=one["operator"],
-                    ),
-                    "registry.engine_unsupported",
-                )
-            )
+            found.append(_lacks_engine(one, said, engine))
     return found
 
 
@@ -296,4 +236,70 @@ def _no_such(name: str, what: Bilingual, names: list[str]) -> Failure:
             "请从中指定一个，或先在其节点执行：coopd validator ready",
         ),
         "registry.no_operator",
+    )
+
+
+def _change_pending(pending: dict[str, Any]) -> Failure:
+    return Failure(
+        Bilingual("Nothing was decided: another change is decided already.", "未作决定：已有另一变更。"),
+        Bilingual(
+            "rule: one change at a time; that to {protocol} seals at block {seal_height:,}, {pending}.",
+            "规则：一次一个变更；改为 {protocol} 者在区块 {seal_height:,} 交接，{pending}。",
+            protocol=pending["protocol"].upper(),
+            seal_height=pending["sealHeight"],
+            pending=say_left(pending),
+        ),
+        Bilingual(
+            "wait for it, or cancel it: coopd consensus migrate cancel",
+            "请等待，或取消：coopd consensus migrate cancel",
+        ),
+        "registry.change_pending",
+    )
+
+
+def _not_ready(one: dict[str, Any], when: str, answer: dict[str, Any]) -> Failure:
+    return Failure(
+        Bilingual(
+            "Nothing was decided: {operator} is not ready.",
+            "未作决定：{operator} 未就绪。",
+            operator=one["operator"],
+        ),
+        Bilingual(
+            "rule: every validator says so at most {ready_blocks:,} blocks before; {operator} "
+            "{when}, the chain is at {height:,}.",
+            "规则：每个验证者须在 {ready_blocks:,} 个区块内声明；{operator} {when}，账本在 {height:,}。",
+            ready_blocks=answer["readyBlocks"],
+            operator=one["operator"],
+            when=when,
+            height=answer["height"],
+        ),
+        Bilingual(
+            "on the node of {operator}: coopd validator ready",
+            "请在 {operator} 的节点执行：coopd validator ready",
+            operator=one["operator"],
+        ),
+        "registry.not_ready",
+    )
+
+
+def _lacks_engine(one: dict[str, Any], said: dict[str, Any], engine: str) -> Failure:
+    return Failure(
+        Bilingual(
+            "Nothing was decided: the software of {operator} lacks the engine.",
+            "未作决定：{operator} 的软件没有这个引擎。",
+            operator=one["operator"],
+        ),
+        Bilingual(
+            "rule: every validator knows {engine}; {software} knows {names}.",
+            "规则：每个验证者须支持 {engine}；{software} 支持 {names}。",
+            engine=engine.upper(),
+            software=said["software"],
+            names=", ".join(said["engines"]),
+        ),
+        Bilingual(
+            "upgrade the node of {operator}, then there: coopd validator ready",
+            "请升级 {operator} 的节点，然后在其上：coopd validator ready",
+            operator=one["operator"],
+        ),
+        "registry.engine_unsupported",
     )

@@ -10,8 +10,8 @@ from cyclopts import App
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
-from node.messages.common import NAME_ONE, SIGN_AS_COUNCIL
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import NAME_ONE, SIGN_AS_COUNCIL
 
 params_app = App(name="params", help="Parameters of the chain: values, bounds, and changes.")
 

@@ -14,8 +14,8 @@ from node.cli.session import session
 from node.cli.terminal import Failure
 from node.config import NODE_KEY, Config, load
 from node.errors import OperationError
-from node.messages.common import NOBODY
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOBODY
 from protocol.errors import Rejected
 from protocol.types import Height
 

@@ -16,8 +16,8 @@ from cyclopts import App, Parameter
 from node.cli.session import session
 from node.errors import OperationError
 from node.files import write_whole
-from node.messages.common import SENTENCE
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from node.cli.operator.next_epoch import ENGINES
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
-from node.messages.common import NAME_ONE, NOBODY
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NAME_ONE, NOBODY
 
 if TYPE_CHECKING:
     from node.cli.rpc_client import RpcClient

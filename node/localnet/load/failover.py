@@ -23,8 +23,8 @@ from node.localnet.load.http_client import Connection
 from node.localnet.load.run import need_members
 from node.localnet.load.transfers import Transfers
 from node.localnet.time_travel import compute_now_ms, tell_clock
-from node.messages.common import SEE_LOCALNET_STATUS
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import SEE_LOCALNET_STATUS
 
 TRICKLE_TPS: Final = 50
 ROUND_TIMEOUT_SECONDS: Final = 20.0

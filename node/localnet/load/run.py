@@ -23,8 +23,8 @@ from node.localnet.load.http_client import Connection
 from node.localnet.load.transfers import Transfers
 from node.localnet.processes import Started, cpu_seconds, resident_bytes
 from node.localnet.time_travel import compute_now_ms
-from node.messages.common import NOTHING_SENT, SENTENCE_ABOUT
 from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SENT, SENTENCE_ABOUT
 from node.messages.translation import as_message
 from protocol.contracts.parameters import QUOTA
 

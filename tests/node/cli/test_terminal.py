@@ -19,8 +19,8 @@ from node.cli.terminal import (
     run_command,
 )
 from node.errors import OperationError
-from node.messages.common import NAME_ONE, NOTHING_SIGNED
 from node.messages.message import Bilingual, join_messages
+from node.messages.stock_phrases import NAME_ONE, NOTHING_SIGNED
 from node.rpc.failure import RpcFailure, error_object
 from protocol.errors import Code, Rejected
 

@@ -13,9 +13,9 @@ import pytest
 
 from node.catalog import by_slug, fill
 from node.cli.terminal import Failure, Terminal, render_failure
-from node.messages import common, daemon_texts, foreign_texts
-from node.messages.common import ABOUT, NO_KEY_SAVED, NONE
+from node.messages import daemon_texts, foreign_texts, stock_phrases
 from node.messages.message import Bilingual, Template, join_messages
+from node.messages.stock_phrases import ABOUT, NO_KEY_SAVED, NONE
 from node.messages.translation import as_message, translate
 from node.rpc.failure import error_object
 from protocol.errors import Code, Rejected
@@ -100,7 +100,7 @@ def test_every_message_is_whole_in_both_languages_and_gets_its_values() -> None:
     checked = 0
     for path, name, call, _ in list_calls():
         where, given = f"{path}:{call.lineno}", {keyword.arg for keyword in call.keywords}
-        if isinstance(shared := getattr(common, name, getattr(daemon_texts, name, None)), Template):
+        if isinstance(shared := getattr(stock_phrases, name, getattr(daemon_texts, name, None)), Template):
             assert gaps_of(shared.en) == gaps_of(shared.zh) == given, where
         if name in ("Bilingual", "Template") and path.stem not in ("message", "translation"):
             english, chinese = map(ast.literal_eval, call.args)

@@ -295,6 +295,12 @@ def _approve(ctx: Context, number: int, loan: Loan, found: Findings, is_automati
     return LoanStatus.APPROVED
 
 
+def _get_decision(view: View, number: int) -> Decision:
+    decision = DECISIONS.get(view, DECISIONS.key(number))
+    assert decision is not None, "what is approved has its decision"
+    return decision
+
+
 def check_decision(ctx: Context, number: int, product: Product, loan: Loan, found: Findings) -> None:
     """Check, as a loan is paid out, that what was approved is still what stands there.
 
@@ -304,8 +310,7 @@ def check_decision(ctx: Context, number: int, product: Product, loan: Loan, foun
     Raises:
         CallFailed: COMMITTEE with the reason why the policy would not; NOT_ELIGIBLE.
     """
-    decision = DECISIONS.get(ctx.view, DECISIONS.key(number))
-    assert decision is not None, "what is approved has its decision"
+    decision = _get_decision(ctx.view, number)
     if decision.is_automatic:
         referral = find_referral(product, loan.principal, found)
         if referral is not None:

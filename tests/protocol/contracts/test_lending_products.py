@@ -8,13 +8,14 @@ from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
 from protocol.contracts.lending.decisions import find_referral
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import CUSTOM_ROWS_MAX, get_product
 from protocol.contracts.lending.queries import query_decision
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.treasury.errors import TreasuryError
-from protocol.errors import Rejected
+from protocol.errors import Reason, Rejected
 from protocol.finance.allocation import FutureRule
 from protocol.finance.annual_rate import TOLERANCE_PPM
 from protocol.finance.day_count import DayCount
@@ -305,3 +306,9 @@ def test_a_rate_is_at_most_a_thousand_percent_a_year_the_score_included() -> Non
     assert bank.loan(bank.ask_for(ALICE, 12_000)).rate_ppm == l.RATE_MAX_PPM
     with pytest.raises(Rejected, match="TYPE"):
         bank.gov(product(rate_ppm=l.RATE_MAX_PPM + 1))
+
+
+def test_security_is_used_from_the_third_notice_on_at_the_earliest() -> None:
+    bank = Lender(enforce_days=ENFORCE_DAYS_MIN)
+    refused = bank.gov_outcome(product(enforce_days=ENFORCE_DAYS_MIN - 1))
+    assert (refused.code, refused.reason) == (LendingError.TERMS, Reason("lending.enforce_days", 29, 30))

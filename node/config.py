@@ -362,7 +362,7 @@ def _check(default: Any, name: str, value: Any, origin: str) -> Any:
             }[type(default)],
         )
     if name.endswith("_port") and value != default and not 1 <= value <= 65_535:
-        _refuse(name, value, origin, Bilingual("a port, 1 to 65535", "a port, 1 至 65535"))
+        _refuse(name, value, origin, Bilingual("a port, 1 to 65535", "端口，1 至 65535"))
     if name in _BOUNDS and not _BOUNDS[name][0] <= value <= _BOUNDS[name][1]:
         _refuse(
             name,
@@ -444,7 +444,7 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
             f"{name}: port",
             entry["port"],
             origin,
-            Bilingual("a port, 1 to 65535", "a port, 1 至 65535"),
+            Bilingual("a port, 1 to 65535", "端口，1 至 65535"),
         )
     return Peer(entry["operator"], PublicKey(bytes.fromhex(text)), entry["host"], entry["port"])
 

@@ -164,11 +164,11 @@ def _describe_reason(text: str) -> str:
         text
         if found is None
         else Bilingual(
-            "{found}, limit {other}, here {third}",
-            "{found}，规定为 {other}，这里是 {third}",
-            found=found[1],
-            other=found[2],
-            third=found[3],
+            "{rule}, limit {limit}, here {actual}",
+            "{rule}，规定为 {limit}，这里是 {actual}",
+            rule=found[1],
+            limit=found[2],
+            actual=found[3],
         )
     )
 

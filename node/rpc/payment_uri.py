@@ -86,7 +86,7 @@ def _read_query(query: str) -> dict[str, str]:
         try:
             text = unicodedata.normalize("NFC", unquote(raw, errors="strict"))
         except UnicodeDecodeError:
-            raise BadPaymentUri(Bilingual("{name} is not UTF-8", "{name} 与 UTF-8 不同", name=name)) from None
+            raise BadPaymentUri(Bilingual("{name} is not UTF-8", "{name} 不是 UTF-8", name=name)) from None
         # The payer reads it before signing: beyond the rule of the chain, nothing may turn the line around.
         is_plain = is_text(text, 4 * TEXT_CHARS_MAX) and show_line(text) == text
         if not separator or name in values or not 0 < len(text) <= TEXT_CHARS_MAX or not is_plain:

@@ -86,10 +86,10 @@ def _fill_up(known: dict[str, Any]) -> str:
         raise Failure(
             NOTHING_WRITTEN,
             Bilingual(
-                "{file} says nothing of {args}.",
-                "{file} 中没有写 {args}。",
+                "{file} says nothing of {key}.",
+                "{file} 中没有写 {key}。",
                 file=FOUNDING_FILE,
-                args=missing.args[0],
+                key=missing.args[0],
             ),
             Bilingual(
                 "write kind, and under [currency] symbol and decimals",

@@ -1,5 +1,6 @@
-"""Answers of queries with the field names of their schema. They still equal the plain tuples."""
+"""Answers of queries with the field names of their schema. They equal plain tuples, but refuse `[n]`."""
 
+import sys
 from collections import namedtuple
 from functools import cache
 from keyword import iskeyword
@@ -28,4 +29,11 @@ def pick(record: Any, *names: str) -> tuple[Any, ...]:
 
 @cache
 def _make_type(*names: str) -> type:
-    return namedtuple("Answer", [f"{name}_" if iskeyword(name) else name for name in names], rename=True)
+    plain = namedtuple("Answer", [f"{name}_" if iskeyword(name) else name for name in names], rename=True)
+    return type("Answer", (plain,), {"__getitem__": _refuse_position})
+
+
+def _refuse_position(answer: Any, at: Any) -> Any:
+    if sys._getframe(1).f_globals["__name__"].startswith("_pytest."):  # it shows where two tuples differ
+        return tuple(answer)[at]
+    raise TypeError(f"read an answer by name: {answer._fields[at]}")

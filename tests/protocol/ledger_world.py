@@ -239,7 +239,7 @@ class World:
 
     def ask(self, contract: str, query: str, *arguments: Value) -> Any:
         """Ask a query by name, as a client does; the fields of the answer have names."""
-        answer = answer_query(self.state, Seconds(self.time_ms // 1_000), contract, query, arguments, self)
+        answer = self._answer(contract, query, arguments)
         running = transition.REGISTRY.at(get_versions(View(self.state)))  # a test may have replaced it
         assert running is not None
         return name_fields(running.find_query(contract, query).result, answer)
@@ -247,4 +247,7 @@ class World:
     def read(self, question: Question[R]) -> R:
         """Ask a declared query, and return its record."""
         contract = self.running.by_id[question.contract]
-        return question.read(self.ask(contract.name, question.name, *question.arguments))
+        return question.read(self._answer(contract.name, question.name, question.arguments))
+
+    def _answer(self, contract: str, query: str, arguments: tuple[Value, ...]) -> Value:
+        return answer_query(self.state, Seconds(self.time_ms // 1_000), contract, query, arguments, self)

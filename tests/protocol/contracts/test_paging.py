@@ -7,7 +7,7 @@ import pytest
 from protocol.builtins import BUILTINS
 from protocol.codec import Value
 from protocol.contracts import auth, grants, sched
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL
+from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, Account
 from protocol.contracts.members.records import OFFICES, TIES
 from protocol.contracts.multisig import contract as multisig
 from protocol.contracts.multisig.records import BY_ACCOUNT, PENDINGS
@@ -21,9 +21,14 @@ from protocol.vm.contract import Contract
 from protocol.vm.keys import pack_key, table_prefix
 from protocol.vm.tables import INDEX_ROW, Index, Table
 from protocol.vm.view import MemoryState, View
-from tests.protocol.answers import name_fields
+from tests.protocol.answers import name_fields, pick
 
 OWNER = bytes(range(20))
+
+
+def fill_row(table: Table[Any], value: int) -> Any:
+    """Return a row with one value in all fields."""
+    return (1, *[value] * len(table.fields))
 
 
 def make_rows(table: Table[Any], count: int, *first: Any) -> View:
@@ -35,7 +40,7 @@ def make_rows(table: Table[Any], count: int, *first: Any) -> View:
     for number in range(1, count + 1):
         last = f"r{number:03}" if table in (auth.ROLES, OFFICES) else number
         key = table.key(*first, *[0] * (len(table.key_fields) - len(first) - 1), last)
-        view.put(key, (1, *[0] * len(table.fields)))
+        view.put(key, fill_row(table, 0))
     return view
 
 
@@ -72,7 +77,7 @@ def test_an_index_is_listed_in_pages(
     for count in (QUERY_ITEMS_MAX, QUERY_ITEMS_MAX + 1):
         view = make_index(table, index, count, owner)
         first = ask(contract, name, view, *given, None)
-        rest = ask(contract, name, view, *given, first[-1])
+        rest = ask(contract, name, view, *given, first[-1] if owner else tuple(first[-1]))
         assert (len(first), len(rest)) == (QUERY_ITEMS_MAX, count - QUERY_ITEMS_MAX)
         numbers = [one if owner else one.job for one in first + rest]
         assert numbers == list(range(1, count + 1))
@@ -81,23 +86,23 @@ def test_an_index_is_listed_in_pages(
 @pytest.mark.parametrize(
     ("path", "name", "table", "first", "key_fields"),
     [
-        ("auth", "roles", auth.ROLES, (OWNER,), 0),
-        ("members", "offices", OFFICES, (OWNER,), 1),
-        ("members", "obligations", TIES, (7,), 1),
-        ("shares", "classes", CLASSES, (), 1),
-        ("ledger", "accounts", ACCOUNT, (OWNER,), 3),
-        ("ledger", "totals", TOTAL, (7,), 2),
+        ("auth", "roles", auth.ROLES, (OWNER,), []),
+        ("members", "offices", OFFICES, (OWNER,), ["role"]),
+        ("members", "obligations", TIES, (7,), ["contract"]),
+        ("shares", "classes", CLASSES, (), ["class_"]),
+        ("ledger", "accounts", ACCOUNT, (OWNER,), ["class_", "asset", "sub"]),
+        ("ledger", "totals", TOTAL, (7,), ["asset", "class_"]),
     ],
 )
 def test_records_are_listed_in_pages(
-    path: str, name: str, table: Table[Any], first: tuple[Any, ...], key_fields: int
+    path: str, name: str, table: Table[Any], first: tuple[Any, ...], key_fields: list[str]
 ) -> None:
     (contract,) = [one for one in BUILTINS if one.name == path]
     for count in (QUERY_ITEMS_MAX, QUERY_ITEMS_MAX + 1):
         view = make_rows(table, count, *first)
         page = ask(contract, name, view, *first, None)
-        last = page[-1] if not key_fields else page[-1][:key_fields]
-        after = last if key_fields in (0, 3) else last[-1]
+        last = page[-1] if not key_fields else pick(page[-1], *key_fields)
+        after = last if len(key_fields) in (0, 3) else last[-1]
         rest = ask(contract, name, view, *first, after)
         assert (len(page), len(rest)) == (QUERY_ITEMS_MAX, count - QUERY_ITEMS_MAX)
         assert len(set(page + rest)) == count
@@ -105,22 +110,28 @@ def test_records_are_listed_in_pages(
 
 @pytest.mark.parametrize(
     ("name", "table", "rest", "key_fields"),
-    [("ready", READY, (), 1), ("paused", PAUSES, (1,), 2), ("convictions", CONVICTIONS, (1, 1), 3)],
+    [
+        ("ready", READY, (), ["consensus_key"]),
+        ("paused", PAUSES, (1,), ["contract", "method"]),
+        ("convictions", CONVICTIONS, (1, 1), ["consensus_key", "epoch", "kind"]),
+    ],
 )
 def test_the_registry_is_listed_in_pages(
-    name: str, table: Table[Any], rest: tuple[int, ...], key_fields: int
+    name: str, table: Table[Any], rest: tuple[int, ...], key_fields: list[str]
 ) -> None:
     (contract,) = [one for one in BUILTINS if one.name == "registry"]
     for count in (QUERY_ITEMS_MAX, QUERY_ITEMS_MAX + 1):
         view = View(MemoryState())
         for n in range(1, count + 1):
             first = n if table is PAUSES else n.to_bytes(33, "big")
-            view.put(table.key(first, *rest), (1, *[1] * len(table.fields)))
+            view.put(table.key(first, *rest), fill_row(table, 1))
         page = ask(contract, name, view, None)
-        last = page[-1][0] if key_fields == 1 else page[-1][:key_fields]
+        last = getattr(page[-1], *key_fields) if len(key_fields) == 1 else pick(page[-1], *key_fields)
         more = ask(contract, name, view, last)
         assert (len(page), len(more)) == (QUERY_ITEMS_MAX, count - QUERY_ITEMS_MAX)
-        assert [row[:key_fields] for row in page + more] == sorted({row[:key_fields] for row in page + more})
+        assert [pick(row, *key_fields) for row in page + more] == sorted(
+            {pick(row, *key_fields) for row in page + more}
+        )
 
 
 def test_the_balances_of_an_account_are_listed_in_pages() -> None:
@@ -128,8 +139,14 @@ def test_the_balances_of_an_account_are_listed_in_pages() -> None:
     for count in (QUERY_ITEMS_MAX, QUERY_ITEMS_MAX + 1):
         view = View(MemoryState())
         for asset in range(1, count + 1):
-            view.put(ACCOUNT.key(OWNER, MEMBER_FREE, asset, 0), (1, 0, 0, 0, 0, asset, 1, b""))
-            view.put(ACCOUNT.key(OWNER, MEMBER_FREE + 1, asset, 0), (1, 0, 0, 0, 0, 9, 1, b""))
+            view.put(
+                ACCOUNT.key(OWNER, MEMBER_FREE, asset, 0),
+                ACCOUNT.write(Account(flags=0, credits_posted=asset)),
+            )
+            view.put(
+                ACCOUNT.key(OWNER, MEMBER_FREE + 1, asset, 0),
+                ACCOUNT.write(Account(flags=0, credits_posted=9)),
+            )
         page = ask(contract, "balances", view, OWNER, None)
         more = ask(contract, "balances", view, OWNER, page[-1].asset)
         assert len(page) == QUERY_ITEMS_MAX

@@ -37,7 +37,7 @@ def found_security(hall: Assembly) -> None:
         members.grant_role(BOARD2, VALUER, term_seconds=0),
     )
     accounts = [int(str(hall.do(who, savings.open(who, product=1, amount=100))[0])) for who in (ALICE, BOB)]
-    with hall.context() as ctx:
+    with hall.open_context() as ctx:
         for loan in (1, 2):
             api.register(ctx, loan, hall.numbers[DAN], COOP, 5)
     hall.do(ALICE, offer(ALICE, accounts[0], 10, 1))
@@ -47,7 +47,7 @@ def found_security(hall: Assembly) -> None:
         security.pledge_document(DAN, loan=2, document=HASH),
     )
     hall.do(BOARD2, worth(2, 1, 20))
-    with hall.context() as ctx:
+    with hall.open_context() as ctx:
         api.bind(ctx, 1, 5)
         api.auction(ctx, 2, 15)
     hall.do(BOB, offer(BOB, accounts[1], 10, 1))

@@ -62,7 +62,7 @@ def _found_losses(hall: Assembly) -> None:
     hall.do(CAROL, security.pledge_document(CAROL, loss, HASH), lending.decide(loss))
     hall.do(BOARD2, worth(loss, 1, 100))
     hall.do(CAROL, accept(hall, CAROL, loss))
-    with hall.context() as below:
+    with hall.open_context() as below:
         ctx = below.enter(l.ID)
         api.auction(ctx, loss, 100)
         charge_off(ctx, loss)

@@ -16,6 +16,7 @@ from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.errors import Rejected
 from tests.node.rpc.test_credit import StateOnly
+from tests.protocol.answers import pick
 from tests.protocol.calls import lending
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.lending_world import Lender, product
@@ -43,9 +44,9 @@ def test_a_portfolio_is_at_risk_from_the_day_after_the_thirtieth(monkeypatch: py
     assert (risk.loans, risk.principal, risk.is_complete) == (2, "48000", True)
     assert late(risk) == [(0, "0")] * 4 and ask_risk(lender, 2).loans == 0
     lender.days(31)
-    lender.pay(ALICE, first, int(str(lender.now(first)[2])))
+    lender.pay(ALICE, first, lender.now(first).payoff)
     for days, counts in ((30, [1, 0, 0, 0]), (31, [1, 1, 0, 0]), (60, [1, 1, 0, 0]), (61, [1, 1, 1, 0])):
-        while lender.now(second)[0] < days:
+        while lender.now(second).days_late < days:
             lender.run(seconds=DAY)
         risk = ask_risk(lender)
         assert [line.loans for line in risk.at_risk] == counts
@@ -79,7 +80,7 @@ def test_a_loan_is_shown_from_its_application_until_it_is_lost() -> None:
     assert (shown.status, shown.start_day, shown.payoff, shown.owed) == ("applied", None, "0", None)
     number = lender.borrow(BOB, 12_000, 12)
     lender.days(31)
-    days_late, due, payoff = lender.now(number)[:3]
+    days_late, due, payoff = pick(lender.now(number), "days_late", "due", "payoff")
     shown = get_one(lender, number)
     assert (shown.status, shown.principal_out, shown.address) == (
         "active", "12000", format_address(BOB.address, HRP_TEST),
@@ -113,7 +114,7 @@ def test_a_quote_has_the_rows_that_the_loan_then_has() -> None:
     offered = asyncio.run(loans.quote(call, params))
     number = lender.borrow(ALICE)
     lender.days(31)
-    lender.pay(ALICE, number, lender.now(number)[1])
+    lender.pay(ALICE, number, lender.now(number).due)
     rows = asyncio.run(loans.get_schedule(call, loans.LoanParams(number))).rows
     assert [row.is_paid for row in rows] == [True] + [False] * 11 == [row.is_due for row in rows]
     assert [(r.due_day, r.principal, r.interest) for r in rows] == [

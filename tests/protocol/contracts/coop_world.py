@@ -98,7 +98,7 @@ class Coop(World):
         return found
 
     @contextmanager
-    def context(self) -> Iterator[Context]:
+    def open_context(self) -> Iterator[Context]:
         """Give a context for calling the API of contracts as a higher one does, between two blocks."""
         day = compute_day(self.time, self.genesis.utc_offset_seconds)
         environment = Environment(self.time, day, Height(self.height + 1), 0, bytes(32), ())

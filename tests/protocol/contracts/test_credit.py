@@ -77,7 +77,7 @@ class Bureau(Coop):
     def score(self, who: Person) -> ScoreAnswer:
         found = self.read(query_score.question(self.numbers[who]))
         assert found.as_of == int(self.time) // DAY and found.score == sum(found.parts)
-        with self.context() as ctx:
+        with self.open_context() as ctx:
             assert api.score(ctx, self.numbers[who]).score == found.score
         return found
 
@@ -85,7 +85,7 @@ class Bureau(Coop):
         return self.score(who).parts[part - 1]
 
     def pays(self, who: Person, days_late: int, principal: int = 1_000, term: int = 360) -> None:
-        with self.context() as ctx:
+        with self.open_context() as ctx:
             due = ctx.environment.day - days_late
             api.note_row(ctx, self.numbers[who], due, principal, days_late, term, False)
 
@@ -276,7 +276,7 @@ def test_a_mark_is_kept_as_long_as_it_counts_and_forgotten_a_month_later() -> No
 def test_short_loans_and_fresh_money_count_nothing() -> None:
     bureau = Bureau()
     bureau.pays(ALICE, 0, term=r.TERM_DAYS_MIN - 1)
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.note_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
         api.undo_row(ctx, bureau.numbers[ALICE], 1, 1_000, 0, 360, True)
     assert bureau.score(ALICE).score == 400
@@ -292,7 +292,7 @@ def test_a_reversed_payment_is_as_if_it_had_not_been() -> None:
     bureau.pays(ALICE, 40, 777)
     assert bureau.score(ALICE).parts != before
     bureau.run(seconds=DAY - 1)
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.undo_row(ctx, bureau.numbers[ALICE], due, 777, 40, 360, False)
     assert bureau.score(ALICE).parts == before
 
@@ -300,7 +300,7 @@ def test_a_reversed_payment_is_as_if_it_had_not_been() -> None:
 def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
     bureau = Bureau()
     number, today = bureau.numbers[ALICE], int(bureau.time) // DAY
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 800, 360, 200, today)
     seen = []
     for _ in range(4):
@@ -308,7 +308,7 @@ def test_what_is_overdue_counts_before_it_is_paid_and_worse_every_day() -> None:
         bureau.run(seconds=60 * DAY)
     assert seen == sorted(seen, reverse=True) and seen[0] > 140 > seen[-1]
     waiting = bureau.points(ALICE, ScorePart.PUNCTUALITY)
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_row(ctx, number, today, 200, ctx.environment.day - today, 360, False)
     assert bureau.points(ALICE, ScorePart.PUNCTUALITY) == waiting
@@ -318,14 +318,14 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
     bureau = Bureau()
     number = bureau.numbers[ALICE]
     bureau.do(ALICE, savings.open(ALICE, product=1, amount=500))
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 100, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 900, 360)
     assert bureau.points(ALICE, ScorePart.DEPTH) == 120  # 500 by 1,000
     rows = bureau.read(query_explain.question(number))
     part = Part(points=41, most=50, value=820, evidence=1_000, relief=0)
     assert rows[ScorePart.USE - 1] == PartAnswer(ScorePart.USE, part, count=450, beside=1)
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.note_loan(ctx, number, 1, COOP, 1_000, 0, 360)
         api.note_loan(ctx, number, 2, COOP, 2_000, 0, 360)
     assert bureau.points(ALICE, ScorePart.DEPTH) == 150
@@ -334,7 +334,7 @@ def test_debt_stands_beside_savings_and_use_is_that_of_the_fullest_loan() -> Non
 
 def test_so_many_loans_are_looked_at() -> None:
     bureau = Bureau()
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         for loan in range(1, r.LOANS_MAX + 1):
             api.note_loan(ctx, bureau.numbers[BOB], loan, COOP, 10, 10, 360)
         api.note_loan(ctx, bureau.numbers[BOB], 1, COOP, 10, 9, 360)
@@ -345,7 +345,7 @@ def test_so_many_loans_are_looked_at() -> None:
 
 def test_guarantees_count_as_their_loans_end_and_half_within_a_ring() -> None:
     bureau = Bureau()
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         api.note_guarantee(ctx, bureau.numbers[ALICE], True, False)
         api.note_guarantee(ctx, bureau.numbers[ALICE], False, True)
         for _ in range(3):
@@ -449,7 +449,7 @@ def test_the_table_of_an_asset_says_what_a_score_is_worth() -> None:
     assert bureau.read(query_offer.question(number, COOP)) == OfferAnswer(
         amount=1_501, multiplier_bp=30_000, addon_ppm=5
     )
-    with bureau.context() as ctx:
+    with bureau.open_context() as ctx:
         assert api.limit(ctx, number, COOP, 9_999, 1_400, 9_999) == api.Offer(
             amount=1_400, addon_ppm=5, score=score
         )

@@ -141,11 +141,11 @@ def test_the_balances_of_an_account_are_listed_in_pages() -> None:
         for asset in range(1, count + 1):
             view.put(
                 ACCOUNT.key(OWNER, MEMBER_FREE, asset, 0),
-                ACCOUNT.write(Account(flags=0, credits_posted=asset)),
+                ACCOUNT.write(Account(0, credits_posted=asset, sequence=1, journal_hash=b"")),
             )
             view.put(
                 ACCOUNT.key(OWNER, MEMBER_FREE + 1, asset, 0),
-                ACCOUNT.write(Account(flags=0, credits_posted=9)),
+                ACCOUNT.write(Account(0, credits_posted=9, sequence=1, journal_hash=b"")),
             )
         page = ask(contract, "balances", view, OWNER, None)
         more = ask(contract, "balances", view, OWNER, page[-1].asset)

@@ -76,7 +76,7 @@ def test_accounts_and_books_agree_with_a_plain_model(seed: int) -> None:
         elif step == "seize" and earned:
             number = chance.choice(list(earned))
             part = bank.balance(number) // 3
-            with bank.context() as ctx:
+            with bank.open_context() as ctx:
                 lock(ctx, number, part)
                 seize(ctx, number, part, account_key(BOB.address, MEMBER_FREE, COOP), CODE_WITHDRAW)
         elif step == "end" and earned:

@@ -81,18 +81,18 @@ class Vault(Coop):
         self.savings = {
             who: int(str(self.do(who, savings.open(who, product=1, amount=1_000))[0])) for who in people
         }
-        with self.context() as ctx:
+        with self.open_context() as ctx:
             open_account(ctx.view, PAID_TO)
         self.ask_loan(LOAN, ALICE)
         gold = assets.cash_in(TILL, ALICE, GOLD, amount=1_000, ref=b"gold")
         self.ok(self.tx(gold, actors=(TILL,)))
 
     def ask_loan(self, loan: int, who: Person, most: int = 5) -> None:
-        with self.context() as ctx:
+        with self.open_context() as ctx:
             api.register(ctx, loan, self.numbers[who], COOP, most)
 
     def bind(self, required: int | None = None, loan: int = LOAN) -> None:
-        with self.context() as ctx:
+        with self.open_context() as ctx:
             api.bind(ctx, loan, required)
 
     def locked(self, who: Person) -> int:
@@ -102,7 +102,7 @@ class Vault(Coop):
         return r.get_case(View(self.state), loan)
 
     def cover(self) -> int:
-        with self.context() as ctx:
+        with self.open_context() as ctx:
             return api.cover(ctx, LOAN)
 
     def paid(self) -> int:
@@ -128,10 +128,10 @@ def test_an_offer_is_locked_bound_shrunk_and_released() -> None:
     assert (vault.locked(BOB), vault.locked(CAROL), vault.cover(), vault.memorandum()) == (600, 301, 901, 0)
     vault.bind()
     assert (vault.memorandum(), vault.case().required) == (901, 901)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.shrink(ctx, LOAN, 2, 3) == 300
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (400, 201, 601)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.shrink(ctx, LOAN, 2, 3) == 0
         api.release(ctx, LOAN)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (0, 0, 0)
@@ -220,10 +220,10 @@ def test_a_member_asks_for_so_many_loans() -> None:
 def test_who_is_long_overdue_stands_for_nobody() -> None:
     vault = Vault()
     vault.ask_loan(8, BOB)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         api.mark_late(ctx, 8, True)
     assert vault.code(BOB, offer(BOB, vault.savings[BOB], 1)) == SecurityError.LATE
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         api.mark_late(ctx, 8, False)
     vault.do(BOB, offer(BOB, vault.savings[BOB], 1))
 
@@ -261,7 +261,7 @@ def test_another_takes_a_guarantors_place_with_as_much() -> None:
     vault = Vault()
     vault.do(BOB, offer(BOB, vault.savings[BOB], 600))
     vault.bind()
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         api.shrink(ctx, LOAN, 1, 2)
     vault.do(CAROL, offer(CAROL, vault.savings[CAROL], 299))
     by = security.substitute(BOB, LOAN, vault.numbers[CAROL])
@@ -272,7 +272,7 @@ def test_another_takes_a_guarantors_place_with_as_much() -> None:
     assert vault.code(CAROL, security.substitute(CAROL, LOAN, vault.numbers[BOB])) == SecurityError.STATE
     assert vault.do(BOB, by) == (300,)
     assert (vault.locked(BOB), vault.locked(CAROL), vault.memorandum()) == (0, 300, 300)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.shrink(ctx, LOAN, 1, 4) == 150
     check_books(vault)
 
@@ -283,13 +283,13 @@ def test_guarantors_pay_in_parts_by_largest_remainder() -> None:
         vault.do(who, offer(who, vault.savings[who], amount))
     vault.bind()
     vault.do(EVE, offer(EVE, vault.savings[EVE], 500))  # after the loan was paid out: nobody calls it
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.call(ctx, LOAN, 200, PAID_TO) == 200
     assert [vault.locked(who) for who in (BOB, CAROL, DAN, EVE)] == [33, 34, 34, 500]
     balances = [vault.ask("savings", "account", vault.savings[who]) for who in (BOB, CAROL, DAN)]
     assert [row.base for row in balances] == [933, 934, 933]
     assert (vault.paid(), vault.memorandum()) == (200, 101)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.call(ctx, LOAN, 500, PAID_TO) == 101
         assert api.call(ctx, LOAN, 500, PAID_TO) == 0
     assert vault.paid() == 301
@@ -309,7 +309,7 @@ def test_what_is_locked_is_what_guarantees_hold(amounts: list[int], steps: list[
     vault.bind()
     came = 0
     for is_call, number in steps:
-        with vault.context() as ctx:
+        with vault.open_context() as ctx:
             if is_call:
                 came += api.call(ctx, LOAN, number, PAID_TO)
             else:
@@ -345,7 +345,7 @@ def test_an_asset_is_pledged_valued_topped_up_and_taken_back() -> None:
     assert (
         vault.code(ALICE, security.take_back(ALICE, LOAN, piece=2, amount=1)) == SecurityError.NO_COLLATERAL
     )
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         api.shrink(ctx, LOAN, 0, 10)
     assert vault.do(ALICE, security.take_back(ALICE, LOAN, piece=1, amount=139)) == (0,)
     assert vault.gold(ALICE) == 1_000
@@ -420,10 +420,10 @@ def test_a_margin_call_is_met_by_a_top_up_or_becomes_a_shortage() -> None:
     assert vault.case().margin_day == 0
     vault.do(VALUER1, worth(LOAN, 1, 500))
     vault.run(seconds=r.MARGIN_DAYS * DAY)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert not api.is_short(ctx, LOAN)
     vault.run(seconds=DAY)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.is_short(ctx, LOAN)
 
 
@@ -435,11 +435,11 @@ def test_guarantees_stay_when_collateral_has_lost_its_worth() -> None:
     vault.do(VALUER1, worth(LOAN, 1, 1_000))
     vault.bind()
     vault.do(VALUER1, worth(LOAN, 1, 500))  # 1,400 -> 1,000; half of the principal needs 700
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.shrink(ctx, LOAN, 1, 2) == 300
         assert api.shrink(ctx, LOAN, 1, 2) == 0
     vault.do(VALUER1, worth(LOAN, 1, 400))
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.cover(ctx, LOAN) == 620
         assert api.shrink(ctx, LOAN, 2, 5) == 60  # spare is 620 - 560
     assert (vault.locked(BOB), vault.locked(CAROL)) == (160, 80)
@@ -449,7 +449,7 @@ def test_guarantees_stay_when_collateral_has_lost_its_worth() -> None:
 
 
 def sell(vault: Vault, amount: int) -> int:
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         return api.auction(ctx, LOAN, amount)
 
 
@@ -468,7 +468,7 @@ def test_the_price_falls_and_the_first_bid_takes_the_piece() -> None:
     before, gets = vault.free(BOB), vault.free(ALICE)
     assert vault.do(BOB, bid) == (900,)
     assert (before - vault.free(BOB), vault.free(ALICE) - gets, vault.gold(BOB)) == (900, 200, 100)
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.collect(ctx, LOAN, PAID_TO) == 700
         assert api.collect(ctx, LOAN, PAID_TO) == 0
     assert (vault.paid(), vault.case().owed) == (700, 0)
@@ -493,7 +493,7 @@ def test_what_nobody_wants_at_the_floor_is_unsold_and_offered_again() -> None:
     assert vault.do(BOB, security.bid(BOB, LOAN, piece=1, price_most=1_200)) == (1_200,)
     assert vault.case().proceeds == 1_200
     assert sell(vault, 0) == 0
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         api.release(ctx, LOAN)
     check_books(vault)
 
@@ -507,7 +507,7 @@ def test_the_loans_own_asset_needs_no_auction() -> None:
     assert vault.cover() == 150
     before = vault.free(ALICE)
     assert sell(vault, 120) == 0
-    with vault.context() as ctx:
+    with vault.open_context() as ctx:
         assert api.collect(ctx, LOAN, PAID_TO) == 120
         api.drop(ctx, LOAN)
     assert vault.free(ALICE) == before + 30

@@ -29,7 +29,7 @@ def open_matter(hall: Holders) -> int:
 
 def add_applicants(hall: Hall, newest: int) -> None:
     """Let the numbers of members go so far; none of the new ones can vote."""
-    with hall.context() as ctx:
+    with hall.open_context() as ctx:
         m.COUNTER.put(ctx.view, m.COUNTER.key(), m.Counter(members=newest))
 
 
@@ -47,7 +47,7 @@ def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() ->
 @pytest.mark.parametrize("status", [one for one in m.OPEN_STATUSES if one != MemberStatus.ACTIVE])
 def test_shares_of_who_is_not_active_do_not_count(status: int) -> None:
     hall = Holders()
-    with hall.context() as ctx:
+    with hall.open_context() as ctx:
         change(ctx, 1, hall.member(1), status)
     hall.run()
     assert hall.proposal(open_matter(hall)).electorate == 40
@@ -93,7 +93,7 @@ def test_who_votes_and_is_suspended_before_the_roll_reaches_him_still_counts() -
     add_applicants(hall, 3 * RUN_MEMBERS)
     number = open_matter(hall)
     hall.vote(number, (ALICE, YES))
-    with hall.context() as ctx:
+    with hall.open_context() as ctx:
         change(ctx, 1, hall.member(1), MemberStatus.SUSPENDED)
     assert hall.proposal(number).electorate == 100
     for seconds in (1, 1, 1_000):

@@ -60,6 +60,8 @@ def find_positions(scope: ast.AST) -> Iterator[int]:
     for node in nodes:
         targets = []
         match node:
+            case ast.Assign(targets=[ast.Tuple(elts=[_, old, new])], value=ast.Name(id="change")):
+                targets = [old, new]
             case ast.Assign(targets=[target], value=value) | ast.AnnAssign(target=target, value=value):
                 targets = [target] if is_raw(value, names) else []
             case ast.For(target=ast.Tuple()) | ast.comprehension(target=ast.Tuple()):

@@ -20,7 +20,6 @@ from node.messages.stock_phrases import A_TEXT, ABOUT, CORRECT_THE_LINE, SENTENC
 from node.messages.translation import as_message
 from node.messages.vocabulary import LICENSED, VOCABULARIES
 from node.typed_input import BadInput, read_text_file
-from protocol.crypto import is_public_key
 from protocol.params import BATCH_WINDOW_MS
 from protocol.types import Hash32, PublicKey
 
@@ -431,6 +430,8 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
                 origin,
                 Bilingual("a whole number", "一个整数") if kind is int else A_TEXT,
             )
+    from protocol.crypto import is_public_key  # here, so that commands start without the curve library
+
     text = entry["node_key"]
     if not re.fullmatch(r"[0-9a-f]{66}", text) or not is_public_key(bytes.fromhex(text)):
         _refuse(

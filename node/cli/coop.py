@@ -49,7 +49,7 @@ COMMANDS = {
     "found": "found_cards:found_app",
     "join": "membership:join_co_op",
     "key": "names:key_app",
-    "loan": "loan:loan_app",
+    "loan": "borrowing:loan_app",
     "me": "overview:me",
     "member": "membership:show_member",
     "memo": "memos:memo_app",

@@ -3,7 +3,7 @@
 import re
 
 from node.cli.member.arguments import find_method
-from node.rpc.methods.loans import SECURED
+from node.rpc.methods.loan import SECURED
 from node.rpc.page_files import FOLDER, load_page
 from node.rpc.pages import pack
 from node.rpc.values import camel, choice_json

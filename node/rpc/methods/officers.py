@@ -12,7 +12,7 @@ from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
 from node.rpc.methods.contracts import read_query
-from node.rpc.methods.loans import find_security
+from node.rpc.methods.loan import find_security
 from node.rpc.methods.param_types import AddressParam, HeightParam, Number, Params
 from node.rpc.service import Call
 from node.rpc.values import read_address, record_json, to_hex

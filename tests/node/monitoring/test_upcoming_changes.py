@@ -11,6 +11,7 @@ from node.consensus.consensus_keys import OwnKeys
 from node.monitoring.upcoming_changes import UpcomingChanges
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
+from protocol.contracts.registry.records import ContractVersion
 from protocol.params import UPGRADE_DELAY_BLOCKS, UPGRADE_RETRIES_MAX, UPGRADE_RETRY_SECONDS
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import assets, registry
@@ -58,7 +59,7 @@ def test_an_upgrade_that_lapses_and_one_that_begins_are_logged(
     upcoming = upcoming_of(chain, tmp_path / "home")
     upgrade(chain, 9)
     upcoming.look()
-    upcoming._note_ended((), ((assets.id, 9),))
+    upcoming._note_ended({}, (ContractVersion(assets.id, 9),))
     assert logged[-1]["event"] == "upgrade.activated"
     for _ in range(UPGRADE_DELAY_BLOCKS + UPGRADE_RETRIES_MAX + 1):
         later = chain.executor.head.time_ms + UPGRADE_RETRY_SECONDS * 1_000

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from node.rpc.failure import RpcFailure
-from node.rpc.methods import loans
+from node.rpc.methods import loan
 from node.rpc.values import choice_json
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.lending import records as l
@@ -27,12 +27,12 @@ from tests.protocol.contracts.test_security import offer
 from tests.protocol.ledger_world import ALICE, BOB, Person, person
 
 
-def ask_risk(lender: Lender, asset: int = 1) -> loans.Risk:
+def ask_risk(lender: Lender, asset: int = 1) -> loan.Risk:
     call: Any = StateOnly(lender)
-    return asyncio.run(loans.get_risk(call, loans.RiskParams(asset)))
+    return asyncio.run(loan.get_risk(call, loan.RiskParams(asset)))
 
 
-def late(risk: loans.Risk) -> list[tuple[int, str]]:
+def late(risk: loan.Risk) -> list[tuple[int, str]]:
     return [(line.loans, line.principal) for line in risk.at_risk]
 
 
@@ -54,22 +54,22 @@ def test_a_portfolio_is_at_risk_from_the_day_after_the_thirtieth(monkeypatch: py
     assert (risk.at_risk[0].part_bp, risk.at_risk[0].principal) == (10_000, risk.principal)
     lender.borrow(BOB, 12_000, 12)
     whole = ask_risk(lender)
-    monkeypatch.setattr(loans, "LOANS_A_TURN", 1)
-    monkeypatch.setattr(loans, "LOANS_WALKED_MAX", 3)
+    monkeypatch.setattr(loan, "LOANS_A_TURN", 1)
+    monkeypatch.setattr(loan, "LOANS_WALKED_MAX", 3)
     assert ask_risk(lender) == whole
-    monkeypatch.setattr(loans, "LOANS_WALKED_MAX", 2)
+    monkeypatch.setattr(loan, "LOANS_WALKED_MAX", 2)
     assert not ask_risk(lender).is_complete
 
 
-def get_one(lender: Lender, number: int) -> loans.LoanForm:
+def get_one(lender: Lender, number: int) -> loan.LoanForm:
     call: Any = StateOnly(lender)
-    return asyncio.run(loans.get_one(call, loans.LoanParams(number))).loan
+    return asyncio.run(loan.get_one(call, loan.LoanParams(number))).loan
 
 
 def list_numbers(lender: Lender, who: Person | None = None, **params: Any) -> tuple[list[int], int | None]:
     call: Any = StateOnly(lender)
     address = None if who is None else format_address(who.address, HRP_TEST)
-    page = asyncio.run(loans.list_loans(call, loans.LoansParams(address, **params)))
+    page = asyncio.run(loan.list_loans(call, loan.LoansParams(address, **params)))
     return [item.loan for item in page.items], page.next
 
 
@@ -110,12 +110,12 @@ def test_loans_are_listed_page_by_page_or_of_a_member() -> None:
 def test_a_quote_has_the_rows_that_the_loan_then_has() -> None:
     lender = Lender(fee_flat=500)
     call: Any = StateOnly(lender)
-    params = loans.QuoteParams(1, "120000", 12)
-    offered = asyncio.run(loans.quote(call, params))
+    params = loan.QuoteParams(1, "120000", 12)
+    offered = asyncio.run(loan.quote(call, params))
     number = lender.borrow(ALICE)
     lender.days(31)
     lender.pay(ALICE, number, lender.now(number).due)
-    rows = asyncio.run(loans.get_schedule(call, loans.LoanParams(number))).rows
+    rows = asyncio.run(loan.get_schedule(call, loan.LoanParams(number))).rows
     assert [row.is_paid for row in rows] == [True] + [False] * 11 == [row.is_due for row in rows]
     assert [(r.due_day, r.principal, r.interest) for r in rows] == [
         (r.due_day, r.principal, r.interest) for r in offered.rows
@@ -123,7 +123,7 @@ def test_a_quote_has_the_rows_that_the_loan_then_has() -> None:
     assert offered.fee == "500" and int(offered.interest) == sum(int(row.interest) for row in rows)
     for principal, count in (("1999", 12), ("1000001", 12), ("120000", 61), ("9" * 19, 12)):
         with pytest.raises(Rejected) as refused:
-            asyncio.run(loans.quote(call, loans.QuoteParams(1, principal, count)))
+            asyncio.run(loan.quote(call, loan.QuoteParams(1, principal, count)))
         assert refused.value.code == LendingError.TERMS
 
 
@@ -132,10 +132,10 @@ def test_a_quote_for_a_member_says_what_would_be_decided() -> None:
     call: Any = StateOnly(lender)
     before = dict(lender.state.items())
 
-    def ask(principal: str, income: str, who: Person = ALICE) -> loans.DecisionForm:
+    def ask(principal: str, income: str, who: Person = ALICE) -> loan.DecisionForm:
         address = format_address(who.address, HRP_TEST)
-        params = loans.QuoteParams(1, principal, 12, address=address, income=income)
-        found = asyncio.run(loans.quote(call, params)).decision
+        params = loan.QuoteParams(1, principal, 12, address=address, income=income)
+        found = asyncio.run(loan.quote(call, params)).decision
         assert found is not None
         return found
 
@@ -157,8 +157,8 @@ def test_a_quote_for_a_member_is_at_the_rate_that_his_score_gets() -> None:
     call: Any = StateOnly(lender)
     address = format_address(ALICE.address, HRP_TEST)
     income = "9" * 18
-    plain = asyncio.run(loans.quote(call, loans.QuoteParams(1, "120000", 12)))
-    found = asyncio.run(loans.quote(call, loans.QuoteParams(1, "120000", 12, address=address, income=income)))
+    plain = asyncio.run(loan.quote(call, loan.QuoteParams(1, "120000", 12)))
+    found = asyncio.run(loan.quote(call, loan.QuoteParams(1, "120000", 12, address=address, income=income)))
     assert plain.decision is None and found.decision is not None
     number = lender.ask_for(ALICE)
     assert found.decision.rate_ppm == lender.loan(number).rate_ppm > 120_000
@@ -168,7 +168,7 @@ def test_a_quote_for_a_member_is_at_the_rate_that_his_score_gets() -> None:
 def test_a_quote_of_a_product_that_asks_the_score_says_from_where_to_where_its_rate_goes() -> None:
     def rates(lender: Lender) -> tuple[int, int]:
         call: Any = StateOnly(lender)
-        found = asyncio.run(loans.quote(call, loans.QuoteParams(1, "120000", 12)))
+        found = asyncio.run(loan.quote(call, loan.QuoteParams(1, "120000", 12)))
         assert sum(int(row.interest) for row in found.rows) == int(found.interest)
         return found.rate_from_ppm, found.rate_to_ppm
 
@@ -210,8 +210,8 @@ def test_quotes_and_payoffs_follow_the_version_that_runs() -> None:
     lender.gov(product(rate_ppm=180_000, instalment_unit=1_000))
     lender.go(8, -2)
     call: Any = StateOnly(lender)
-    asked = loans.QuoteParams(2, "1000000", 60, address=format_address(BOB.address, HRP_TEST))
+    asked = loan.QuoteParams(2, "1000000", 60, address=format_address(BOB.address, HRP_TEST))
     for versions, instalment, payoff in (((), 25_393, "129520"), ((VERSION_2,), 26_000, "128400")):
         lender.take(*versions)
-        first = asyncio.run(loans.quote(call, asked)).rows[0]
+        first = asyncio.run(loan.quote(call, asked)).rows[0]
         assert (int(first.principal) + int(first.interest), get_one(lender, 1).payoff) == (instalment, payoff)

@@ -12,7 +12,7 @@ from node.rpc.events import INDEX_MAX, Cursor, read_cursor
 from node.rpc.failure import RpcFailure
 from node.rpc.methods import chain, epochs
 from node.rpc.methods.books import SEQUENCE_MAX, StatementParams
-from node.rpc.methods.loans import PAGE_MAX, LoansParams
+from node.rpc.methods.loan import PAGE_MAX, LoansParams
 from node.rpc.methods.tx import WAIT_MS_MAX, IdParams, WaitParams
 from node.rpc.service import Service
 from node.rpc.subscriptions import CALLS_RUNNING_MAX, Session

@@ -13,7 +13,14 @@ from node.cli.coop import COMMANDS, app
 from node.cli.member.summaries import read_summary
 from tests.node.cli.member.typing_member import Village
 
-HEAVY = {"protocol.builtins", "node.catalog", "node.cli.member.loan", "node.terms", "markdown_it", "trio"}
+HEAVY = {
+    "protocol.builtins",
+    "node.catalog",
+    "node.cli.member.borrowing",
+    "node.terms",
+    "markdown_it",
+    "trio",
+}
 PROGRAM = """
 import atexit, sys, time
 time.time = lambda: {now}

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member import credit, loan
+from node.cli.member import borrowing, credit
 from node.cli.member.loan_words import STATUSES
 from node.cli.member.member_session import session
 from node.cli.terminal import Failure
 from node.exports.schedule_form import show_date
 from node.localnet.demo_genesis import demo_address, demo_phrase
-from node.rpc.methods import loans as rpc
+from node.rpc.methods import loan as rpc
 from node.rpc.values import choice_json
 from node.typed_input import BadInput
 from protocol.contracts.lending.records import OFFER_DAYS, LoanStatus
@@ -38,48 +38,48 @@ def chain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[SmallChai
     chain.commit_later(MONTHS)
     chain.commit(chain.act("ada", savings.open(demo_address("ada"), product=1, amount=30_000)))
     for _ in open_session(chain, tmp_path / "home", monkeypatch):
-        loan.apply_for(1, "600", 12, "480000", "a shed")
+        borrowing.apply_for(1, "600", 12, "480000", "a shed")
         yield chain
 
 
 def test_a_member_sees_what_becomes_of_an_application(chain: SmallChain, capsys: Output) -> None:
-    loan.quote(1, "６００元", 12)
+    borrowing.quote(1, "６００元", 12)
     assert "small loan   600.00 CNY in 12 instalments at" in capsys.readouterr().out
-    loan.show()
+    borrowing.show()
     assert "loan 1   600.00 CNY in 12 instalments   approved" in capsys.readouterr().out
     with pytest.raises(Failure) as refused:
-        loan.waive(1, "1", interest=True)
+        borrowing.waive(1, "1", interest=True)
     assert refused.value.label.endswith("auth.role"), refused.value
-    for command in (loan.prepay, loan.order, lambda number: loan.schedule(number, form="ics")):
+    for command in (borrowing.prepay, borrowing.order, lambda number: borrowing.schedule(number, form="ics")):
         with pytest.raises(Failure) as refused:
             command(1)
         assert refused.value.why == "loan 1 was not paid out."
         with pytest.raises(BadInput):
             command(-1)
     chain.commit_later((OFFER_DAYS + 2) * DAY)
-    loan.show(loan=1)
+    borrowing.show(loan=1)
     assert capsys.readouterr().out == "loan 1   600.00 CNY in 12 instalments   lapsed\n"
-    loan.show()
+    borrowing.show()
     assert capsys.readouterr().out == "nothing is borrowed\n"
     session.home.keyring.recover("stranger", demo_phrase("stranger"), None)
     session.acts_as = "stranger"
-    loan.show()
+    borrowing.show()
     assert capsys.readouterr().out == "no loans yet: you are no member yet\n"
 
 
 def test_an_officer_gives_a_payment_its_value_date(chain: SmallChain, capsys: Output) -> None:
-    loan.accept(1)
+    borrowing.accept(1)
     assert "Borrow 600.00 CNY as loan 1, get 594.00 CNY after the fee" in capsys.readouterr().err
     chain.commit_later(40 * DAY)
-    loan.repay(1, "53.31")
-    loan.show()
+    borrowing.repay(1, "53.31")
+    borrowing.show()
     assert "days late: still rated sound, first reminder sent" in capsys.readouterr().out
     taken = show_date(session.client().call("loan_getSchedule", loan=1)["rows"][0]["dueDay"])
     session.home.keyring.recover("lou", demo_phrase("lou"), None)
     session.acts_as = "lou"
-    loan.backdate(1, 1, taken)
-    loan.show("ada")
-    loan.payments(1)
+    borrowing.backdate(1, 1, taken)
+    borrowing.show("ada")
+    borrowing.payments(1)
     shown = capsys.readouterr().out
     assert "lending.backdated: loan 1" in shown and "due      0.00 CNY\n" in shown and f"1  {taken}" in shown
 
@@ -87,19 +87,19 @@ def test_an_officer_gives_a_payment_its_value_date(chain: SmallChain, capsys: Ou
 def test_all_is_said_in_chinese(chain: SmallChain, capsys: Output) -> None:
     session.terminal.language = "zh"
     capsys.readouterr()
-    loan.products()
-    loan.quote(1, "600", 12, income="480000")
-    loan.accept(1)
-    loan.order(1, most="100", dry_run=True)
+    borrowing.products()
+    borrowing.quote(1, "600", 12, income="480000")
+    borrowing.accept(1)
+    borrowing.order(1, most="100", dry_run=True)
     chain.commit_later(40 * DAY)
-    loan.repay(1, "10")
-    for command in (loan.show, loan.risk, credit.me, credit.explain):
+    borrowing.repay(1, "10")
+    for command in (borrowing.show, borrowing.risk, credit.me, credit.explain):
         command()
     credit.dispute("按时还款", "0x" + "11" * 32, dry_run=True)
-    loan.schedule(1)
-    loan.payments(1)
-    loan.prepay(1)
-    loan.show(loan=1)
+    borrowing.schedule(1)
+    borrowing.payments(1)
+    borrowing.prepay(1)
+    borrowing.show(loan=1)
     shown = "".join(capsys.readouterr())
     names = r"small loan|loan with guarantors|ada|tx1\w+|0x\w+|（[a-z_.]+）"
     assert re.findall(".*[A-Za-z].*", re.sub(names, "", shown)) == []

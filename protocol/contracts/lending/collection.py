@@ -38,6 +38,7 @@ from protocol.contracts.lending.records import (
     Loan,
     LoanId,
     LoanStatus,
+    State,
     get_instalment,
     get_loan,
     get_state,
@@ -192,13 +193,19 @@ def charge_off(ctx: Context, number: int) -> None:
     put_loan(ctx.view, number, replace(loan, status=LoanStatus.CHARGED_OFF))
     count_loan(ctx, loan.product, -1)
     CLAIMS.put(ctx.view, CLAIMS.key(number), Claim(owed, recovered=0, borne=borne))
-    lost, term, oldest = before.principal_out, count_term(book), book.row(state.unpaid_n).due_day
+    lost, term = before.principal_out, count_term(book)
+    oldest = book.row(_find_oldest(loan, state)).due_day
     asset = book.product.asset
     credit.note_loan(
         ctx, loan.member, number, asset, loan.principal, lost, term, overdue=lost, due_day=oldest
     )
     security.mark_late(ctx, number, True)
     ctx.emit(ChargedOff(number, loan.member, owed))
+
+
+def _find_oldest(loan: Loan, state: State) -> int:
+    """Return the oldest row that is not paid; the last one when only penalties are owed."""
+    return min(state.unpaid_n, loan.rows - 1)
 
 
 @method(ID, 15, Owner("from"), gas=200, pause_seconds_max=0)
@@ -270,7 +277,7 @@ def _note_recovered(ctx: Context, number: int, loan: Loan, product: Product) -> 
     view, today = ctx.view, ctx.environment.day
     rows = [get_instalment(view, number, n) for n in range(loan.rows)]
     lost = sum([row.principal_owed for row in rows])
-    oldest = rows[get_state(view, number).unpaid_n]
+    oldest = rows[_find_oldest(loan, get_state(view, number))]
     term = rows[-1].due_day - loan.start
     credit.note_row(ctx, loan.member, oldest.due_day, lost, today - oldest.due_day, term, fresh=False)
     credit.note_loan(ctx, loan.member, number, product.asset, loan.principal, owed=0, term_days=term)

@@ -107,7 +107,7 @@ class Proposal:
 
     Args:
         valid_view: BFT: view of the polka behind a re-proposal; None for a fresh block, and in Raft.
-        election: Raft: proof that the proposer leads the term; not repeated to those who have seen it.
+        election: Raft: proof that the proposer leads the term.
         polka: BFT: of `valid_view` and this block; None exactly when `valid_view` is.
     """
 

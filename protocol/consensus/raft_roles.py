@@ -33,7 +33,6 @@ class LeaderState:
 
     Attributes:
         election: the proof that we lead; None before we first did.
-        is_announced: a proposal with that proof has left.
         hand_over: how far we are with giving the office away.
     """
 
@@ -48,7 +47,6 @@ class LeaderState:
         "_stuck_periods",
         "election",
         "hand_over",
-        "is_announced",
     )
 
     def __init__(self, record: EpochRecord, own: int) -> None:
@@ -61,12 +59,11 @@ class LeaderState:
         self._proposed_at: dict[int, int] = {}
         self._served_at: dict[int, int] = {}
         self.election: Election | None = None
-        self.is_announced = False
         self.hand_over = HandOverState.NONE
 
     def enter(self, election: Election) -> None:
         """Begin with what proves that we lead."""
-        self.election, self.is_announced = election, False
+        self.election = election
         self.hand_over = HandOverState.NONE
         self._heard = 0
         self._proposed_at.clear()
@@ -97,12 +94,9 @@ class LeaderState:
         self._beat_counter += 1
         return self._beat_counter
 
-    def announce(self) -> Election | None:
-        """Note that a proposal leaves for everybody; return the proof to send with it, once a term."""
-        election = None if self.is_announced else self.election
-        self.is_announced = True
+    def announce(self) -> None:
+        """Note that a proposal leaves for everybody."""
         self._announced_at = self._beat_counter
-        return election
 
     def needs_decision(self, sender: int, status: Status) -> bool:
         """Return whether a follower that lags is to be sent a block, and note that it is."""

@@ -251,7 +251,7 @@ MUTANTS = (
     Mutant(
         "lost-proposal-not-repeated",
         RAFT,
-        "self._out.append(Send(sender, self._make_proposal(block, office.election)))",
+        "self._out.append(Send(sender, self._make_proposal(block)))",
         "pass",
         T_RAFT + "test_lost_proposal_is_repeated_by_a_beat",
     ),

@@ -464,6 +464,19 @@ def test_election_without_proof_gets_no_acknowledgement() -> None:
     assert stage.nodes[2].machine.engine.accepted == (1, block.id)  # type: ignore[union-attr]
 
 
+def test_a_follower_that_restarts_within_a_term_acknowledges_the_next_block() -> None:
+    stage = Stage(3)
+    stage.elect(0)
+    stage.deliver_all()
+    stage.build(0)
+    stage.deliver_all()
+    stage.crash(2)
+    stage.restart(2)
+    block = stage.build(0)
+    stage.deliver(0, 2, Proposal)
+    assert stage.nodes[2].accepted == block
+
+
 def test_proposal_of_another_block_than_claimed_convicts() -> None:
     stage = Stage(3)
     stage.elect(0)

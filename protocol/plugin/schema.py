@@ -273,7 +273,7 @@ def _guard_invariant(invariant: Invariant) -> vm.Invariant:
     def read(row: Row | None) -> Record | None:
         return None if row is None else records.read(row)
 
-    def guarded(changes: list[vm.Change]) -> bool:
+    def guarded(changes: list[vm.Change[Row]]) -> bool:
         try:
             told = tuple([(records.table.parts(key), read(old), read(new)) for key, old, new in changes])
             return holds(told) is True

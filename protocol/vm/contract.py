@@ -8,7 +8,7 @@ module and one line in `protocol/builtins.py`. Builtins make them by `declare.py
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from typing import Any, Final, Protocol, TypeAlias
+from typing import Any, Final, Protocol, TypeAlias, TypeVar
 
 from protocol import codec, crypto
 from protocol.codec import Value
@@ -19,7 +19,7 @@ from protocol.types import Address, ContractId, Hash32, Seconds
 from protocol.vm import gas
 from protocol.vm.kinds import Field, Fields, Kind
 from protocol.vm.tables import Table
-from protocol.vm.view import Row, View
+from protocol.vm.view import View
 
 ADDRESS_BYTES: Final = 20
 
@@ -144,7 +144,9 @@ class Parameter:
     is_founding: bool = False
 
 
-Change: TypeAlias = tuple[bytes, Row | None, Row | None]
+R = TypeVar("R")
+
+Change: TypeAlias = tuple[bytes, R | None, R | None]
 """(key, record before the program, record after it)"""
 
 
@@ -158,7 +160,7 @@ class Invariant:
 
     name: str
     table: Table[Any]
-    holds: Callable[[list[Change]], bool]
+    holds: Callable[[list[Change[Any]]], bool]
     doc: str
 
 

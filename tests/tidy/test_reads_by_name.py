@@ -22,17 +22,11 @@ BELOW_RECORDS = (
 
 HOT = {
     "protocol/contracts/assets/fast_transfer.py": {"transfer_plainly"},
-    "protocol/contracts/ledger/invariants.py": {
-        "are_flags_kept",
-        "are_books_balanced",
-        "are_journals_gapless",
-    },
     "protocol/contracts/ledger/legs.py": {"_post_side", "add_totals"},
-    "protocol/contracts/ledger/months.py": {"open_month"},
 }
 """Every payment runs them."""
 
-MENTION = re.compile(r"[vV]iew\S*\.(get|scan|put)\(|SCHEMA|in \S*changes|\b(event|e)\.fields")
+MENTION = re.compile(r"[vV]iew\S*\.(get|scan|put)\(|SCHEMA|\b(event|e)\.fields")
 CURE = "use TABLE.read(row), TABLE.write(record) or SomeEvent.find_all(events), and the names of fields"
 
 
@@ -60,14 +54,11 @@ def find_positions(scope: ast.AST) -> Iterator[int]:
     for node in nodes:
         targets = []
         match node:
-            case ast.Assign(targets=[ast.Tuple(elts=[_, old, new])], value=ast.Name(id="change")):
-                targets = [old, new]
             case ast.Assign(targets=[target], value=value) | ast.AnnAssign(target=target, value=value):
                 targets = [target] if is_raw(value, names) else []
             case ast.For(target=ast.Tuple()) | ast.comprehension(target=ast.Tuple()):
                 sources = list(ast.walk(node.iter))
-                is_changes = len(node.target.elts) == 3 and "changes" in ast.unparse(node.iter)
-                if is_changes or any(is_view_call(source, "scan") for source in sources):
+                if any(is_view_call(source, "scan") for source in sources):
                     _key, *targets = node.target.elts
         names |= {target.id for target in targets if isinstance(target, ast.Name)}
         yield from (target.lineno for target in targets if isinstance(target, ast.Tuple))
@@ -104,7 +95,6 @@ def test_no_read_by_position(texts: dict[Path, str], trees: dict[Path, ast.Modul
         ("row = ctx.view.get(key); row[3]", True),
         ("_, paid = view.get(key) or EMPTY", True),
         ("[row[1:] for key, row in view.scan(prefix)]", True),
-        ("for key, old, new in changes: _, paid = new", True),
         ("view.put(key, (1, paid))", True),
         ("row = (SCHEMA, paid)", True),
         ("event.fields[2]", True),

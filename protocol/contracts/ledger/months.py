@@ -6,7 +6,7 @@ no month needs a job. Months are written 202611; a month in which nothing moved 
 *Source*: docs/internals/ledger.md#books.
 """
 
-from typing import Annotated, Any, Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import ID, TOTAL, TURNS, Total, Turns
 from protocol.money import date_from_days, days_from_date
@@ -74,12 +74,11 @@ CLOSINGS: Final = Table(
 
 def open_month(view: View, asset: bytes, day: int) -> None:
     """Keep the closings of the month before, when a leg is the first of another one."""
-    row: Any = view.get(BOOK.prefix + asset)
-    if row is not None:
-        _, month, last_day = row  # a raw `OpenMonth`: every leg comes here
-        if day <= last_day:
+    book = BOOK.peek(view, BOOK.prefix + asset)
+    if book is not None:
+        if day <= book.last_day:
             return
-        _close(view, int.from_bytes(asset, "big"), month)
+        _close(view, int.from_bytes(asset, "big"), book.month)
     year, month, _ = date_from_days(day)
     last_day = days_from_date(year + month // 12, month % 12 + 1, 1) - 1
     view.put(BOOK.prefix + asset, BOOK.write(OpenMonth(month=year * 100 + month, last_day=last_day)))

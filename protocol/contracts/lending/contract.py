@@ -32,20 +32,21 @@ from protocol.contracts.lending.records import (
     SEQUELS,
     STATES,
     TOTALS,
+    Instalment,
+    Total,
 )
 from protocol.vm.contract import Change, Contract, Invariant
 from protocol.vm.events import event_types
 
 
-def _are_rows_within(changes: list[Change]) -> bool:
-    rows = [INSTALMENTS.read(row) for _, _, row in changes if row is not None]
+def _are_rows_within(changes: list[Change[Instalment]]) -> bool:
+    rows = [row for _, _, row in changes if row is not None]
     return all(row.principal_owed >= 0 and row.interest_owed >= 0 for row in rows)
 
 
-def _are_totals_sums(changes: list[Change]) -> bool:
-    for _, _, row in changes:
-        assert row is not None, "sums are never deleted"
-        total = TOTALS.read(row)
+def _are_totals_sums(changes: list[Change[Total]]) -> bool:
+    for _, _, total in changes:
+        assert total is not None, "sums are never deleted"
         if sum(total.class_principal) != total.principal:
             return False
     return True

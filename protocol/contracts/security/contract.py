@@ -4,17 +4,26 @@ from typing import Final
 
 from protocol.contracts.security import auctions, collateral, events, guarantees, queries
 from protocol.contracts.security.errors import SecurityError
-from protocol.contracts.security.records import CASES, COLLATERAL, GUARANTEE, ID, KINDS, LIMITS
+from protocol.contracts.security.records import (
+    CASES,
+    COLLATERAL,
+    GUARANTEE,
+    ID,
+    KINDS,
+    LIMITS,
+    Case,
+    Guarantee,
+)
 from protocol.vm.contract import Change, Contract, Invariant
 from protocol.vm.events import event_types
 
 
-def _is_promise_kept(changes: list[Change]) -> bool:
+def _is_promise_kept(changes: list[Change[Guarantee]]) -> bool:
     """Return whether no guarantee holds, or has paid, more than was promised, and none grew."""
-    for _, old_row, new_row in changes:
-        if new_row is None:
+    for _, earlier, new in changes:
+        if new is None:
             continue
-        old, new = GUARANTEE.read(old_row or new_row), GUARANTEE.read(new_row)
+        old = earlier or new
         if new.held < 0 or new.called < 0 or new.held + new.called > new.amount:
             return False
         is_same = (old.borrower, old.account, old.amount) == (new.borrower, new.account, new.amount)
@@ -23,9 +32,9 @@ def _is_promise_kept(changes: list[Change]) -> bool:
     return True
 
 
-def _is_case_sound(changes: list[Change]) -> bool:
+def _is_case_sound(changes: list[Change[Case]]) -> bool:
     """Return whether no case needs more than when it was bound, or lets sales bring more than is owed."""
-    cases = [CASES.read(row) for _, _, row in changes if row is not None]
+    cases = [row for _, _, row in changes if row is not None]
     return not any(
         case.required > case.required_first or case.proceeds < 0 or (case.owed and case.to_raise < 0)
         for case in cases

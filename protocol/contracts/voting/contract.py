@@ -36,16 +36,16 @@ from protocol.contracts.voting.records import (
     SLOTS,
     SPONSORS,
     TALLIES,
+    CastWeights,
 )
 from protocol.vm.contract import Change, Contract, Invariant
 from protocol.vm.events import event_types
 
 
-def _is_tally_whole(changes: list[Change]) -> bool:
-    for _, _, row in changes:
-        if row is None:
+def _is_tally_whole(changes: list[Change[CastWeights]]) -> bool:
+    for _, _, cast in changes:
+        if cast is None:
             return False
-        cast = TALLIES.read(row)
         own = cast.own
         if min(own.yes, own.no, own.abstain, cast.carried_yes, cast.carried_no, cast.carried_abstain) < 0:
             return False

@@ -81,16 +81,14 @@ def test_a_contract_with_a_mistake_loses_its_program(
 def account(
     flags: int = 0, dp: int = 0, d: int = 0, cp: int = 0, c: int = 0, n: int = 1, h: bytes = b"h"
 ) -> Any:
-    return ACCOUNT.write(
-        Account(
-            flags,
-            debits_pending=dp,
-            debits_posted=d,
-            credits_pending=cp,
-            credits_posted=c,
-            sequence=n,
-            journal_hash=h,
-        )
+    return Account(
+        flags,
+        debits_pending=dp,
+        debits_posted=d,
+        credits_pending=cp,
+        credits_posted=c,
+        sequence=n,
+        journal_hash=h,
     )
 
 
@@ -147,9 +145,7 @@ def test_journals(new: Any, holds: bool) -> None:
 
 
 def hold(state: int, amount: int = 9) -> Any:
-    return HOLDS.write(
-        Hold(assets.id, b"d", b"c", amount, closing=0, state=state, expires=0, code=1, ref=b"")
-    )
+    return Hold(assets.id, b"d", b"c", amount, closing=0, state=state, expires=0, code=1, ref=b"")
 
 
 @pytest.mark.parametrize(

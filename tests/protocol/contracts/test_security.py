@@ -25,7 +25,6 @@ from protocol.contracts.security.queries import query_limits
 from protocol.contracts.security.records import GuaranteeState
 from protocol.errors import CallFailed, Code
 from protocol.vm.records import replace, to_value
-from protocol.vm.tables import Table
 from protocol.vm.view import View
 from tests.protocol.calls import assets, auth, members, savings, security
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
@@ -533,16 +532,16 @@ def test_a_floor_is_below_the_start() -> None:
 def test_invariants_see_what_no_program_may_leave() -> None:
     promise, sound = (invariant.holds for invariant in CONTRACT.invariants)
 
-    def change(table: Table[Any], new: Any, old: Any = None) -> list[Any]:
-        return [(b"", old and table.write(old), new and table.write(new))]
+    def change(new: Any, old: Any = None) -> list[Any]:
+        return [(b"", old, new)]
 
     kept = r.Guarantee(borrower=1, account=1, amount=100, held=60, called=40, state=GuaranteeState.ACTIVE)
-    assert promise(change(r.GUARANTEE, kept)) and promise(change(r.GUARANTEE, None, kept))
-    assert not promise(change(r.GUARANTEE, replace(kept, held=61)))
-    assert not promise(change(r.GUARANTEE, replace(kept, amount=101), kept))
+    assert promise(change(kept)) and promise(change(None, kept))
+    assert not promise(change(replace(kept, held=61)))
+    assert not promise(change(replace(kept, amount=101), kept))
     case = r.Case(
         1, COOP, guarantors_max=5, is_bound=True, required=10, required_first=10, owed=5, proceeds=5
     )
-    assert sound(change(r.CASES, case)) and sound(change(r.CASES, None, case))
-    assert not sound(change(r.CASES, replace(case, required=11)))
-    assert not sound(change(r.CASES, replace(case, proceeds=6)))
+    assert sound(change(case)) and sound(change(None, case))
+    assert not sound(change(replace(case, required=11)))
+    assert not sound(change(replace(case, proceeds=6)))

@@ -499,8 +499,8 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
     coop.state.apply(view.collect_writes())
     plan = ((1, 31, 1, 0), (2, 1, 1, 0), (3, 1, 0, 7), (4, 1, 2, 0), (5, 1, 2, 0))
     assert coop.ask("shares", "exit_plan", 1, None) == plan
-    for at, row in enumerate(plan, 1):
-        assert coop.ask("shares", "exit_plan", 1, (row.step, row.of)) == plan[at:]
+    for at, (step, of, *_) in enumerate(plan, 1):
+        assert coop.ask("shares", "exit_plan", 1, (step, of)) == plan[at:]
     assert coop.ask("shares", "exit_plan", 1, (1, 0)) == plan
     for limit in (4, 5, 6):
         monkeypatch.setattr(import_module("protocol.contracts.shares.queries"), "QUERY_ITEMS_MAX", limit)

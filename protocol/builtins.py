@@ -48,6 +48,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     shares.VERSION_2,
     savings.VERSION_2,
     lending.VERSION_2,
+    security.VERSION_2,
 )
 """Oldest first. A chain runs one when its founding document pins it, or once it has decided it."""
 

@@ -26,7 +26,12 @@ from protocol.params import (
 FORM: Final = 1
 """Version of the keys, and of the programs that they give."""
 VERSIONS: Final = tuple(
-    sorted([(REGISTRY.by_name[name].id, 2) for name in ("auth", "voting", "shares", "savings", "lending")])
+    sorted(
+        [
+            (REGISTRY.by_name[name].id, 2)
+            for name in ("auth", "voting", "shares", "savings", "lending", "security")
+        ]
+    )
 )
 """Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
 MEMBERS_MAX: Final = 1_000_000

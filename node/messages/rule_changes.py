@@ -26,6 +26,7 @@ SUBJECTS: Final = {
     "shares": Saying("Shares", "股金"),
     "savings": Saying("Savings", "存款"),
     "lending": Saying("Loans", "贷款"),
+    "security": Saying("Guarantees", "担保"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
     ("auth", 2): (
@@ -85,8 +86,34 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
             "信贷员可以让还款从实际收款日起算。",
         ),
         Saying(
+            "A loan officer cannot waive, reverse or call in on a loan of their own.",
+            "信贷员不能对自己的贷款办理减免、撤销还款或提前收回。",
+        ),
+        Saying(
+            "Savings are taken for an overdue loan also when they pay all of it.",
+            "存款够还清逾期贷款的，也照常扣还。",
+        ),
+        Saying(
+            "Money that the borrower has pledged pays ahead of guarantors.",
+            "先用借款人作担保的钱还款，不够的才由担保人还。",
+        ),
+        Saying(
+            "An auction of collateral ends once the arrears are paid or rescheduled.",
+            "逾期款还清或调整还款计划后，担保物停止拍卖。",
+        ),
+        Saying(
             "Existing loans keep their schedules, and what is due stays due.",
             "未还清的贷款，还款计划不变，已到期的仍要归还。",
+        ),
+    ),
+    ("security", 2): (
+        Saying(
+            "A guarantor who is replaced keeps the claim to what they have paid.",
+            "更换担保人后，原担保人代还的钱仍记在他名下。",
+        ),
+        Saying(
+            "The value of collateral is rounded once, not at each change.",
+            "担保物的价值只去一次零头，不再每次增减都去。",
         ),
     ),
 }

@@ -47,6 +47,7 @@ from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.security.collateral import compute_cover
 from protocol.contracts.security.records import CASES, get_case, list_guarantees
+from protocol.contracts.security.records import get_next_version as get_security_version
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import CallFailed, Rejected
 from protocol.finance.schedule import ROWS_MAX
@@ -338,7 +339,8 @@ def find_security(view: View, number: int, today: int) -> tuple[int, int]:
     """Return what stands for a loan today, and how many guarantors do."""
     if CASES.get(view, CASES.key(number)) is None:
         return 0, 0
-    return compute_cover(view, number, get_case(view, number), today), len(list_guarantees(view, number))
+    cover = compute_cover(view, number, get_case(view, number), today, get_security_version(view))
+    return cover, len(list_guarantees(view, number))
 
 
 def _name_status(loan: Loan, product: Product, cover: int, guarantors: int, today: int) -> str:

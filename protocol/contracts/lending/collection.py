@@ -39,9 +39,11 @@ from protocol.contracts.lending.records import (
     LoanId,
     LoanStatus,
     State,
+    check_not_own,
     get_instalment,
     get_loan,
     get_state,
+    get_version,
     put_loan,
     put_state,
 )
@@ -80,7 +82,7 @@ def enforce(ctx: Context, number: int) -> None:
         book.state.next_day = book.state.as_of + 1
         save_book(ctx, number, book, before)
     else:
-        _take(ctx, number, CollectionStep.GUARANTORS, security.call(ctx, number, book.count_due(), target))
+        _use_guarantees(ctx, number, book.count_due(), target)
 
 
 def enforce_all(ctx: Context, number: int) -> None:
@@ -95,7 +97,7 @@ def enforce_all(ctx: Context, number: int) -> None:
         return
     book, _ = load_book(ctx, number, get_loan(ctx.view, number))
     security.auction(ctx, number, book.count_due())
-    _take(ctx, number, CollectionStep.GUARANTORS, security.call(ctx, number, book.count_due(), target))
+    _use_guarantees(ctx, number, book.count_due(), target)
 
 
 @method(ID, 19, *BY_OFFICER, gas=300)
@@ -105,6 +107,7 @@ def call_in(ctx: Context, loan: LoanId) -> Amount:
     *Rule*: what a sale leaves is collected as of any loan that is late, from the day of the call on.
     """
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
+    check_not_own(ctx, loan, record)
     if not security.is_short(ctx, loan):
         fail(LendingError.NOTHING, "lending.margin", None, loan)
     due = _call_in(ctx, loan, record)
@@ -135,7 +138,16 @@ def _use_own(ctx: Context, number: int, target: bytes) -> None:
     _take(
         ctx, number, CollectionStep.OWN_SAVINGS, _set_off(ctx, loan, book.product, book.count_due(), target)
     )
-    _take(ctx, number, CollectionStep.COLLATERAL, security.collect(ctx, number, target))
+    # Version 1 goes on with a loan that is closed, which fails and undoes the set-off.
+    if get_version(ctx) == 1 or get_loan(ctx.view, number).status == LoanStatus.ACTIVE:
+        _take(ctx, number, CollectionStep.COLLATERAL, security.collect(ctx, number, target))
+
+
+def _use_guarantees(ctx: Context, number: int, due: int, target: bytes) -> None:
+    """Let guarantors pay what is due; from version 2 on, only what pledged money leaves of it."""
+    pledged = security.collect(ctx, number, target) if get_version(ctx) > 1 else 0
+    _take(ctx, number, CollectionStep.COLLATERAL, pledged)
+    _take(ctx, number, CollectionStep.GUARANTORS, security.call(ctx, number, due - pledged, target))
 
 
 def _set_off(ctx: Context, loan: Loan, product: Product, amount: int, target: bytes) -> int:

@@ -145,7 +145,9 @@ VERSION_2: Final = dataclasses.replace(
         "Interest and penalties never pass the cap. An instalment that is paid in full and in time costs no "
         "late fee. Equal instalments stay equal, and rounded as the product says. A new schedule does not "
         "give the free months again. A loan officer can count a payment from the day on which the money was "
-        "taken. Loans that are running keep their schedules, and what has fallen due stays due."
+        "taken, and does not handle his own loan. Savings can clear an overdue loan, pledged money pays "
+        "ahead of guarantors, and an auction ends with the arrears. "
+        "Loans that are running keep their schedules, and what has fallen due stays due."
     ),
     tables=(*CONTRACT.tables, SEQUELS),
     methods=(*CONTRACT.methods, repayments.backdate),

@@ -14,7 +14,8 @@ class Notice(Choice):
 
     FIRST: Final = 1
     SECOND: Final = 2
-    THE_LAST: Final = 3
+    THIRD: Final = 3
+    THE_LAST: Final = 4
 
 
 class CollectionStep(Choice):

@@ -5,8 +5,9 @@
 
 from protocol.contracts.credit import api as credit
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
-from protocol.contracts.lending.records import LoanStatus, State
+from protocol.contracts.lending.records import LoanStatus, State, get_version
 from protocol.contracts.security import api as security
+from protocol.contracts.security.records import GuaranteeState
 from protocol.vm.context import Context
 
 LATE_DAYS = 30
@@ -23,6 +24,9 @@ def report_change(ctx: Context, number: int, book: Book, before: State, has_ende
             security.shrink(ctx, number, state.principal_out, loan.principal)
         late = book.days_late()
         security.mark_late(ctx, number, late > LATE_DAYS)
+        if get_version(ctx) > 1 and before.due_n:
+            # A new schedule has no due row, and ends a sale even if penalties are left.
+            security.limit_sales(ctx, number, book.count_due() if state.due_n else 0)
         if state.notices == len(NOTICE_DAYS) > before.notices:
             _judge_guarantors(ctx, number, is_good=False)
     elif has_ended or before.principal_out:
@@ -41,5 +45,7 @@ def count_term(book: Book) -> int:
 
 
 def _judge_guarantors(ctx: Context, number: int, is_good: bool) -> None:
-    for guarantor, _ in security.guarantors(ctx, number):
+    for guarantor, guarantee in security.guarantors(ctx, number):
+        if guarantee.state == GuaranteeState.REPLACED:
+            continue
         credit.note_guarantee(ctx, guarantor, is_good, security.is_in_ring(ctx.view, number, guarantor))

@@ -3,7 +3,7 @@
 from typing import Annotated, Final, Self, TypeAlias
 
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.members.records import MemberId
+from protocol.contracts.members.records import MemberId, get_member
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.finance.day_count import RATE_UNIT
 from protocol.finance.provisioning import CLASSES_MAX
@@ -411,6 +411,16 @@ def get_loan(view: View, number: int, *status: int) -> Loan:
     if status and loan.status not in status:
         fail(LendingError.STATUS, "lending.status", status[0], loan.status)
     return loan
+
+
+def check_not_own(ctx: Context, number: int, loan: Loan) -> None:
+    """Check, from version 2 on, that an officer does not act on his own loan.
+
+    Raises:
+        CallFailed: COMMITTEE.
+    """
+    if get_version(ctx) > 1 and ctx.actor == get_member(ctx.view, loan.member).account:
+        fail(LendingError.COMMITTEE, "lending.own_loan", None, number)
 
 
 def put_loan(view: View, number: int, loan: Loan) -> None:

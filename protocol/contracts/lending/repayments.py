@@ -39,6 +39,7 @@ from protocol.contracts.lending.records import (
     LoanId,
     LoanStatus,
     State,
+    check_not_own,
     get_instalment,
     get_loan,
     get_origin,
@@ -121,6 +122,7 @@ def waive(
     *Rule*: what is forgiven is income no more; the product says how much of it one decision forgives.
     """
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
+    check_not_own(ctx, loan, record)
     book, before = load_book(ctx, loan, record)
     kind, rule, most = EntryKind.PENALTIES_WAIVED, "lending.waive_max", book.product.waive_max
     owed, forgive, income = book.count_penalty, book.waive, PENALTY_INCOME
@@ -154,6 +156,7 @@ def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
             much has happened, or a refund or a waiver after it would have had no ground.
     """
     view, record = ctx.view, get_loan(ctx.view, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
+    check_not_own(ctx, loan, record)
     before = get_state(view, loan)
     entry = _get_payment(view, loan, event, before)
     EVENTS.put(view, EVENTS.key(loan, event), replace(entry, is_reversed=True))
@@ -188,8 +191,7 @@ def backdate(
     """
     view, today = ctx.view, ctx.environment.day
     record = get_loan(view, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
-    if ctx.actor == get_member(view, record.member).account:
-        fail(LendingError.COMMITTEE, "lending.own_loan", None, loan)
+    check_not_own(ctx, loan, record)
     before = get_state(view, loan)
     event = event or before.events
     entry = _get_payment(view, loan, event, before)
@@ -263,6 +265,7 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         old_until = (sequel.day, sequel.events)
         _replay_events(book, [(n, entry) for day, n, entry in by_day if (day, n) <= old_until], sequel.day)
         events = [(n, entry) for day, n, entry in by_day if (day, n) > old_until]
+        # Nothing is diverted when rows are made or version 1 hands over; the events bring it back.
         book = Book2(product, loan, state, book.row, sequel.has_old_rows)
     _replay_events(book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices

@@ -20,14 +20,15 @@ from protocol.contracts.security.guarantees import (
 )
 from protocol.contracts.security.records import (
     CASES,
-    COLLATERAL,
     ID,
     LOANS_MAX,
     PAPER,
     Case,
     Guarantee,
+    delete_collateral,
     escrow_key,
     get_case,
+    get_version,
     list_cases,
     list_collateral,
     list_guarantees,
@@ -58,7 +59,7 @@ def register(
 
 def cover(ctx: Context, loan: int) -> int:
     """Return what stands for a loan in its asset: what guarantors hold, and collateral less its haircut."""
-    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.environment.day)
+    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.environment.day, get_version(ctx))
 
 
 def guarantors(ctx: Context, loan: int) -> tuple[tuple[int, Guarantee], ...]:
@@ -135,6 +136,16 @@ def auction(ctx: Context, loan: int, amount: int) -> int:
     return begin_sales(ctx, loan, amount)
 
 
+def limit_sales(ctx: Context, loan: int, due: int) -> None:
+    """Let sales bring no more than is still due, and end them when they have brought that."""
+    case = get_case(ctx.view, loan)
+    owed = max(due, case.proceeds)
+    if owed < case.owed:
+        put_case(ctx.view, loan, replace(case, owed=owed))
+        if owed == case.proceeds:
+            end_sales(ctx, loan)
+
+
 def collect(ctx: Context, loan: int, to_account: bytes) -> int:
     """Move what sales have brought to a ledger account that is open; returns it."""
     case = get_case(ctx.view, loan)
@@ -154,7 +165,7 @@ def release(ctx: Context, loan: int) -> None:
     for number, piece in list_collateral(view, loan):
         if piece.asset != PAPER:
             give(ctx, loan, piece.asset, piece.owner, piece.amount)
-        COLLATERAL.delete(view, COLLATERAL.key(loan, number))
+        delete_collateral(ctx, loan, number)
     if case.proceeds:
         give(ctx, loan, case.asset, get_member(view, case.borrower).account, case.proceeds)
     CASES.delete(view, CASES.key(loan))

@@ -13,7 +13,6 @@ from protocol.contracts.security.collateral import find_value, give
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.events import ForSale, Sold
 from protocol.contracts.security.records import (
-    COLLATERAL,
     ID,
     PAPER,
     Case,
@@ -22,6 +21,7 @@ from protocol.contracts.security.records import (
     Limits,
     LoanId,
     PieceId,
+    delete_collateral,
     escrow_key,
     get_case,
     get_collateral,
@@ -69,7 +69,7 @@ def bid(ctx: Context, buyer: Address, loan: LoanId, piece: PieceId, price_most: 
         _move(ctx, source, account_key(record.owner, MEMBER_FREE, case.asset), price - kept, CODE_SALE_REST)
     if record.asset != PAPER:
         give(ctx, loan, record.asset, buyer, record.amount)
-    COLLATERAL.delete(view, COLLATERAL.key(loan, piece))
+    delete_collateral(ctx, loan, piece)
     case = replace(case, proceeds=case.proceeds + kept)
     put_case(view, loan, case)
     if case.proceeds == case.owed:
@@ -133,7 +133,7 @@ def _take(ctx: Context, loan: int, number: int, piece: Collateral, case: Case) -
     """Use what is kept in the loan's own asset, which needs no auction."""
     taken = min(piece.amount, max(case.to_raise, 0))
     if taken == piece.amount:
-        COLLATERAL.delete(ctx.view, COLLATERAL.key(loan, number))
+        delete_collateral(ctx, loan, number)
     else:
         put_collateral(ctx.view, loan, number, replace(piece, amount=piece.amount - taken))
     return replace(case, proceeds=case.proceeds + taken)

@@ -14,7 +14,7 @@ from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.events import Margin, Pledged, Valued
 from protocol.contracts.security.records import (
-    COLLATERAL,
+    BASES,
     COLLATERAL_MAX,
     ID,
     KINDS,
@@ -24,6 +24,7 @@ from protocol.contracts.security.records import (
     VALUATION_DAYS,
     VALUATIONS_MAX,
     VALUER,
+    Basis,
     Case,
     Collateral,
     CollateralKind,
@@ -32,9 +33,12 @@ from protocol.contracts.security.records import (
     LoanId,
     PieceId,
     Valuation,
+    delete_bases,
+    delete_collateral,
     escrow_key,
     get_case,
     get_collateral,
+    get_version,
     list_collateral,
     list_guarantees,
     put_case,
@@ -109,7 +113,9 @@ def top_up(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: P
     if record.asset == PAPER:
         fail(SecurityError.TERMS, "security.asset_named", 1, PAPER)
     _keep(ctx, owner, loan, record.asset, amount)
-    put_collateral(ctx.view, loan, piece, _resize(record, check_amount(record.amount + amount)))
+    put_collateral(
+        ctx.view, loan, piece, _resize(ctx, loan, piece, record, check_amount(record.amount + amount))
+    )
     ctx.emit(Pledged(loan, piece, record.amount + amount))
     _settle_margin(ctx, loan)
     return record.amount + amount
@@ -128,10 +134,10 @@ def take_back(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount
         fail(SecurityError.COVER, "security.kept", record.amount, amount)
     left = record.amount - amount
     if left:
-        put_collateral(view, loan, piece, _resize(record, left))
+        put_collateral(view, loan, piece, _resize(ctx, loan, piece, record, left))
     else:
-        COLLATERAL.delete(view, COLLATERAL.key(loan, piece))
-    cover = compute_cover(view, loan, case, ctx.environment.day)
+        delete_collateral(ctx, loan, piece)
+    cover = compute_cover(view, loan, case, ctx.environment.day, get_version(ctx))
     if case.is_bound and cover < case.required:
         fail(SecurityError.COVER, "security.cover", case.required, cover)
     if record.asset != PAPER:
@@ -158,8 +164,9 @@ def value(
     if valuer == record.owner:
         fail(SecurityError.TERMS, "security.valuer", None, valuer)
     others = [known for known in record.valuations if known.valuer != valuer]
-    kept = (*others[-(VALUATIONS_MAX - 1) :], Valuation(valuer, value, today, document))
-    record = replace(record, valuations=kept)
+    kept = tuple(others[-(VALUATIONS_MAX - 1) :])
+    delete_bases(ctx, loan, piece, kept)
+    record = replace(record, valuations=(*kept, Valuation(valuer, value, today, document)))
     put_collateral(view, loan, piece, record)
     ctx.emit(Valued(loan, piece, value))
     _settle_margin(ctx, loan)
@@ -183,10 +190,14 @@ def count_for(piece: Collateral, case: Case, today: int) -> int:
     return mul_div(find_value(piece, case, today), WHOLE_BP - piece.haircut_bp, WHOLE_BP, Rounding.FLOOR)
 
 
-def compute_cover(view: View, loan: int, case: Case, today: int) -> int:
+def compute_cover(view: View, loan: int, case: Case, today: int, version: int) -> int:
     """Compute what stands for a loan in its asset: what guarantors hold, and what collateral counts for."""
     held = sum([g.held for _, g in list_guarantees(view, loan) if g.is_active or not case.is_bound])
-    return held + sum([count_for(piece, case, today) for _, piece in list_collateral(view, loan)])
+    pieces = [piece for _, piece in list_collateral(view, loan)]
+    if version == 1:
+        return held + sum([count_for(piece, case, today) for piece in pieces])
+    exact = sum([find_value(piece, case, today) * (WHOLE_BP - piece.haircut_bp) for piece in pieces])
+    return held + exact // WHOLE_BP
 
 
 def _settle_margin(ctx: Context, loan: int) -> None:
@@ -198,7 +209,7 @@ def _settle_margin(ctx: Context, loan: int) -> None:
     case = get_case(view, loan)
     if not case.is_bound:
         return
-    cover = compute_cover(view, loan, case, today)
+    cover = compute_cover(view, loan, case, today, get_version(ctx))
     kinds = [KINDS.get(view, KINDS.key(piece.asset)) for _, piece in list_collateral(view, loan)]
     margin = max([kind.margin_bp for kind in kinds if kind is not None], default=0)
     if cover < case.required and not is_within_ratio(margin, WHOLE_BP, cover, case.required):
@@ -240,12 +251,20 @@ def _find_own(ctx: Context, owner: Address, loan: int, number: int) -> Collatera
     return piece
 
 
-def _resize(piece: Collateral, amount: int) -> Collateral:
-    """Return a piece of another size, which is worth as much for each unit."""
-    valuations = [
-        replace(known, value=check_amount(mul_div(known.value, amount, piece.amount, Rounding.FLOOR)))
-        for known in piece.valuations
-    ]
+def _resize(ctx: Context, loan: int, number: int, piece: Collateral, amount: int) -> Collateral:
+    """Return a piece of another size, which is worth as much for each unit.
+
+    *Rule*: version 2 scales what the valuer said; version 1 scales its own last result, and rounds again.
+    """
+    valuations = []
+    for known in piece.valuations:
+        basis = Basis(known.value, piece.amount)
+        if get_version(ctx) > 1:
+            key = BASES.key(loan, number, known.valuer)
+            basis = BASES.get(ctx.view, key) or basis
+            BASES.put(ctx.view, key, basis)
+        worth = check_amount(mul_div(basis.value, amount, basis.amount, Rounding.FLOOR))
+        valuations.append(replace(known, value=worth))
     return replace(piece, amount=amount, valuations=tuple(valuations))
 
 

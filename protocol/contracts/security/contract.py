@@ -1,10 +1,12 @@
 """The contract security: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.security import auctions, collateral, events, guarantees, queries
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import (
+    BASES,
     CASES,
     COLLATERAL,
     GUARANTEE,
@@ -86,4 +88,12 @@ CONTRACT: Final = Contract(
         Invariant("security.promise", GUARANTEE, _is_promise_kept, "Nobody pays more than he promised."),
         Invariant("security.case", CASES, _is_case_sound, "A loan needs and takes no more than it should."),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    doc="A replaced guarantor keeps his claim to what he has paid. Values of collateral are rounded once.",
+    tables=(*CONTRACT.tables, BASES),
 )

@@ -36,6 +36,7 @@ from protocol.contracts.security.records import (
     get_case,
     get_guarantee,
     get_limits,
+    get_version,
     list_cases,
     list_given,
     list_guarantees,
@@ -129,6 +130,7 @@ def substitute(
     """Let another member stand in one's place; returns what he holds.
 
     Rules: 1. he has offered at least as much, which is his consent. 2. what he offered beyond it is free.
+        3. from version 2 on, the old guarantor keeps his claim to what he has paid.
     """
     view = ctx.view
     case = get_case(view, loan)
@@ -142,7 +144,13 @@ def substitute(
     unlock(ctx, new.account, new.held - old.held)
     put_guarantee(view, loan, by, replace(old, account=new.account, called=0))
     _note(ctx, case, loan, old.held)
-    end_guarantee(ctx, loan, guarantor, old)
+    if old.called and get_version(ctx) > 1:
+        unlock(ctx, old.account, old.held)
+        _note(ctx, case, loan, -old.held)
+        put_guarantee(view, loan, guarantor, replace(old, held=0, state=GuaranteeState.REPLACED))
+        ctx.emit(Holds(loan, guarantor, held=0))
+    else:
+        end_guarantee(ctx, loan, guarantor, old)
     ctx.emit(Replaced(loan, guarantor, by))
     return old.held
 

@@ -19,11 +19,11 @@ from protocol.contracts.security.records import (
     PieceId,
     get_case,
     get_limits,
+    get_next_version,
     list_collateral,
     list_given,
     list_guarantees,
 )
-from protocol.money import compute_day
 from protocol.vm.context import QueryContext
 from protocol.vm.declare import query
 from protocol.vm.records import AtMost, Inline, Record
@@ -63,7 +63,7 @@ def query_cover(ctx: QueryContext, loan: LoanId) -> Amount:
     """Return what stands for a loan, in its asset."""
     if CASES.get(ctx.view, CASES.key(loan)) is None:
         return 0
-    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), compute_day(int(ctx.time), 0))
+    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.day, get_next_version(ctx.view))
 
 
 @query(ID)

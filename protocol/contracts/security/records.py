@@ -4,12 +4,14 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.members.records import MemberId
+from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.records import AccountId
 from protocol.contracts.security.errors import SecurityError
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address, ContractId
+from protocol.vm.context import Context
 from protocol.vm.contract import compute_contract_address
-from protocol.vm.keys import uint_key
+from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Data, Integer
 from protocol.vm.records import AtMost, Record
 from protocol.vm.tables import Index, Table
@@ -53,10 +55,11 @@ Ratio: TypeAlias = Annotated[int, Integer("basis points, also more than all", 0,
 
 
 class GuaranteeState(Choice):
-    """Whether a guarantee binds yet."""
+    """Whether a guarantee binds. One that was replaced is kept for what it has paid."""
 
     OFFERED: Final = 1
     ACTIVE: Final = 2
+    REPLACED: Final = 3
 
 
 class CollateralState(Choice):
@@ -118,6 +121,13 @@ class Valuation(Record):
     document: Hash
 
 
+class Basis(Record):
+    """A valuation as it was given, once the piece has changed its size."""
+
+    value: Amount
+    amount: Annotated[Amount, "that was valued"]
+
+
 class Collateral(Record):
     """What stands for which loan.
 
@@ -173,6 +183,19 @@ GUARANTEE: Final = Table(
 COLLATERAL: Final = Table(ID, 5, "collateral", (uint_key("loan", 40), uint_key("piece", 8)), Collateral)
 KINDS: Final = Table(ID, 6, "kind", (uint_key("asset", 32),), CollateralKind)
 LIMITS: Final = Table(ID, 7, "limits", (), Limits)
+BASES: Final = Table(
+    ID, 8, "basis", (uint_key("loan", 40), uint_key("piece", 8), data_key("valuer", 20)), Basis
+)
+
+
+def get_version(ctx: Context) -> int:
+    """Return the version of security that this block runs."""
+    return ctx.registry.by_id[ID].version
+
+
+def get_next_version(view: View) -> int:
+    """Return the version that the block after a state runs: for queries, never within a block."""
+    return dict(get_versions(view)).get(ID, 1)
 
 
 def get_case(view: View, loan: int) -> Case:
@@ -236,6 +259,22 @@ def get_collateral(view: View, loan: int, piece: int) -> Collateral:
 def put_collateral(view: View, loan: int, piece: int, collateral: Collateral) -> None:
     """Write a piece of collateral."""
     COLLATERAL.put(view, COLLATERAL.key(loan, piece), collateral)
+
+
+def delete_collateral(ctx: Context, loan: int, piece: int) -> None:
+    """Forget a piece of collateral."""
+    COLLATERAL.delete(ctx.view, COLLATERAL.key(loan, piece))
+    delete_bases(ctx, loan, piece)
+
+
+def delete_bases(ctx: Context, loan: int, piece: int, kept: tuple[Valuation, ...] = ()) -> None:
+    """Forget the bases of a piece, except those of the valuations that are kept."""
+    if get_version(ctx) == 1:
+        return
+    spared = [BASES.key(loan, piece, known.valuer) for known in kept]
+    for key, _ in list(BASES.scan(ctx.view, loan, piece)):
+        if key not in spared:
+            BASES.delete(ctx.view, key)
 
 
 def list_collateral(view: View, loan: int) -> tuple[tuple[int, Collateral], ...]:

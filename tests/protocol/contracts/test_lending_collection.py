@@ -5,12 +5,23 @@ from typing import Any
 import pytest
 
 from protocol.builtins import LATER_VERSIONS
-from protocol.contracts.lending.records import LoanStatus
-from tests.protocol.calls import lending
-from tests.protocol.contracts.coop_world import DAY
-from tests.protocol.contracts.lending_world import check_lending
+from protocol.contracts.credit.records import STOOD
+from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.records import LOAN_OFFICER, LoanStatus
+from protocol.contracts.security import records as r
+from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.queries import query_cover
+from protocol.errors import Code
+from protocol.types import Seconds
+from protocol.vm.context import QueryContext
+from protocol.vm.view import View
+from tests.protocol.calls import auth, lending, security
+from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
+from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, check_lending
+from tests.protocol.contracts.test_lending_2 import by_version
 from tests.protocol.contracts.test_lending_enforcement import Strict
-from tests.protocol.ledger_world import ALICE
+from tests.protocol.contracts.test_security import GOLD, LOAN, VALUER1, Vault, offer, worth
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP
 
 PENALTIES_LAST = (3, 2, 1, 0, 7, 6, 5, 4, 8, 9, 10, 11)
 
@@ -36,3 +47,133 @@ def test_a_penalty_alone_is_charged_off_and_recovered(version: int) -> None:
     assert bank.do(ALICE, lending.recover(ALICE, loan=1, amount=1_000)) == (449,)
     assert bank.loan(1).status == LoanStatus.RECOVERED
     check_lending(bank)
+
+
+@pytest.mark.parametrize("days", [30, 120])
+@by_version((LoanStatus.ACTIVE, 5_000), (LoanStatus.CLOSED, 2_980))
+def test_a_set_off_can_clear_the_loan(version: int, expected: tuple[int, int], days: int) -> None:
+    bank = open_bank(version)
+    bank.borrow(ALICE, 2_000, 1)
+    go_late(bank, days)
+    assert (bank.loan(1).status, bank.saved(ALICE)) == expected
+    check_lending(bank)
+
+
+@pytest.mark.parametrize(("days", "status"), [(30, LoanStatus.ACTIVE), (120, LoanStatus.CLOSED)])
+@by_version(False, True)
+def test_pledged_money_pays_ahead_of_guarantors(version: int, expected: bool, days: int, status: int) -> None:
+    bank = open_bank(version)
+    bank.gov(security.set_kind(COOP, haircut_bp=0, margin_bp=0))
+    bank.borrow_with((BOB, 60_000))
+    bank.do(ALICE, security.pledge(ALICE, loan=1, asset=COOP, amount=150_000))
+    go_late(bank, days)
+    assert ((bank.saved(BOB), bank.now(1).due, bank.loan(1).status) == (200_000, 0, status)) == expected
+    check_lending(bank)
+
+
+def borrow_on_paper(version: int, **changes: Any) -> Strict:
+    bank = open_bank(version, **changes)
+    bank.ask_for(ALICE)
+    bank.do(ALICE, security.pledge_document(ALICE, loan=1, document=HASH))
+    bank.do(BOARD2, worth(1, 1, 100_000))
+    bank.do(ALICE, lending.decide(loan=1))
+    bank.accept(ALICE, 1)
+    return bank
+
+
+@pytest.mark.parametrize("cure", ["payment", "waiver", "new schedule"])
+@by_version(Code.OK, SecurityError.STATE)
+def test_an_auction_ends_with_the_arrears(version: int, expected: int, cure: str) -> None:
+    bank = borrow_on_paper(version, penalty_flat=500, order=PENALTIES_LAST)
+    go_late(bank, 35)
+    bank.pay(ALICE, 1, bank.now(1).due - 500)
+    assert r.get_collateral(View(bank.state), 1, 1).state == r.CollateralState.FOR_SALE
+    if cure == "payment":
+        bank.pay(ALICE, 1, 500)
+    elif cure == "waiver":
+        bank.do(OFFICER, lending.waive(loan=1, of_interest=False, amount=500))
+    else:
+        bank.do(ALICE, lending.ask_plan(ALICE, loan=1, rows=12))
+        bank.do(COMMITTEE1, lending.reschedule(loan=1))
+    assert bank.code(BOB, security.bid(BOB, loan=1, piece=1, price_most=200_000)) == expected
+
+
+@by_version(16_324, 324)
+def test_a_sale_keeps_only_what_is_still_due(version: int, expected: int) -> None:
+    bank = borrow_on_paper(version)
+    go_late(bank, 35)
+    bank.pay(ALICE, 1, 16_000)
+    bank.do(BOB, security.bid(BOB, loan=1, piece=1, price_most=200_000))
+    assert bank.do(BOB, lending.collect(loan=1)) == (expected,)
+
+
+@by_version(0, 16_324)
+def test_a_replaced_guarantor_gets_back_what_he_paid(version: int, expected: int) -> None:
+    bank = open_bank(version)
+    bank.borrow_with((BOB, 60_000))
+    go_late(bank, 35)
+    bank.do(CAROL, offer(CAROL, bank.savings[CAROL], 60_000, 1))
+    bank.do(BOB, security.substitute(BOB, loan=1, by=bank.numbers[CAROL]))
+    go_late(bank, 200)
+    assert bank.saved(BOB) == 200_000 - 16_324
+    assert [STOOD.parts(key) for key, _ in STOOD.scan(View(bank.state), bank.numbers[BOB])] == []
+    free = bank.free(BOB)
+    bank.do(ALICE, lending.recover(ALICE, loan=1, amount=200_000))
+    assert (bank.free(BOB) - free, bank.loan(1).status) == (expected, LoanStatus.RECOVERED)
+    assert r.list_guarantees(View(bank.state), 1) == ()
+    check_lending(bank)
+
+
+@by_version(Code.OK, LendingError.COMMITTEE)
+def test_an_officer_does_not_handle_his_own_loan(version: int, expected: int) -> None:
+    bank = borrow_on_paper(version, penalty_flat=500, forgive_max=500)
+    bank.gov(auth.grant_role(ALICE, LOAN_OFFICER), auth.grant_role(ALICE, "credit"))
+    bank.pay(ALICE, 1, 100)
+    bank.do(BOARD2, worth(1, 1, 20_000))
+    go_late(bank, 2)
+    calls = [lending.waive(loan=1, of_interest=flag, amount=500) for flag in (False, True)]
+    calls += [lending.reverse(loan=1, event=1), lending.call_in(loan=1)]
+    assert [bank.code(ALICE, call) for call in calls] == [expected] * 4
+    bank.do(ALICE, lending.ask_plan(ALICE, loan=1, rows=12))
+    assert bank.code(ALICE, lending.reschedule(loan=1)) == LendingError.COMMITTEE
+    if expected:
+        bank.do(OFFICER, *calls)
+
+
+# --- what collateral counts for
+
+
+def pledge_gold(version: int, *values: int) -> Vault:
+    """Return a vault with a piece of 100 units of gold for each value; 80 % of it count."""
+    vault = Vault()
+    if version == 2:
+        vault.take(*LATER_VERSIONS)
+    for piece, value in enumerate(values, 1):
+        vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, 100))
+        vault.do(VALUER1, worth(LOAN, piece, value))
+    return vault
+
+
+@by_version(80, 152)
+def test_a_piece_that_shrinks_and_grows_keeps_its_value(version: int, expected: int) -> None:
+    vault = pledge_gold(version, 190)
+    vault.do(ALICE, security.take_back(ALICE, LOAN, 1, 99), security.top_up(ALICE, LOAN, 1, 99))
+    assert vault.read(query_cover.question(LOAN)) == expected
+    vault.do(VALUER1, worth(LOAN, 1, 500))
+    vault.do(ALICE, security.top_up(ALICE, LOAN, 1, 100))
+    assert vault.read(query_cover.question(LOAN)) == 800
+    vault.do(ALICE, security.take_back(ALICE, LOAN, 1, 200))
+    assert not list(r.BASES.scan(View(vault.state)))
+
+
+@by_version(238, 240)
+def test_the_cover_is_rounded_once(version: int, expected: int) -> None:
+    vault = pledge_gold(version, 101, 101, 98)
+    assert vault.read(query_cover.question(LOAN)) == vault.cover() == expected
+
+
+def test_a_valuation_ends_by_the_calendar_of_the_co_op() -> None:
+    vault = pledge_gold(1, 100)
+    evening = Seconds((vault.time // DAY + r.VALUATION_DAYS + 1) * DAY - 1)
+    asked = [QueryContext(View(vault.state), evening, utc_offset_seconds=zone) for zone in (0, 8 * 3_600)]
+    assert [query_cover(ctx, LOAN) for ctx in asked] == [80, 0]

@@ -55,6 +55,7 @@ from protocol.contracts.savings.methods import lock, seize
 from protocol.contracts.savings.records import ProductKind
 from protocol.contracts.security import api as security
 from protocol.contracts.treasury.funds import bear_loss, restore_loss
+from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner, Signed
@@ -113,7 +114,7 @@ def call_in(ctx: Context, loan: LoanId) -> Amount:
     due = _call_in(ctx, loan, record)
     security.auction(ctx, loan, due)
     ctx.emit(CalledIn(loan, record.member, amount=due))
-    return due
+    return check_amount(due)
 
 
 def _call_in(ctx: Context, number: int, loan: Loan) -> int:

@@ -7,6 +7,7 @@ are a committee, or the members by a vote, as the product says; a vote reaches e
 *Source*: docs/internals/ledger.md#lending.
 """
 
+from protocol.codec import INT_MAX
 from protocol.contracts import auth
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.books import compute_equity, list_balances
@@ -109,7 +110,7 @@ def find_facts(ctx: Context, number: int, product: Product, loan: Loan, borrower
         service=check_amount(service),
         income=loan.income,
         equity=check_amount(max(compute_equity(list_balances(view, product.asset)), 0)),
-        cover=security.cover(ctx, number) if number else 0,
+        cover=min(security.cover(ctx, number), INT_MAX) if number else 0,  # version 1 sums without a bound
         guarantors=len(security.guarantors(ctx, number)),
         score=score,
         carried=carried,

@@ -8,6 +8,7 @@ from protocol.contracts.lending.product_records import PRODUCTS, StoredProduct, 
 from protocol.contracts.lending.records import (
     BY_MEMBER,
     CLAIMS,
+    DAY_NEVER,
     DECISIONS,
     EVENTS,
     ID,
@@ -38,8 +39,10 @@ from protocol.contracts.lending.terms import (
     make_rows,
 )
 from protocol.contracts.members.records import MemberId
+from protocol.errors import Code
 from protocol.finance.schedule import ROWS_MAX
-from protocol.vm.context import QueryContext
+from protocol.money import check_amount
+from protocol.vm.context import QueryContext, fail
 from protocol.vm.declare import query
 from protocol.vm.records import AtMost, Inline, Record
 from protocol.vm.values import Amount, Hash, Page, Positive, Uint32
@@ -194,7 +197,9 @@ def query_state(ctx: QueryContext, loan: LoanId) -> StateAnswer | None:
     record = get_loan(view, loan)
     product, state = get_product(view, record.product), get_state(view, loan)
     book = open_book(view, loan, record, product, state, ctx.day, get_next_version(view))
-    return StateAnswer(book.days_late(), book.count_due(), book.count_payoff(), book.state)
+    return StateAnswer(
+        book.days_late(), check_amount(book.count_due()), check_amount(book.count_payoff()), book.state
+    )
 
 
 @query(ID)
@@ -210,4 +215,6 @@ def query_total(ctx: QueryContext, product: ProductId) -> Total | None:
 
 
 def _list_planned(rows: tuple[Instalment, ...]) -> tuple[PlannedRow, ...]:
+    if rows[-1].due_day > DAY_NEVER:
+        fail(Code.LIMIT, "lending.due_day", DAY_NEVER, rows[-1].due_day)
     return tuple([PlannedRow(row.due_day, row.principal, row.interest) for row in rows])

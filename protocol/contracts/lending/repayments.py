@@ -53,6 +53,7 @@ from protocol.contracts.lending.terms import find_due_day
 from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.security import api as security
+from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner
@@ -66,7 +67,7 @@ from protocol.vm.view import View
 def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
     """Pay on a loan, anybody's; returns what still pays it off."""
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
-    return _pay(ctx, from_, loan, record, amount)
+    return check_amount(_pay(ctx, from_, loan, record, amount))
 
 
 @method(ID, 11, Owner("from"), gas=300, pause_seconds_max=0)
@@ -136,7 +137,7 @@ def waive(
     add_event(ctx, loan, book.state, kind, amount, get_member(ctx.view, record.member).account)
     save_book(ctx, loan, book, before, ledger_key(income, book.product, record.product), amount)
     ctx.emit(Forgave(loan, record.member, amount))
-    return owed()
+    return check_amount(owed())
 
 
 # --- replaying the history of a loan
@@ -172,7 +173,7 @@ def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
         post_change(ctx, record.product, book.product, before, book.state, target, -entry.amount, loan)
         report_change(ctx, loan, book, before)
     ctx.emit(Reversed(loan, record.member, event, entry.amount))
-    return book.count_payoff()
+    return check_amount(book.count_payoff())
 
 
 @method(ID, 20, *BY_OFFICER, gas=1_000)
@@ -205,7 +206,7 @@ def backdate(
     _check_paid(loan, before, book.state, 0)
     save_state(ctx, loan, book, before)
     ctx.emit(Backdated(loan, record.member, event, days=entry.day - day))
-    return book.count_payoff()
+    return check_amount(book.count_payoff())
 
 
 def _get_payment(view: View, number: int, event: int, state: State) -> Entry:

@@ -46,6 +46,7 @@ from protocol.contracts.security.records import (
 )
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, is_within_ratio, mul_div
+from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner, Role
@@ -197,7 +198,7 @@ def compute_cover(view: View, loan: int, case: Case, today: int, version: int) -
     if version == 1:
         return held + sum([count_for(piece, case, today) for piece in pieces])
     exact = sum([find_value(piece, case, today) * (WHOLE_BP - piece.haircut_bp) for piece in pieces])
-    return held + exact // WHOLE_BP
+    return min(held + exact // WHOLE_BP, AMOUNT_MAX)
 
 
 def _settle_margin(ctx: Context, loan: int) -> None:

@@ -24,6 +24,7 @@ from protocol.contracts.security.records import (
     list_given,
     list_guarantees,
 )
+from protocol.params import AMOUNT_MAX
 from protocol.vm.context import QueryContext
 from protocol.vm.declare import query
 from protocol.vm.records import AtMost, Inline, Record
@@ -63,7 +64,8 @@ def query_cover(ctx: QueryContext, loan: LoanId) -> Amount:
     """Return what stands for a loan, in its asset."""
     if CASES.get(ctx.view, CASES.key(loan)) is None:
         return 0
-    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.day, get_next_version(ctx.view))
+    cover = compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.day, get_next_version(ctx.view))
+    return min(cover, AMOUNT_MAX)
 
 
 @query(ID)

@@ -6,12 +6,15 @@ import pytest
 
 from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.credit.records import STOOD
+from protocol.contracts.lending.book import NOTICE_DAYS
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.events import Notice
 from protocol.contracts.lending.records import LOAN_OFFICER, LoanStatus
 from protocol.contracts.security import records as r
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.queries import query_cover
-from protocol.errors import Code
+from protocol.errors import CallFailed, Code
+from protocol.params import AMOUNT_MAX, UINT32_MAX
 from protocol.types import Seconds
 from protocol.vm.context import QueryContext
 from protocol.vm.view import View
@@ -177,3 +180,43 @@ def test_a_valuation_ends_by_the_calendar_of_the_co_op() -> None:
     evening = Seconds((vault.time // DAY + r.VALUATION_DAYS + 1) * DAY - 1)
     asked = [QueryContext(View(vault.state), evening, utc_offset_seconds=zone) for zone in (0, 8 * 3_600)]
     assert [query_cover(ctx, LOAN) for ctx in asked] == [80, 0]
+
+
+def test_the_fourth_notice_is_the_last() -> None:
+    assert Notice.words() == {1: "first", 2: "second", 3: "third", len(NOTICE_DAYS): "the last"}
+
+
+# --- numbers at their bounds
+
+
+@by_version(Code.OVERFLOW, Code.OK)
+def test_valuations_beyond_any_amount_stop_no_node(version: int, expected: int) -> None:
+    bank = open_bank(version)
+    bank.ask_for(ALICE)
+    for piece in (1, 2, 3):
+        bank.do(ALICE, security.pledge_document(ALICE, loan=1, document=HASH))
+        bank.do(BOARD2, worth(1, piece, AMOUNT_MAX))
+    bank.do(ALICE, lending.decide(loan=1))
+    assert bank.read(query_cover.question(1)) == AMOUNT_MAX
+    assert bank.code(ALICE, lending.accept(ALICE, 1, *bank.terms(1))) == expected
+
+
+@pytest.mark.parametrize("version", [1, 2])
+def test_a_debt_beyond_any_amount_stops_no_node(version: int) -> None:
+    bank = borrow_on_paper(version, penalty_flat=AMOUNT_MAX)
+    bank.do(BOARD2, worth(1, 1, 1))
+    bank.pay(ALICE, 1, 5)
+    go_late(bank, 1)
+    calls = [lending.reverse(loan=1, event=1), lending.call_in(loan=1)]
+    if version == 2:
+        calls.append(lending.backdate(loan=1, event=2, day=bank.day))
+        bank.do(ALICE, lending.pay_due(ALICE, loan=1, at_most=5))
+    assert bank.code(ALICE, lending.repay(ALICE, loan=1, amount=5)) == Code.OVERFLOW
+    assert {bank.code(OFFICER, call) for call in calls} == {Code.OVERFLOW}
+    with pytest.raises(CallFailed):
+        bank.now(1)
+
+
+def test_a_quote_beyond_the_last_day_is_refused() -> None:
+    with pytest.raises(CallFailed):
+        open_bank(1).ask("lending", "quote", 1, 5_000, 12, UINT32_MAX)

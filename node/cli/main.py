@@ -254,7 +254,7 @@ def launch(
 
     Args:
         home: Data folder; without it COOPD_HOME, of a local cluster COOPD_LOCALNET.
-        json: Print results as JSON, one object a line.
+        json: Print each result as one line of JSON; a list is one array.
         lang: en or zh.
         quiet: Print results only.
         yes: Do not ask.

@@ -21,6 +21,12 @@ def test_flag_wins_over_environment_over_file_over_default(tmp_path: Path) -> No
     assert load(tmp_path, {"listen_port": 3, "timers": None}, environ).listen_port == 3
 
 
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_settings_are_read_as_an_editor_saved_them(tmp_path: Path, encoding: str) -> None:
+    (tmp_path / "coopd.toml").write_text("listen_port = 1\r\n", encoding=encoding)
+    assert load(tmp_path, environ={}).listen_port == 1
+
+
 def test_home_comes_from_the_environment_when_not_named(tmp_path: Path) -> None:
     assert load(environ={"COOPD_HOME": str(tmp_path)}).home == tmp_path
 

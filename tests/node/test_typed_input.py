@@ -153,6 +153,7 @@ def test_files_in_any_form_of_unicode(encoding: str, tmp_path: Path) -> None:
         (b'{\n"a": "x",\n}', "line 2 has a comma"),
         (b'{\n// mine\n"a": "x"}', "line 2, column 1"),
         (b"", "line 1"),
+        (b"```json\n{}\n```", "line 1"),
         (b'{"a": "x", "a": "y"}', "'a' stands in it twice"),
         (b"[]", "something else"),
         ('{\n"阿波": "x"}'.encode("gbk"), "line 2 has a sign"),

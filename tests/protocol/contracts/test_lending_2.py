@@ -135,6 +135,16 @@ def test_the_cap_holds_between_due_days(version: int, expected: int, changes: di
     assert min((claim.owed if claim else bank.payoff) - 128_400, 1) == expected
 
 
+@by_version(35_840, 31_200)
+def test_a_payoff_on_the_eve_of_a_due_day_keeps_the_cap(version: int, expected: int) -> None:
+    bank = Borrowed(
+        version, rate_ppm=480_000, method=int(Method.EQUAL_PRINCIPAL), is_daily=True, cap_bp=2_600
+    )
+    for days, interest in ((-1, expected), (0, 31_200)):
+        bank.go(9, days)
+        assert bank.payoff == 120_000 + interest
+
+
 def test_nothing_beyond_the_cap_is_income() -> None:
     bank = Borrowed(2, is_daily=True, cap_bp=725, suspend_days=366)
     for day in range(15):
@@ -254,6 +264,17 @@ def test_who_is_short_or_late_every_month_pays_every_month(days: int, amount: in
         bank.pay_on(month, days, amount)
     bank.go(4, 20)
     assert bank.stored(1).penalty_charged == 2_000
+
+
+def test_a_reversal_finds_again_what_went_to_older_debts() -> None:
+    bank = Borrowed(2, penalty_flat=500)
+    bank.pay_on(1, 0, INSTALMENT - 1)
+    bank.pay_on(2, -2, INSTALMENT)
+    bank.pay(BOB, 1, 5_000)
+    bank.do(OFFICER, lending.reverse(loan=1, event=3))
+    assert l.get_sequel(View(bank.state), 1, bank.stored(1)).diverted == 501
+    bank.go(2, 5)
+    assert bank.stored(1).penalty_charged == 500
 
 
 # --- value dates

@@ -8,7 +8,7 @@ from protocol.contracts.shares.errors import SharesError
 from tests.protocol.calls import shares
 from tests.protocol.contracts.coop_world import DAY, Coop, check_books
 from tests.protocol.contracts.test_shares import PAR, create, lose, redeem, total
-from tests.protocol.ledger_world import ALICE, BOB
+from tests.protocol.ledger_world import ALICE, BOB, CAROL
 
 ENTRY_FEES = 20
 
@@ -35,6 +35,19 @@ def test_a_queue_that_stood_still_pays_a_share_a_year(cap: int, a_year: int) -> 
         assert coop.free(ALICE) == year * a_year * PAR
         coop.run(seconds=365 * DAY)
     check_books(coop)
+
+
+@pytest.mark.parametrize(("version", "paid"), [(1, 1), (2, 5)])
+def test_the_second_of_three_members_who_leaves_is_paid(version: int, paid: int) -> None:
+    coop = make_holders(5, 5, cap=1_000)
+    coop.join(CAROL, 5 * PAR)
+    coop.do(CAROL, shares.buy(CAROL, class_=1, shares=5), shares.request(CAROL, class_=1, shares=5))
+    if version == 2:
+        coop.take(VERSION_2)
+    for _ in range(12):
+        coop.run(seconds=366 * DAY)
+        coop.code(BOB, redeem())
+    assert (coop.free(ALICE), coop.free(CAROL)) == (5 * PAR, paid * PAR)
 
 
 @pytest.mark.parametrize("is_queued", [True, False])

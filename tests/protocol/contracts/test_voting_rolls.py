@@ -17,9 +17,9 @@ from protocol.errors import Code
 from tests.protocol.calls import auth, voting
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.test_voting_reach import BACK_TERMS
-from tests.protocol.contracts.test_voting_shares import MATTER, Holders, new_terms, veto
+from tests.protocol.contracts.test_voting_shares import HOLDINGS, MATTER, Holders, new_terms, veto
 from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, YES, Hall, propose, set_policy
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
 
 
 def open_matter(hall: Holders) -> int:
@@ -33,11 +33,14 @@ def add_applicants(hall: Hall, newest: int) -> None:
         m.COUNTER.put(ctx.view, m.COUNTER.key(), m.Counter(members=newest))
 
 
-def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules() -> None:
-    hall = Holders(cap_bp=500)
+@pytest.mark.parametrize(("holdings", "cap_bp"), [(HOLDINGS, 500), (((ALICE, 95), (BOB, 5)), 1_000)])
+def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules(
+    holdings: tuple[tuple[Person, int], ...], cap_bp: int
+) -> None:
+    hall = Holders(holdings, cap_bp=cap_bp)
     old, new = hall.propose(BOB, new_terms(1), MATTER), open_matter(hall)
     for number in (old, new):
-        hall.vote(number, (ALICE, YES), (BOB, YES), (CAROL, YES))
+        hall.vote(number, *[(who, YES) for who, _ in holdings])
         assert hall.tally(number) == (15, 0, 0)
     hall.run(seconds=1_000)
     assert (hall.proposal(old).electorate, hall.state_of(old)) == (100, ProposalState.NO_QUORUM)

@@ -24,14 +24,14 @@ HOLDINGS = ((ALICE, 60), (BOB, 30), (CAROL, 10))
 class Holders(Hall):
     """Five members, three of whom hold shares of class 1; nobody holds any of class 2."""
 
-    def __init__(self, **changes: Any) -> None:
+    def __init__(self, holdings: tuple[tuple[Person, int], ...] = HOLDINGS, **changes: Any) -> None:
         super().__init__()
         terms = (COOP, 10, False, 0, 1_000, 0, 10_000, 0, 60_000)
         self.gov(
             calls.shares.create_class("Member share", *terms),
             calls.shares.create_class("Investor share", *terms),
         )
-        for who, count in HOLDINGS:
+        for who, count in holdings:
             self.do(who, calls.shares.buy(who, class_=1, shares=count))
         by_shares = {"weight": Weight.SHARES, "share_class": 1, "cap_bp": 4_000, "quorum_bp": 2_000}
         self.gov(set_policy(MATTER, **{**by_shares, "methods": (calls.shares.set_terms.key,), **changes}))

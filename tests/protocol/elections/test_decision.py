@@ -112,6 +112,12 @@ def test_quorum_and_least_yes_are_exact_fractions() -> None:
         assert count_missing_yes(Tally(), 300_000, threshold) == 100_000
 
 
+def test_version_1_takes_basis_points_literally_and_lets_a_lone_yes_pass() -> None:
+    assert decide(Tally(6_667, 3_334), 10_001, Threshold(0, 6_666)) is Outcome.PASSED
+    assert decide(Tally(6_667, 3_333), 10_000, Threshold(0, 6_667)) is Outcome.REJECTED
+    assert decide(Tally(1, 0, 99), 100, Threshold(1_000, 5_000)) is Outcome.PASSED
+
+
 def test_yes_is_its_majority_of_the_quorum_however_many_abstain() -> None:
     threshold = Threshold(1_000, 5_000, is_exact=True)
     found = [decide(Tally(yes, 0, 100 - yes), 100, threshold) for yes in (1, 4, 5)]

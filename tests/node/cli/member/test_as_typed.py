@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.demo_genesis import demo_phrase
+from node.localnet.demo_genesis import demo_key, demo_phrase
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE
 from protocol.params import MEMO_BYTES_MAX
 from tests.node.cli.member.typing_member import Village
@@ -98,3 +98,7 @@ def test_one_set_of_words(typed: Village) -> None:
         ("key help", "key --help"),
     ):
         assert typed.ok(f"--as ada {one}") == typed.ok(f"--as ada {other}")
+
+
+def test_a_key_is_shown_with_its_public_key(typed: Village) -> None:
+    assert demo_key("ada").public_key.hex() in typed.ok("key show ada")

@@ -108,3 +108,12 @@ def test_all_is_said_in_chinese(chain: SmallChain, capsys: Output) -> None:
 
 def test_every_status_has_its_words() -> None:
     assert set(STATUSES) == {*[choice_json(LoanStatus, n) for n in LoanStatus.words()], rpc.SECURED}
+
+
+def test_a_calendar_names_its_chain_and_speaks_chinese(chain: SmallChain, capsys: Output) -> None:
+    borrowing.accept(1)
+    session.terminal.language = "zh"
+    borrowing.schedule(1, form="ics")
+    text = capsys.readouterr().out.replace("\r\n ", "")
+    assert chain.genesis_hash.hex()[:16] in re.findall("UID:.*", text)[0]
+    assert text.count("SUMMARY:1 号贷款") == text.count("BEGIN:VALARM") == 12

@@ -108,7 +108,7 @@ class RegistryError(ContractError):
         ("未作决定：这个版本并不更新。", "现行版本 {limit}，请求 {actual}。", "请写更高的版本。"))
     SUSPENDED = (416, Retry.CHANGE,
         ("A validator is suspended.",
-         "Evidence stands against {actual}, and the suspension was not lifted.",
+         "Evidence stands against a validator, and nobody lifted it: {actual}.",
          "See: coopd validator evidence"),
         ("有验证者已被停权。",
          "账上有 {actual} 的违规证据，停权尚未解除。",

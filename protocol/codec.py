@@ -53,6 +53,15 @@ def encode(value: Value) -> bytes:
     return packed
 
 
+def overflows(value: Value) -> bool:
+    """Return whether a value holds an integer that 64 bits cannot say."""
+    try:
+        _pack(value)
+    except OverflowError:
+        return True
+    return False
+
+
 def decode(data: bytes, size_bytes_max: int, values_max: int = INT_MAX) -> Value:
     """Decode canonical bytes.
 

@@ -16,6 +16,7 @@ from protocol.params import CALL_DEPTH_MAX, PENDING_DELAY_SECONDS_MAX
 from protocol.types import Address, Hash32, Height, Seconds
 from protocol.vm.contract import Contract, EventType, Method, Owner, Registry, Role, Signed, System
 from protocol.vm.events import EventRecord
+from protocol.vm.kinds import Integer
 from protocol.vm.view import JournalRow, View
 
 
@@ -320,7 +321,13 @@ def run_method(context: Context, method: Method, arguments: tuple[Value, ...]) -
     if at < 0 or arguments[at] != context.actor:
         _check_capability(context, method)
     result = method.run(context, *arguments)
-    assert method.result.holds(result), f"{method.name} returned what its schema does not allow"
+    if not method.result.holds(result):
+        # Members choose the amounts that are summed, so a sum that is too large must not stop a node.
+        is_too_large = (
+            isinstance(method.result, Integer) and type(result) is int and result > method.result.high
+        )
+        assert is_too_large, f"{method.name} returned what its schema does not allow"
+        fail(Code.OVERFLOW, "vm.result", None, method.name)
     return result
 
 

@@ -1,5 +1,7 @@
 """Running programs: piping, assertions, capabilities, aborts, gas, calls between contracts."""
 
+from dataclasses import replace
+
 import pytest
 
 from protocol.codec import Value
@@ -19,7 +21,7 @@ from protocol.vm.contract import (
     compute_contract_address,
 )
 from protocol.vm.execute import REASON_CHARS_MAX, Outcome, run_program
-from protocol.vm.kinds import ADDRESS, U8, Anything, Field
+from protocol.vm.kinds import ADDRESS, U8, U63, Anything, Field
 from protocol.vm.program import NO_ACTOR, parse_program
 from protocol.vm.view import MemoryState, View
 from tests.protocol.calls import Calls, result_of
@@ -32,6 +34,8 @@ from tests.protocol.vm.toy import (
     REGISTRY,
     TOWER,
     TOY,
+    Cell,
+    Poked,
     context,
     environment,
     floor,
@@ -285,6 +289,25 @@ def test_nested_arguments_are_typed() -> None:
 def test_result_that_breaks_the_schema_is_our_bug() -> None:
     with pytest.raises(AssertionError):
         run(toy.liar())
+
+
+@pytest.mark.parametrize(
+    ("where", "most"), [("result", 2**63 - 1), ("record", 2**64 - 1), ("event", 2**64 - 1)]
+)
+def test_a_number_too_large_to_keep_fails_the_program_and_not_the_node(where: str, most: int) -> None:
+    def keep(number: int) -> tuple[int, bool]:
+        def grow(ctx: Context) -> int:
+            CELLS.put(ctx.view, CELLS.key(1), Cell(number if where == "record" else 1))
+            ctx.emit(Poked(number if where == "event" else 1))
+            return number if where == "result" else 1
+
+        grower = replace(CONTRACT, methods=(Method(1, "grow", (), U63, (Signed(),), 1, grow, ""),))
+        view, registry = View(MemoryState()), Registry((grower,), REGISTRY.has_role)
+        program = parse_program(((), (Calls(grower).grow(),)), registry, 1)
+        return run_program(view, registry, environment(), program).code, bool(view.collect_writes())
+
+    assert keep(most) == (Code.OK, True)
+    assert keep(most + 1) == (Code.OVERFLOW, False)
 
 
 def test_missing_role_inside_a_call() -> None:

@@ -9,6 +9,7 @@ from typing import Annotated, Any
 from cyclopts import App, Parameter
 
 from node.cli.operator.backup import backup_app
+from node.cli.operator.books import books_app
 from node.cli.operator.check import check
 from node.cli.operator.consensus import consensus_app
 from node.cli.operator.contract import contract_app
@@ -61,6 +62,7 @@ for group in (
     contract_app,
     snapshot_app,
     backup_app,
+    books_app,
     localnet_app,
     load_app,
     prometheus_app,

@@ -1,0 +1,1 @@
+"""Moving in: the spreadsheets and exports of a co-op become the opening of its ledger."""

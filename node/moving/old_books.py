@@ -1,0 +1,141 @@
+"""The books of the old system at the end of the cut-over day, as they were read from its files.
+
+Amounts are minor units. Numbers of members and loans are the text of the files. Names stay on this machine.
+"""
+
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import NamedTuple
+
+
+@dataclass(frozen=True, slots=True)
+class Given:
+    """What is known ahead of the files: the cut-over day, and what the co-op was founded with."""
+
+    cut_over: date
+    asset: str
+    decimals: int
+    share_par: int
+    savings_products: tuple[str, ...] = ()
+    loan_products: tuple[str, ...] = ()
+    funds: tuple[str, ...] = ()
+    cards: tuple[str, ...] = ()
+    """Names of the board and officers, who have keys already."""
+
+
+class OldStanding(StrEnum):
+    """A member's status in the old system."""
+
+    ACTIVE = "active"
+    DORMANT = "dormant"
+    SUSPENDED = "suspended"
+    EXITING = "exiting"
+    DECEASED = "deceased"
+    CLOSED = "closed"
+
+
+class OldDeposit(NamedTuple):
+    """A savings account, or a deposit in its term."""
+
+    product: str
+    balance: int
+    interest: int = 0
+    """Earned and not yet credited."""
+    opened: date | None = None
+    matures: date | None = None
+    rate_ppm: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class OldMember:
+    """A row of the register, with what the member owns."""
+
+    number: str
+    name: str
+    joined: date
+    standing: OldStanding = OldStanding.ACTIVE
+    national_number: str = ""
+    village: str = ""
+    card: str = ""
+    """The founding card of this person, if any."""
+    shares: int = 0
+    share_instalment: int = 0
+    deposits: tuple[OldDeposit, ...] = ()
+    free_balance: int = 0
+    owed: int = 0
+    """Savings below zero, which became a claim of the co-op."""
+
+
+class OldRow(NamedTuple):
+    """An instalment that is not paid in full."""
+
+    due: date
+    principal: int
+    interest: int
+    principal_paid: int = 0
+    interest_paid: int = 0
+
+
+class OldGuarantee(NamedTuple):
+    """A member's promise for a loan; without an amount it locks nothing."""
+
+    guarantor: str
+    amount: int | None
+
+
+class OldCollateral(NamedTuple):
+    """A pledged thing."""
+
+    description: str
+    value: int
+
+
+@dataclass(frozen=True, slots=True)
+class OldLoan:
+    """A running loan. Its rows, oldest first, leave its principal; those due by the cut-over its interest."""
+
+    number: str
+    member: str
+    product: str
+    granted: int
+    start: date
+    rate_ppm: int | None
+    """None where the files name no rate: that of the product."""
+    rows: tuple[OldRow, ...]
+    penalties: int = 0
+    advance: int = 0
+    guarantees: tuple[OldGuarantee, ...] = ()
+    collateral: tuple[OldCollateral, ...] = ()
+    is_charged_off: bool = False
+
+
+class OldAccount(NamedTuple):
+    """An account of the trial balance; debits are above zero."""
+
+    code: str
+    name: str
+    ledger_class: int
+    balance: int
+    fund: str = ""
+    """Which fund an account of class 3030 is."""
+
+
+class OldBudgetLine(NamedTuple):
+    """A line of the running year's budget."""
+
+    fund: str
+    name: str
+    amount: int
+    spent: int
+
+
+@dataclass(frozen=True, slots=True)
+class OldBooks:
+    """Books in which the rows sum to the accounts."""
+
+    given: Given
+    members: tuple[OldMember, ...]
+    loans: tuple[OldLoan, ...]
+    accounts: tuple[OldAccount, ...]
+    budget_lines: tuple[OldBudgetLine, ...] = ()

@@ -455,6 +455,7 @@ OPERATION_NUMBERS: Final = {
     "plugin.clash": 204,
     "restart.refused": 210, "restart.no_key": 211, "restart.unreadable": 212,
     "found.disk": 240, "terms.file": 241, "terms.toml": 242,
+    "books.disk": 280, "books.not_made": 281, "books.damaged": 282,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""

@@ -226,6 +226,18 @@ class Vault:
 
     # --- files
 
+    def seal(self, data: bytes, bound: bytes) -> bytes:
+        """Seal data for a file outside the vault; it opens only together with `bound`."""
+        return _seal(self._key, data, bound)
+
+    def unseal_file(self, path: Path, bound: bytes) -> bytes:
+        """Open a file of any size that holds what `seal` returned.
+
+        Raises:
+            OperationError: papers.missing, papers.damaged, papers.disk.
+        """
+        return self._unseal_own(path, bound, -1)
+
     def _path(self, commitment: bytes, suffix: str) -> Path:
         return self._folder / f"{commitment.hex()}.{suffix}"
 
@@ -234,20 +246,20 @@ class Vault:
             self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, data)
 
-    def _unseal_own(self, path: Path, bound: bytes) -> bytes:
+    def _unseal_own(self, path: Path, bound: bytes, bytes_max: int = _FILE_BYTES_MAX) -> bytes:
         try:
-            return self._unseal(self._key, path, bound)
+            return self._unseal(self._key, path, bound, bytes_max)
         except OperationError:
             for secret in self._load_earlier() if path.exists() else ():
                 with suppress(OperationError):
-                    return self._unseal(crypto.digest(Domain.PAPERS, secret.reveal()), path, bound)
+                    return self._unseal(crypto.digest(Domain.PAPERS, secret.reveal()), path, bound, bytes_max)
             raise
 
-    def _unseal(self, key: bytes, path: Path, bound: bytes) -> bytes:
+    def _unseal(self, key: bytes, path: Path, bound: bytes, bytes_max: int = _FILE_BYTES_MAX) -> bytes:
         with disk_errors("papers.disk", Bilingual("read the papers", "读取证件")):
             try:
                 with path.open("rb") as file:
-                    data = file.read(_FILE_BYTES_MAX)
+                    data = file.read(bytes_max)
             except FileNotFoundError:
                 do = Bilingual(
                     "name others, or look where they were brought: coop papers list",

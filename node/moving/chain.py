@@ -1,0 +1,54 @@
+"""What making and loading need from their caller: a chain to ask, a registrar, and where progress goes."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any, Protocol, TypeAlias
+
+from node.wallet.vault import Vault
+from protocol.chain.genesis import Genesis
+from protocol.crypto import SecretKey
+from protocol.types import Address
+
+
+class Chain(Protocol):
+    """A running chain, as its operator reads it."""
+
+    @property
+    def genesis(self) -> Genesis:
+        """Return the founding document."""
+
+    def call(self, method: str, **params: Any) -> Any:
+        """Call an RPC method.
+
+        Raises:
+            OperationError: with the slug of the refusal, or `rpc.unreachable`.
+        """
+
+    def read_clock(self) -> int:
+        """Return the time from which a transaction's life counts, Unix seconds."""
+
+
+@dataclass(frozen=True, slots=True)
+class Registrar:
+    """Who brings the books: the vault gets the register, and the key signs the parts."""
+
+    address: Address
+    secret: SecretKey
+    vault: Vault
+
+
+class Step(StrEnum):
+    """What is being counted."""
+
+    MEMBERS = "members"
+    REGISTER = "register"
+    PARTS = "parts"
+
+
+Progress: TypeAlias = Callable[[Step, int, int], None]
+"""Is told the step, how much of it is done, and of how much."""
+
+
+def ignore_progress(step: Step, done: int, total: int) -> None:
+    """Show nothing."""

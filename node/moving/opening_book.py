@@ -1,0 +1,161 @@
+"""The opening book that `coopd books make` writes: its parts, and what each old number became.
+
+    FOLDER/opening-HASH/       one for each chain, so that a rehearsal never touches the real book
+        opening.book           this file's subject; it has balances, but no name and no code
+        opening.codes          names and claim codes, sealed (`claim_codes.py`)
+        letters.printed        present once letters were printed from this book
+
+Amounts are minor units at the end of the cut-over day.
+"""
+
+from datetime import date
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from node.errors import OperationError, disk_errors
+from node.files import write_whole
+from node.messages.message import Bilingual
+from node.moving.old_books import OldStanding
+from protocol import crypto
+from protocol.chain.genesis import Genesis
+from protocol.merkle.proof import list_root
+from protocol.types import Address, Hash32
+
+BOOK_FILE: Final = "opening.book"
+PRINTED_FILE: Final = "letters.printed"
+_HEADER: Final = b"coopd opening book 1\n"
+_DIGEST_BYTES: Final = 32
+
+
+class MovedDeposit(msgspec.Struct, frozen=True, array_like=True):
+    """A savings account; a member's deposits are in the order of `OldMember.deposits`."""
+
+    account: int
+    product: str
+    balance: int
+    interest: int
+
+
+class MovedMember(msgspec.Struct, frozen=True, array_like=True):
+    """A member by the old number and that of the chain.
+
+    Args:
+        card: the founding card whose key signs for the account; empty: a letter does.
+    """
+
+    old_number: str
+    number: int
+    address: Address
+    standing: OldStanding
+    card: str
+    shares: int
+    share_instalment: int
+    free_balance: int
+    owed: int
+    deposits: tuple[MovedDeposit, ...]
+
+
+class MovedLoan(msgspec.Struct, frozen=True, array_like=True):
+    """A loan by the old number and that of the chain; `member` is the number on the chain."""
+
+    old_number: str
+    number: int
+    member: int
+    product: str
+    principal: int
+    interest: int
+    penalties: int
+    is_charged_off: bool
+
+
+class OpeningBook(msgspec.Struct, frozen=True):
+    """Old books, ready for one chain.
+
+    Args:
+        asset: number of the currency.
+        totals: ledger class and its balance, ascending; debits are above zero.
+        parts: encoded programs, in the order in which they run.
+    """
+
+    cut_over: date
+    asset: int
+    symbol: str
+    decimals: int
+    share_par: int
+    totals: tuple[tuple[int, int], ...]
+    members: tuple[MovedMember, ...]
+    loans: tuple[MovedLoan, ...]
+    parts: tuple[bytes, ...]
+
+    def compute_root(self) -> Hash32:
+        """Compute the digest that stands for all parts on the chain."""
+        return list_root(self.parts)
+
+
+def find_opening_folder(folder: Path, genesis: Genesis) -> Path:
+    """Return where the book of a chain lies in the folder of the old books."""
+    return folder / f"opening-{genesis.compute_hash().hex()[:8]}"
+
+
+def has_book(folder: Path, genesis: Genesis) -> bool:
+    """Return whether a book was made for this chain."""
+    return (find_opening_folder(folder, genesis) / BOOK_FILE).exists()
+
+
+def read_book(folder: Path, genesis: Genesis) -> OpeningBook:
+    """Read the book that was made for a chain.
+
+    Raises:
+        OperationError: books.not_made, books.damaged, books.disk.
+    """
+    path = find_opening_folder(folder, genesis) / BOOK_FILE
+    if not path.exists():
+        raise OperationError(
+            "books.not_made",
+            Bilingual(
+                "There is no opening book for {chain}.", "还没有 {chain} 的期初账。", chain=genesis.name
+            ),
+            Bilingual("{path} does not exist.", "{path} 不存在。", path=path),
+            Bilingual(
+                "make it: coopd books make {folder}", "请先生成：coopd books make {folder}", folder=folder
+            ),
+        )
+    with disk_errors("books.disk", Bilingual("read the opening book", "读取期初账")):
+        data = path.read_bytes()
+    start = len(_HEADER) + _DIGEST_BYTES
+    if data[:start] != _HEADER + crypto.sha256(data[start:]):
+        raise OperationError(
+            "books.damaged",
+            Bilingual("The opening book cannot be read.", "无法读取期初账。"),
+            Bilingual(
+                "{path} was changed, or another release made it.",
+                "{path} 被改动过，或由别的版本生成。",
+                path=path,
+            ),
+            Bilingual(
+                "restore it; or delete it and make it again, if loading has not begun",
+                "请恢复这个文件；如果尚未开始导入，也可删除后重新生成",
+            ),
+        )
+    return msgspec.msgpack.decode(data[start:], type=OpeningBook)
+
+
+def write_book(folder: Path, genesis: Genesis, book: OpeningBook) -> None:
+    """Write a book in the place of the one before, for which letters may have been printed."""
+    place, data = find_opening_folder(folder, genesis), msgspec.msgpack.encode(book)
+    with disk_errors("books.disk", Bilingual("write the opening book", "写入期初账")):
+        write_whole(place / BOOK_FILE, _HEADER + crypto.sha256(data) + data)
+        (place / PRINTED_FILE).unlink(missing_ok=True)
+
+
+def mark_printed(folder: Path, genesis: Genesis) -> None:
+    """Note that letters show this book's numbers and balances, so that `make` does not change them unasked."""
+    with disk_errors("books.disk", Bilingual("write the opening book", "写入期初账")):
+        write_whole(find_opening_folder(folder, genesis) / PRINTED_FILE, b"")
+
+
+def is_printed(folder: Path, genesis: Genesis) -> bool:
+    """Return whether letters were printed from the book."""
+    return (find_opening_folder(folder, genesis) / PRINTED_FILE).exists()

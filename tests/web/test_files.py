@@ -10,7 +10,8 @@ from node.rpc.values import camel, choice_json
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.voting.records import ProposalState
 
-PACKED_BYTES_MAX = 60_000
+PACKED_BYTES_MAX = {"br": 60_000, "gzip": 68_000}
+"""Browsers take gzip only over plain http, where nobody signs; with it the page misses its 60 KB."""
 LINES_MAX = 250
 SCRIPTS = {path.name: path.read_text(encoding="utf-8") for path in FOLDER.rglob("*.js")}
 EN, ZH = (
@@ -25,7 +26,8 @@ def list_gaps(text):
 
 
 def test_the_page_is_small():
-    assert sum(len(pack(content, "br")) for content in load_page().files.values()) <= PACKED_BYTES_MAX
+    for coding, limit in PACKED_BYTES_MAX.items():
+        assert sum(len(pack(content, coding)) for content in load_page().files.values()) <= limit, coding
     assert [name for name, text in SCRIPTS.items() if text.count("\n") > LINES_MAX] == []
 
 

@@ -24,6 +24,11 @@ FINDINGS = """axe.run({
   preload: false,
 }).then(({ violations }) => violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`))"""
 OVERFLOWS = "[...document.querySelectorAll('html, dialog')].some((one) => one.scrollWidth > one.clientWidth)"
+LINES_OF_ADDRESS = """(() => {
+  const range = new Range();
+  range.selectNodeContents(document.querySelector('.ref'));
+  return [...range.getClientRects()].map((line) => line.width);
+})()"""
 OF_A_MEMBER = "home pay receive savings shares loan activity decide coop explorer settings"
 
 
@@ -124,6 +129,15 @@ def test_the_screens_of_a_member(lively, phone):
         ada.see("人民币壹仟贰佰元整" if language == "zh" else "Done")
         look_at(ada, "receipt", [language])
         ada.click(close)
+
+
+def test_a_long_address_breaks_into_even_lines(lively, phone):
+    ada = lively.let_in(phone(), "ada")
+    ada.go("receive")
+    for width in range(320, 440, 8):
+        ada.resize(width)
+        lines = ada.run(LINES_OF_ADDRESS)
+        assert min(lines) > max(lines) / 2, (width, lines)
 
 
 def test_a_mutual_fund_reads_its_own_words(lively, phone):

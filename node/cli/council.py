@@ -137,10 +137,14 @@ def send_as_council(
     genesis: Genesis,
     council: Council,
     call: Value,
+    pins: Value = ((registry.CONTRACT.id, registry.CONTRACT.version),),
 ) -> dict[str, Any]:
     """Sign a call with as many keys as decide, send it, and return the receipt.
 
     With fewer keys the call is proposed to the others, and the command ends with `Exit.MORE_SIGNATURES`.
+
+    Args:
+        pins: contract and version that a proposed call is meant for.
 
     Raises:
         Failure: refused, or the outcome is unknown.
@@ -148,13 +152,13 @@ def send_as_council(
     known = _ask_account(client, genesis, council.address)
     is_revealed = known is not None and known["policy"] is not None
     if not council.is_complete:
-        program = codec.encode((((registry.CONTRACT.id, registry.CONTRACT.version),), (call,)))
+        program = codec.encode((pins, (call,)))
         _propose_to_others(client, genesis, council, program, is_revealed=is_revealed)
 
     def sign(tx: Transaction) -> SignedTransaction:
         genesis_hash = genesis.compute_hash()
         digest = Hash32(compute_tx_id(tx.encode(), genesis_hash))
-        signatures = [make_signature(_open_key(council, name), digest) for name in council.names]
+        signatures = [make_signature(open_key(council.ring, name), digest) for name in council.names]
         reveals = () if is_revealed else ((0, council.policy),)
         return assemble(tx, genesis_hash, tuple(signatures), reveals)
 
@@ -167,7 +171,7 @@ def _propose_to_others(
     """Propose a program with one of the keys that are here, and end the command: the others decide."""
 
     name = _find_proposer(client, genesis, council)
-    secret = _open_key(council, name)
+    secret = open_key(council.ring, name)
     proposer, now = address_of_key(secret.public_key), read_clock(client, genesis)
     calls: tuple[Value, ...] = (
         propose.instruction(proposer, council.address, program, now + APPROVAL_SECONDS),
@@ -216,8 +220,9 @@ def _ask_account(client: RpcClient, genesis: Genesis, address: Address) -> Any:
     return client.call("auth_account", address=format_address(address, hrp))["value"]
 
 
-def _open_key(council: Council, name: str) -> SecretKey:
-    sealed = council.ring.entry(name).encrypted
+def open_key(ring: Keyring, name: str) -> SecretKey:
+    """Open a key; asks for its passphrase when it is sealed."""
+    sealed = ring.entry(name).encrypted
     passphrase = (
         session.terminal.secret(
             Bilingual("passphrase of {name}", "请输入密钥 {name} 的密码（不显示）", name=name)
@@ -225,7 +230,7 @@ def _open_key(council: Council, name: str) -> SecretKey:
         if sealed
         else None
     )
-    return council.ring.load(name, passphrase)
+    return ring.load(name, passphrase)
 
 
 def send_call(

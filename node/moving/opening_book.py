@@ -151,7 +151,7 @@ def write_book(folder: Path, genesis: Genesis, book: OpeningBook) -> None:
 
 
 def mark_printed(folder: Path, genesis: Genesis) -> None:
-    """Note that letters show this book's numbers and balances, so that `make` does not change them unasked."""
+    """Note that letters show this book's numbers and balances, so that `make` keeps them unless told."""
     with disk_errors("books.disk", Bilingual("write the opening book", "写入期初账")):
         write_whole(find_opening_folder(folder, genesis) / PRINTED_FILE, b"")
 

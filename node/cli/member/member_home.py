@@ -32,12 +32,11 @@ from node.typed_input import (
     read_file,
     read_text_file,
 )
-from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, find_wallet
+from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, find_account, find_account_file, find_wallet
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address, parse_address
 from protocol.chain.evidence import Evidence
 from protocol.chain.genesis import Genesis, decode_genesis
-from protocol.contracts.policies import address_of_key
 from protocol.crypto import is_public_key
 from protocol.errors import Rejected
 from protocol.types import Address, PublicKey, TxId
@@ -216,14 +215,11 @@ class MemberHome:
 
     def account_of(self, name: str) -> Address:
         """Return for which account a key signs: the one that it was given, else the one made from it."""
-        file = self._account_file(name)
-        if not file.exists():
-            return address_of_key(self.keyring.entry(name).public_key)
         try:
-            return parse_address(read_text_file(file).strip())[1]
+            return find_account(self.path, self.keyring.entry(name).public_key)
         except Rejected:
             raise _damaged(
-                file,
+                self._account_file(name),
                 Bilingual(
                     "remove it, then: coop --as {name} key use ACCOUNT",
                     "请删除这个文件，再输入：coop --as {name} key use 账号",
@@ -237,7 +233,7 @@ class MemberHome:
         vars(self).pop("_own_keys", None)
 
     def _account_file(self, name: str) -> Path:
-        return self.path / f"account-{self.keyring.entry(name).public_key.hex()[:16]}.txt"
+        return find_account_file(self.path, self.keyring.entry(name).public_key)
 
     def find_address(self, who: str) -> Address:
         """Return the address of a contact, of a key of this folder, or that is typed out.

@@ -27,6 +27,7 @@ from node.messages.stock_phrases import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTEN
 from node.messages.translation import as_message
 from node.rpc.values import from_hex
 from node.typed_input import read_json_file
+from node.wallet.home import find_vault
 from node.wallet.memo import derive_view_key
 from node.wallet.register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
 from node.wallet.vault import Papers, Vault, shape_name
@@ -284,7 +285,7 @@ def pepper(*, take: bool = False) -> None:
 
 
 def _find_folder() -> Path:
-    return session.home.path / f"papers-{session.me().address.hex()[:16]}"
+    return find_vault(session.home.path, session.me().address)
 
 
 def _open_copy(copy: bytes) -> tuple[Address, dict[bytes, Entry]]:

@@ -1,0 +1,137 @@
+"""The chain and the keys with which the commands of `coopd books` work."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from cyclopts import Parameter
+
+from node.cli.payments import read_clock
+from node.cli.rpc_client import ASK_ANOTHER, RpcClient
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure, slug_of
+from node.errors import OperationError
+from node.messages.message import Bilingual
+from protocol.chain.genesis import Genesis
+
+if TYPE_CHECKING:
+    from node.cli.operator.target_node import Place
+    from node.moving.chain import Registrar
+
+SIGN_IN_SECONDS: Final = 6 * 3_600
+
+
+@Parameter(name="*")
+@dataclass(frozen=True)
+class RegistrarOptions:
+    """Options of every command that needs the registrar's key.
+
+    Args:
+        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
+        key: Name of the registrar's key, where there are several.
+    """
+
+    wallet: Path | None = None
+    key: Annotated[str | None, Parameter(name="--as")] = None
+
+
+class Gateways:
+    """A chain behind several gateways: when one fails, the next one gets this call and the later ones."""
+
+    def __init__(self, genesis: Genesis, clients: Sequence[RpcClient]) -> None:
+        self.genesis = genesis
+        self._clients = list(clients)
+
+    def call(self, method: str, **params: Any) -> Any:
+        """Call an RPC method.
+
+        Raises:
+            OperationError: a gateway refuses, or none answers.
+        """
+        return self._ask(lambda client: client.call(method, **params))
+
+    def read_clock(self) -> int:
+        """Return the time from which a transaction's life counts, Unix seconds."""
+        return int(self._ask(lambda client: read_clock(client, self.genesis)))
+
+    def find_client(self) -> RpcClient:
+        """Return a gateway that answers."""
+        self.call("node_getStatus")
+        return self._clients[0]
+
+    def _ask(self, ask: Callable[[RpcClient], Any]) -> Any:
+        failures = []
+        while len(failures) < len(self._clients):
+            try:
+                return ask(self._clients[0])
+            except Failure as failure:
+                if slug_of(failure) not in ASK_ANOTHER:
+                    raise _error_of(failure) from None
+                failures.append(failure)
+                self._clients.append(self._clients.pop(0))
+        raise _error_of(failures[0])
+
+
+def open_chain(place: "Place", urls: Sequence[str] = (), registrar: "Registrar | None" = None) -> Gateways:
+    """Return the chain of a node, behind its own gateway and those of other operators.
+
+    Args:
+        registrar: signs in at the other gateways.
+    """
+    import time
+
+    from node.cli.operator.target_node import client_of
+    from node.wallet.sign_in_proof import sign_proof
+
+    genesis = place.genesis
+
+    def sign_in(host: str) -> str:
+        assert registrar is not None
+        expires = int(time.time()) + SIGN_IN_SECONDS
+        return sign_proof(registrar.secret, genesis.compute_hash(), host, registrar.address, expires)
+
+    language = session.terminal.language
+    others = [RpcClient(url, None, language, sign_in=sign_in if registrar else None) for url in urls]
+    return Gateways(genesis, [*map(client_of, place.configs), *others])
+
+
+def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":
+    """Open the key of who brings the books, and the vault that `coop papers` has for it.
+
+    Raises:
+        Failure: there is no key, or one must be named.
+    """
+    from node.cli.council import open_key
+    from node.moving.chain import Registrar
+    from node.typed_input import find_name, read_text_file
+    from node.wallet.home import DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_account, find_vault, find_wallet
+    from node.wallet.keyring import Keyring
+    from node.wallet.vault import Vault
+
+    founder = place.configs[0].home / FOUNDER_FOLDER
+    wallet = options.wallet or (founder if founder.exists() else find_wallet())
+    ring, chosen = Keyring(wallet / "keys"), wallet / DEFAULT_KEY_FILE
+    names = ring.names()
+    wanted = options.key or (read_text_file(chosen) if chosen.exists() else "")
+    name = names[0] if len(names) == 1 and not options.key else find_name(wanted, names)
+    if name is None:
+        raise Failure(
+            Bilingual("The registrar's key was not found.", "没有找到登记员的密钥。"),
+            Bilingual(
+                "{path} has these keys: {names}.",
+                "{path} 中的密钥有：{names}。",
+                path=wallet / "keys",
+                names=", ".join(names) or "-",
+            ),
+            Bilingual("name folder and key: --wallet DIR --as NAME", "请指定：--wallet 文件夹 --as 密钥名"),
+            "books.no_key",
+            Exit.USAGE,
+        )
+    secret = open_key(ring, name)
+    address = find_account(wallet, secret.public_key)
+    return Registrar(address, secret, Vault(find_vault(wallet, address), secret))
+
+
+def _error_of(failure: Failure) -> OperationError:
+    return OperationError(slug_of(failure), failure.what, failure.why, failure.do)

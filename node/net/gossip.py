@@ -19,7 +19,7 @@ equivocation map use those ids whatever ids we give, and its queues hold 32 mess
 import logging
 import time
 from collections import defaultdict, deque
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from hashlib import sha256
@@ -142,6 +142,15 @@ class _Router(GossipSub):
     def _check_equivocation(self, msg: Message) -> bool:
         """Keep no map of whole messages; equal content has one id, other content has another."""
         return True
+
+    def _get_peers_to_send(
+        self, topic_ids: Iterable[str], msg_forwarder: ID, origin: ID, msg_id: bytes | None = None
+    ) -> Iterable[ID]:
+        """Send to all neighbours while the mesh is too thin; one grafted later would never be told."""
+        (topic,) = topic_ids
+        if self.pubsub is None or len(self.mesh.get(topic, ())) >= self.degree_low:
+            return super()._get_peers_to_send([topic], msg_forwarder, origin, msg_id)
+        return self.pubsub.peer_topics.get(topic, set()) - {msg_forwarder, origin}
 
 
 class _Pubsub(Pubsub):

@@ -78,6 +78,20 @@ async def test_a_message_goes_through_the_middle_with_its_origin() -> None:
             one.publish(TX, bytes(MESSAGE_BYTES_MAX + 1))
 
 
+async def test_a_neighbour_hears_while_the_mesh_is_not_made(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Two that learn of each other at the same moment graft only at the next heartbeat."""
+
+    async def ignore(*_: object) -> None:
+        pass
+
+    for grafting in ("on_peer_subscribed", "handle_graft", "send_recent_messages"):
+        monkeypatch.setattr(gossip_module._Router, grafting, ignore)
+    monkeypatch.setattr(gossip_module._Router, "_check_back_off", lambda *_: True)
+    async with line(3) as (one, _, three):
+        assert one.publish(TX, b"early")
+        assert (await receive(three)).data == b"early"
+
+
 async def test_a_burst_is_not_lost() -> None:
     """libp2p's own limits would let 10 a second, or 32 at once, through."""
     async with line(3) as (one, _, three):

@@ -49,6 +49,12 @@ def write_part(path: Path, data: bytes) -> None:
         os.fsync(file.fileno())
 
 
+def write_unsynced(path: Path, data: bytes) -> None:
+    """Write one of very many files; on disk only after `os.sync`."""
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600), "wb") as file:
+        file.write(data)
+
+
 def wipe(path: Path) -> None:
     """Destroy a file: its content first, so that half of it is never found under any name."""
     with open(path, "r+b", buffering=0) as file:

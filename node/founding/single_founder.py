@@ -4,6 +4,7 @@ The founder is operator, board, cashier and registrar at once, until there are o
 `cli/operator/found_alone.py` asks the questions.
 """
 
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -55,17 +56,19 @@ def prepare(
     phrase: Phrase,
     *,
     trial: bool,
+    terms: Mapping[str, Any] | None = None,
 ) -> Sitting:
     """Make the founding document; nothing is written.
 
     Args:
         who: the founder's name, as on a card.
         trial: a chain of development.
+        terms: tables of founding.toml in the place of the usual ones.
 
     Raises:
         FoundingRefused: what was answered cannot be.
     """
-    now = datetime.now(UTC)
+    now = datetime.fromtimestamp(time.time(), UTC)
     seed, made = phrase.seed(), now.date().isoformat()
     own, board = compute_member_key(seed), compute_member_key(seed, BOARD_KEY_INDEX)
     node, consensus = node_keys[NODE_KEY], node_keys[CONSENSUS_KEY]
@@ -75,7 +78,7 @@ def prepare(
         (Card(who, BOARD, board.public_key, made), (board,)),
         (Card(who, OFFICER, own.public_key, made), (own,)),
     )
-    text = write_founding(_say(answers, who, now, trial=trial))
+    text = write_founding({**_say(answers, who, now, trial=trial), **(terms or {})})
     faults: list[Any] = []
     plan = read_plan(TomlFile(FOUNDING_FILE, text), faults)
     people = People({(card.purpose, card.name): card for card, _ in brought})

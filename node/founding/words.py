@@ -81,8 +81,10 @@ WORDS: Final[dict[str, tuple[str, str]]] = {
     "chain": ("chain", "账本名"),
     "number": ("number", "创立号"),
     "next": (
-        "Next: coopd run        then, in a second terminal: coop me",
-        "下一步：coopd run        然后在另一个终端：coop me",
+        "Next: coopd run        then, in a second terminal: coop me\n"
+        "If the co-op has books already, bring them before anybody joins: coopd books read FOLDER",
+        "下一步：coopd run        然后在另一个终端：coop me\n"
+        "如果本社已有旧账，请在有人入社之前导入：coopd books read 文件夹",
     ),
     "written": ("Wrote {0}: every value is in it.", "已写好 {0}，每一项都在里面。"),
     "filled": (

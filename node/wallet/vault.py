@@ -16,6 +16,7 @@ This file knows no node and no chain: whether a record may be erased yet is the 
 
 import hashlib
 import hmac
+import os
 import secrets
 import unicodedata
 from collections.abc import Callable, Iterable
@@ -28,7 +29,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.errors import OperationError, disk_errors
-from node.files import wipe, write_whole
+from node.files import wipe, write_unsynced, write_whole
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import KEEP_THE_PAPERS, MISSING_FILE, SENTENCE
 from protocol import codec, crypto
@@ -177,12 +178,34 @@ class Vault:
                 why,
                 Bilingual("scan them smaller", "请缩小扫描件"),
             )
+        for path, data in self._seal_record(papers):
+            self._write(path, data)
+        return papers.compute_commitment()
+
+    def keep_all(self, records: Iterable[Papers]) -> None:
+        """Seal many short records, and wait for the disk once. Repeat it after an interruption.
+
+        Raises:
+            OperationError: papers.disk.
+        """
+        with disk_errors("papers.disk", KEEP_THE_PAPERS):
+            self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            for papers in records:
+                with suppress(OperationError):
+                    if self.open(papers.compute_commitment()) == papers:
+                        continue
+                for path, data in self._seal_record(papers):
+                    write_unsynced(path, data)
+            os.sync()
+
+    def _seal_record(self, papers: Papers) -> tuple[tuple[Path, bytes], ...]:
         found, key = papers.compute_commitment(), secrets.token_bytes(KEY_BYTES)
         head = codec.encode((papers.member, papers.name, papers.salt))
         record = len(head).to_bytes(_LENGTH_BYTES, "big") + head + papers.content
-        self._write(self._path(found, "box"), _seal(key, record, found))
-        self._write(self._path(found, "key"), _seal(self._key, key, found))
-        return found
+        return (
+            (self._path(found, "box"), _seal(key, record, found)),
+            (self._path(found, "key"), _seal(self._key, key, found)),
+        )
 
     def open(self, commitment: bytes) -> Papers:
         """Open a record.

@@ -27,6 +27,7 @@ def found_alone(
     plain: bool = False,
     trial: Annotated[bool, Parameter(name="--try")] = False,
     again: bool = False,
+    rehearsal: bool = False,
 ) -> None:
     """Found a co-operative on this machine, alone; others can join later. What no option says is asked for.
 
@@ -44,12 +45,20 @@ def found_alone(
         plain: Keep your keys unsealed: whoever reads the files can sign. For tests only.
         trial: A chain of development, whose clock can be moved; never for real money.
         again: Put the folder of an earlier founding aside, and begin with new keys.
+        rehearsal: A chain to rehearse moving in; with --again, on the terms of the earlier one.
     """
     from node.cli.operator.found_alone import Keys, found
     from node.cli.operator.found_questions import Said
 
     said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
-    found(load(session.home), said, Keys(who, passphrase_file, plain), trial=trial, again=again)
+    found(
+        load(session.home),
+        said,
+        Keys(who, passphrase_file, plain),
+        trial=trial,
+        again=again,
+        rehearsal=rehearsal,
+    )
 
 
 @found_app.command

@@ -19,6 +19,7 @@ from node.config import CONFIG_FILE, Config
 from node.errors import OperationError
 from node.files import write_whole
 from node.founding.problems import FoundingRefused
+from node.founding.rehearsal import name_rehearsal, read_earlier
 from node.founding.single_founder import Sitting, prepare, write_folder
 from node.founding.summary import describe_founding
 from node.founding.words import say
@@ -49,7 +50,7 @@ class Keys(NamedTuple):
     plain: bool
 
 
-def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool) -> None:
+def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, rehearsal: bool) -> None:
     """Found a co-operative alone, from the first question to the last file.
 
     Raises:
@@ -57,20 +58,30 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool) -
     """
     terminal = session.terminal
     _check_free(config, again=again)
-    answers, who = ask_co_op(said), ask_who(keys.who)
+    try:
+        earlier = read_earlier(config.home / FOUNDING_FOLDER) if rehearsal else None
+    except FoundingRefused as refused:
+        raise failure_of_founding(refused) from None
+    if earlier is None:
+        answers, who, terms = ask_co_op(said), ask_who(keys.who), {}
+    else:
+        answers, who, terms = earlier.answers, ask_who(keys.who or earlier.who), earlier.terms
+    if rehearsal:
+        answers = replace(answers, chain=name_rehearsal(said.chain or answers.chain))
     passphrase = None if keys.plain else _read_passphrase(keys.passphrase_file)
     phrase = new_phrase(Language.CHINESE if terminal.language == "zh" else Language.ENGLISH)
     is_made = (config.home / CONFIG_FILE).exists() and not again
     node_keys = own_secrets(config) if is_made else draw_node_keys()
     try:
-        sitting = prepare(answers, who, config, node_keys, phrase, trial=trial)
+        sitting = prepare(answers, who, config, node_keys, phrase, trial=trial or rehearsal, terms=terms)
     except FoundingRefused as refused:
         raise failure_of_founding(refused) from None
     summary = "\n  ".join(describe_founding(sitting.founding, terminal.language))
     terminal.note(f"\n{summary}\n")
     if not terminal.yes:
         terminal.confirm(Bilingual("Found it like this?", "就这样创立吗？"))
-        _show_phrase(phrase)
+        if not rehearsal:
+            _show_phrase(phrase)
     if again:
         _put_aside(config.home)
     if not is_made:

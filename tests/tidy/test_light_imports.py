@@ -27,3 +27,9 @@ def test_an_entry_point_loads_nothing_heavy(module: str) -> None:
 def test_a_constant_of_the_ledger_loads_no_other_contract() -> None:
     loaded = list_loaded("protocol.contracts.ledger.accounts")
     assert {name.split(".")[2] for name in loaded if name.startswith("protocol.contracts.")} == {"ledger"}
+
+
+def test_the_daemon_loads_no_library_of_what_it_leaves_out_of_libp2p() -> None:
+    loaded = list_loaded("node.daemon")
+    assert "libp2p.pubsub" in loaded
+    assert not {"zeroconf", "cbor2", "httpx", "requests", "websockets", "dns"} & loaded

@@ -5,7 +5,7 @@ A contract calls lower layers only (docs/internals/ledger.md#d17).
 
 from typing import Final
 
-from protocol.contracts import auth, documents, grants, recovery, sched
+from protocol.contracts import auth, documents, grants, opening, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.credit import contract as credit
 from protocol.contracts.ledger import contract as ledger
@@ -49,8 +49,13 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     savings.VERSION_2,
     lending.VERSION_2,
     security.VERSION_2,
+    assets.VERSION_2,
+    members.VERSION_2,
+    treasury.VERSION_2,
+    opening.CONTRACT,
 )
-"""Oldest first. A chain runs one when its founding document pins it, or once it has decided it."""
+"""Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
+founding document pins it, or once it has decided it."""
 
 NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))
 

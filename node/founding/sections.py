@@ -15,6 +15,7 @@ from node.terms.notation import Notation, Words, YesNo
 from node.terms.products import LOAN, SAVINGS, SHARES
 from protocol.builtins import REGISTRY
 from protocol.chain.validators import EngineKind
+from protocol.contracts import opening
 from protocol.contracts.parameters import BY_NAME
 from protocol.params import (
     ASSET_DECIMALS_MAX,
@@ -25,13 +26,19 @@ from protocol.params import (
 
 FORM: Final = 1
 """Version of the keys, and of the programs that they give."""
+_IN_VERSION_2: Final = (
+    "auth",
+    "assets",
+    "members",
+    "treasury",
+    "voting",
+    "shares",
+    "savings",
+    "lending",
+    "security",
+)
 VERSIONS: Final = tuple(
-    sorted(
-        [
-            (REGISTRY.by_name[name].id, 2)
-            for name in ("auth", "voting", "shares", "savings", "lending", "security")
-        ]
-    )
+    sorted([(opening.CONTRACT.id, 1), *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2]])
 )
 """Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
 MEMBERS_MAX: Final = 1_000_000

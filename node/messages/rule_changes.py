@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
 from node.messages.vocabulary import reword
-from protocol.builtins import NEWEST, REGISTRY
+from protocol.builtins import BUILTINS, NEWEST, REGISTRY
 from protocol.codec import Value
 from protocol.contracts.registry import contract as registry
 from protocol.vm.contract import Contract
@@ -27,6 +27,10 @@ SUBJECTS: Final = {
     "savings": Saying("Savings", "存款"),
     "lending": Saying("Loans", "贷款"),
     "security": Saying("Guarantees", "担保"),
+    "assets": Saying("Cash", "现金"),
+    "members": Saying("Members", "社员"),
+    "treasury": Saying("Treasury", "财务"),
+    "opening": Saying("Old books", "旧账导入"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
     ("auth", 2): (
@@ -116,6 +120,30 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
             "担保物的价值只去一次零头，不再每次增减都去。",
         ),
     ),
+    ("assets", 2): (
+        Saying("Cash and free balances of old books can be brought in.", "可以导入旧账里的现金和可用余额。"),
+    ),
+    ("members", 2): (
+        Saying(
+            "Members of old books can be brought in, with their day of joining.",
+            "可以导入旧账里的社员，入社日期不变。",
+        ),
+    ),
+    ("treasury", 2): (
+        Saying(
+            "Treasurers book equipment, debts and other income and cost; others approve as for a payment.",
+            "固定资产、欠款和其他收支可以手工记账，审批办法与付款相同。",
+        ),
+        Saying(
+            "Funds and accounts of old books can be brought in.", "可以导入旧账里的专项资金和各科目余额。"
+        ),
+    ),
+    ("opening", 1): (
+        Saying(
+            "The books of a branch, with shares, savings and loans, can be brought in by a vote.",
+            "可以导入分社的旧账，包括股金、存款和贷款。每次导入都须表决。",
+        ),
+    ),
 }
 
 
@@ -157,7 +185,8 @@ def list_newer(ask: Callable[[str], Any]) -> list[Newer]:
     # In this order, so that one which begins between the two answers is not taken for undecided.
     decided = {one["contract"] for one in ask("registry_upgrades")["value"]}
     running = {one["contract"]: one["version"] for one in ask("registry_versions")["value"]}
-    found = [REGISTRY.find(number, version) for number, version in NEWEST if version > running.get(number, 1)]
+    running = {first.id: first.version for first in BUILTINS} | running
+    found = [REGISTRY.find(number, version) for number, version in NEWEST if version > running.get(number, 0)]
     return [Newer(later, later.id in decided) for later in found if later]
 
 

@@ -149,6 +149,18 @@ class Table(Generic[R]):
         view.put(self.prefix, tuple(row))
         return int(row[at])
 
+    def get_count(self, view: View, field: str) -> int:
+        """Return a field of a table of counters."""
+        row = self.get(view, self.prefix)
+        return 0 if row is None else int(getattr(row, field))
+
+    def put_count(self, view: View, field: str, count: int) -> None:
+        """Set a field of a table of counters."""
+        view.charge(self.read_gas + self.write_gas)
+        row: list[Any] = list(view.get(self.prefix) or (SCHEMA, *[0] * len(self.fields)))
+        row[1 + [f.name for f in self.fields].index(field)] = count
+        view.put(self.prefix, tuple(row))
+
     def delete(self, view: View, key: bytes) -> None:
         """Delete a record, and its index rows; deleting what is not there does nothing."""
         view.charge(gas.DELETE)

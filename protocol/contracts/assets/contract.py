@@ -1,8 +1,9 @@
 """The contract assets: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.assets import cash, custody, escrow, freezes, issue, payments, queries
+from protocol.contracts.assets import cash, custody, escrow, freezes, issue, payments, queries, take_over
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
     ASSETS,
@@ -72,4 +73,12 @@ CONTRACT: Final = Contract(
         freezes.Frozen,
     ),
     errors=AssetsError.types(),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    doc="An opening book brings in the cash and the free balances of an old system.",
+    methods=(*CONTRACT.methods, take_over.take_over_cash, take_over.take_over_balance),
 )

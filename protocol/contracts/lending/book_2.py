@@ -34,6 +34,7 @@ class Book2(Book):
     Args:
         has_old_rows: version 1 made the schedule, which keeps the grace that it was agreed with.
         diverted: what was meant for the first row that is not late, and paid older debts.
+        taken_from: day from which rows of an old system run; grace and free rows before it are used up.
     """
 
     __slots__ = ("diverted", "free_until")
@@ -46,11 +47,12 @@ class Book2(Book):
         load: Callable[[int], Instalment],
         has_old_rows: bool = False,
         diverted: int = 0,
+        taken_from: int = 0,
     ) -> None:
         self.diverted, self.free_until = diverted, 0
-        if loan.reschedules and not has_old_rows:
+        if taken_from or (loan.reschedules and not has_old_rows):
             self.free_until = find_due_day(product, loan.start, product.interest_free)
-            product = shorten_grace(product, loan.start, loan.restructured - HELD_DAYS)
+            product = shorten_grace(product, loan.start, taken_from or loan.restructured - HELD_DAYS)
         super().__init__(product, loan, state, load)
 
     # --- time
@@ -69,6 +71,8 @@ class Book2(Book):
     def _find_touch(self) -> int:
         """Look also when the cap is reached, since the sums of the product earn by the slope until then."""
         state, found = self.state, super()._find_touch()
+        if state.principal_out and self.days_late() >= self.product.charge_off_days:
+            return state.as_of + 1  # a loan of old books may come in later than that
         if not (self.product.cap_bp and state.slope):
             return found
         days = (self.count_room() * ACCRUAL_UNIT - state.undue) // (state.slope * _LONGEST_DAY_PARTS)

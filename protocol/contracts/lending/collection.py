@@ -33,6 +33,7 @@ from protocol.contracts.lending.records import (
     DAY_NEVER,
     ID,
     RECOVERIES,
+    SEQUELS,
     Claim,
     EntryKind,
     Loan,
@@ -123,6 +124,9 @@ def _call_in(ctx: Context, number: int, loan: Loan) -> int:
     book, before = load_book(ctx, number, loan)
     book.call_in()
     save_book(ctx, number, book, before)
+    sequel = SEQUELS.peek(ctx.view, SEQUELS.key(number))
+    if sequel is not None and sequel.taken_from:
+        SEQUELS.put(ctx.view, SEQUELS.key(number), replace(sequel, is_called_in=True))
     return book.count_due()
 
 

@@ -13,6 +13,7 @@ from protocol.contracts.lending import (
     queries,
     repayments,
     rescheduling,
+    take_over,
 )
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import PRODUCTS
@@ -147,10 +148,11 @@ VERSION_2: Final = dataclasses.replace(
         "give the free months again. A loan officer can count a payment from the day on which the money was "
         "taken, and does not handle his own loan. Savings can clear an overdue loan, pledged money pays "
         "ahead of guarantors, and an auction ends with the arrears. "
-        "Loans that are running keep their schedules, and what has fallen due stays due."
+        "Loans that are running keep their schedules, and what has fallen due stays due. "
+        "An opening book brings in old loans."
     ),
     tables=(*CONTRACT.tables, SEQUELS),
-    methods=(*CONTRACT.methods, repayments.backdate),
+    methods=(*CONTRACT.methods, repayments.backdate, take_over.take_over),
     events=(*CONTRACT.events, events.Backdated.TYPE),
     errors=LendingError.types(),
 )

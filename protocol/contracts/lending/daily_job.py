@@ -30,6 +30,7 @@ from protocol.contracts.lending.records import (
     get_state,
     put_state,
 )
+from protocol.contracts.open_book import check_arrived
 from protocol.contracts.periods import Unit
 from protocol.money import compute_midnight
 from protocol.vm.context import Context
@@ -119,6 +120,7 @@ def _follow(ctx: Context, number: int) -> None:
     loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
     if loan.status != LoanStatus.ACTIVE or state.unpaid_n == state.due_n:
         return
+    check_arrived(ctx.view, loan.member)  # the savings that it would take may stand for a loan yet to come
     book, _ = load_book(ctx, number, loan)
     late, product = book.days_late(), book.product
     if late >= product.charge_off_days:

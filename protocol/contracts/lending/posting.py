@@ -132,7 +132,7 @@ def open_book(
         book = Book(product, loan, state, load)
     else:
         sequel = get_sequel(view, number, state)
-        book = Book2(product, loan, state, load, sequel.has_old_rows, sequel.diverted)
+        book = Book2(product, loan, state, load, sequel.has_old_rows, sequel.diverted, sequel.taken_from)
     book.settle(day)
     return book
 

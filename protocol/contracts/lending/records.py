@@ -324,6 +324,8 @@ class Sequel(Record):
     diverted: Annotated[
         Amount, "paid in time for the next row that can be late, and used for older debts"
     ] = 0
+    taken_from: Annotated[Uint32, "day from which its rows of an old system run; 0: they were made here"] = 0
+    is_called_in: Annotated[bool, "noted only for rows of an old system"] = False
 
     @property
     def has_old_rows(self) -> bool:

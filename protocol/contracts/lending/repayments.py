@@ -258,16 +258,17 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
     state = get_origin(view, number)
     book, events = Book(product, loan, state, load), _read_events(view, number, stored)
     if get_version(ctx) > 1:
-        if any(book.row(n).due_day != find_due_day(product, state.as_of, n + 1) for n in range(loan.rows)):
+        sequel = get_sequel(view, number, stored)
+        moved = (book.row(n).due_day != find_due_day(product, state.as_of, n + 1) for n in range(loan.rows))
+        if sequel.is_called_in if sequel.taken_from else any(moved):
             fail(LendingError.NOT_REVERSIBLE, "lending.called_in", None, number)
         # Each version does over the days that were its own.
-        sequel = get_sequel(view, number, stored)
         by_day = sorted([(entry.day, event, entry) for event, entry in events])
         old_until = (sequel.day, sequel.events)
         _replay_events(book, [(n, entry) for day, n, entry in by_day if (day, n) <= old_until], sequel.day)
         events = [(n, entry) for day, n, entry in by_day if (day, n) > old_until]
         # Nothing is diverted when rows are made or version 1 hands over; the events bring it back.
-        book = Book2(product, loan, state, book.row, sequel.has_old_rows)
+        book = Book2(product, loan, state, book.row, sequel.has_old_rows, taken_from=sequel.taken_from)
     _replay_events(book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book

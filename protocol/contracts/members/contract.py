@@ -1,8 +1,9 @@
 """The contract members: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.members import methods, queries, roles, status
+from protocol.contracts.members import methods, queries, roles, status, take_over
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     COUNTER,
@@ -78,4 +79,12 @@ CONTRACT: Final = Contract(
         methods.EstateEvent,
     ),
     errors=MembersError.types(),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    doc="An opening book brings in members of an old system, with their days of joining and their offices.",
+    methods=(*CONTRACT.methods, take_over.take_over, take_over.take_office),
 )

@@ -44,6 +44,7 @@ from protocol.contracts.members.status import (
     freeze_free_balance,
     settle_due,
 )
+from protocol.contracts.open_book import check_no_open_book
 from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -130,6 +131,7 @@ def apply(
 ) -> MemberId:
     """Ask to join; opens the account when it is new. Returns the member's number."""
     view = ctx.view
+    check_no_open_book(view)
     held = find_by_account(view, account)
     if held is not None:
         fail(MembersError.HAS_APPLIED, "members.one_for_each_account", held, account)
@@ -165,6 +167,7 @@ def attest_kyc(
 ) -> Status:
     """Attest who a member is, by digests only; returns the standing, which may follow from it."""
     view = ctx.view
+    check_no_open_book(view)  # its tags are not all in yet
     row = get_member(view, member)
     if row.status not in OPEN_STATUSES:
         fail(MembersError.STANDING, "members.attest_kyc", None, row.status)

@@ -4,6 +4,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.open_book import check_arrived
 from protocol.params import ROLE_NAME_BYTES_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import fail
@@ -250,9 +251,10 @@ def get_by_account(view: View, account: Address) -> tuple[int, Member]:
     """Return the open membership of an account.
 
     Raises:
-        CallFailed: UNKNOWN_MEMBER.
+        CallFailed: UNKNOWN_MEMBER; BOOK_OPEN until the member's opening book is finished.
     """
     number = find_by_account(view, account)
     if number is None:
         fail(MembersError.UNKNOWN_MEMBER, "members.account", None, account)
+    check_arrived(view, number)
     return number, get_member(view, number)

@@ -103,15 +103,21 @@ def grant_role(
     ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
 ) -> Time:
     """Give an office, as its admin; returns the time at which it takes effect."""
+    return give_office(ctx, holder, role, term_seconds, is_old=False)
+
+
+def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, is_old: bool) -> int:
+    """Give an office; one of old books needs neither its admin nor a free seat."""
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_role(view, role)
     terms = row.terms
-    _check_authority(ctx, terms.admin, "members.role_admin")
+    if not is_old:
+        _check_authority(ctx, terms.admin, "members.role_admin")
     if terms.term_seconds_max and not 0 < term_seconds <= terms.term_seconds_max:
         fail(MembersError.ROLE_TERM, "members.role_term", terms.term_seconds_max, term_seconds)
     if OFFICES.get(view, OFFICES.key(holder, role)) is not None:
         fail(MembersError.ROLE_HELD, "members.role_held", role, holder)
-    if row.holders >= terms.holders_max:
+    if row.holders >= terms.holders_max and not is_old:
         fail(MembersError.ROLE_FULL, "members.role_holders", terms.holders_max, row.holders + 1)
     if terms.members_only and not is_active(view, holder):
         fail(MembersError.NOT_ACTIVE, "members.role_members_only", role, holder)

@@ -31,6 +31,7 @@ from protocol.contracts.members.records import (
     put_member,
 )
 from protocol.contracts.members.roles import RoleTurned, settle_roles, strip_roles
+from protocol.contracts.open_book import check_arrived
 from protocol.errors import CallFailed, Reason
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
@@ -81,6 +82,7 @@ def check_step(member: Member, step: str) -> int:
 
 def change(ctx: Context, number: int, member: Member, status: int, until: int = 0, by: bytes = b"") -> Member:
     """Write another standing with everything that follows from it, and emit the event."""
+    check_arrived(ctx.view, number)
     changed = _change(ctx.view, ctx.environment.height, number, member, status, until, by)
     if changed.status == MemberStatus.EXITED or changed.status == MemberStatus.DECLINED:
         _free_tag(ctx.view, changed)
@@ -93,14 +95,19 @@ def _change(
 ) -> Member:
     changed = replace(member, status=status, until=until, by=by, before=member.status)
     put_member(view, number, changed)
-    STANDINGS.put(view, STANDINGS.key(number, HEIGHT_LAST - height), Standing(status))
-    step = (status == MemberStatus.ACTIVE) - (member.status == MemberStatus.ACTIVE)
-    if step:
-        count = _newest_count(view, height) + step
-        ELIGIBLE.put(view, ELIGIBLE.key(HEIGHT_LAST - height), Eligible(count))
+    note_standing(view, height, number, member.status, status)
     if member.status == MemberStatus.ACTIVE and status != MemberStatus.ACTIVE:
         strip_roles(view, member.account)
     return changed
+
+
+def note_standing(view: View, height: int, number: int, before: int, status: int) -> None:
+    """Add to the history of a member's standing, and to that of the number of active members."""
+    STANDINGS.put(view, STANDINGS.key(number, HEIGHT_LAST - height), Standing(status))
+    step = (status == MemberStatus.ACTIVE) - (before == MemberStatus.ACTIVE)
+    if step:
+        count = _newest_count(view, height) + step
+        ELIGIBLE.put(view, ELIGIBLE.key(HEIGHT_LAST - height), Eligible(count))
 
 
 def begin_history(view: View, height: int, number: int) -> None:

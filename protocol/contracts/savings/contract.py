@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.savings import exits, interest, methods, queries
+from protocol.contracts.savings import exits, interest, methods, queries, take_over
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import (
     ACCOUNTS,
@@ -16,6 +16,7 @@ from protocol.contracts.savings.records import (
     FREE_USED,
     ID,
     MATURING,
+    OWN_RATES,
     PRODUCTS,
     RATE_HISTORY,
     TOTALS,
@@ -60,6 +61,10 @@ VERSION_2: Final = replace(
     CONTRACT,
     version=FIXED_RATES_VERSION,
     oldest_pin=1,
-    doc="A term deposit keeps its rates until it matures; then it earns the product's rates of each day.",
-    tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING),
+    doc=(
+        "A term deposit keeps its rates until it matures; then it earns the product's rates of each day. "
+        "An opening book brings in old savings."
+    ),
+    tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING, OWN_RATES),
+    methods=(*CONTRACT.methods, take_over.take_over),
 )

@@ -159,6 +159,27 @@ def settle(ctx: Context, number: int, account: Account, product: Product) -> Acc
     return account
 
 
+def join_total(ctx: Context, number: int, account: Account, product: Product) -> Account:
+    """Add an account of an earlier day to the sum, as if it had been in it since; returns it settled.
+
+    *Rule*: its base is its balance, and the whole units that it has earned are in class 2060 already.
+    """
+    view, today = ctx.view, ctx.environment.day
+    total = get_total(view, account.product)
+    booked = total.booked + account.earned // ACCRUAL_UNIT
+    TOTALS.put(view, TOTALS.key(account.product), replace(total, booked=booked))
+    plain, fixed = _earn(view, account, product, account.base, today), find_fixed(view, number, account)
+    if fixed is not None:
+        plain = replace(plain, earned=plain.earned + compute_difference(view, account, product, fixed, today))
+    change = (list_bands(product.floors, plain.base), list_bands(product.floors, account.base))
+    _settle_total(ctx, account.product, product, -plain.earned, change)
+    if fixed is not None:
+        add_to_sums(view, plain, fixed, change[0])
+    elif find_posting(product, account.as_of, 1) <= today:
+        return settle(ctx, number, account, product)
+    return plain
+
+
 def _keep_rates(ctx: Context, number: int, before: Account, plain: Account, product: Product) -> Account:
     """Return a term deposit that was settled at its product's rates as it stands at its own."""
     fixed = find_fixed(ctx.view, number, before)

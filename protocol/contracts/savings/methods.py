@@ -25,6 +25,7 @@ from protocol.contracts.savings.records import (
     DAY_LAST,
     FIXED_RATES_VERSION,
     ID,
+    OWN_RATES,
     PRODUCTS,
     RATE_HISTORY,
     TOTALS,
@@ -290,6 +291,8 @@ def _end(ctx: Context, number: int) -> None:
     account = get_savings(ctx.view, number)
     _forget_earned(ctx, account.product, account.earned)
     ACCOUNTS.delete(ctx.view, ACCOUNTS.key(number))
+    if OWN_RATES.peek(ctx.view, OWN_RATES.key(number)) is not None:
+        OWN_RATES.delete(ctx.view, OWN_RATES.key(number))
     unbind(ctx.view, account.member, ID)
 
 
@@ -329,7 +332,7 @@ def _pay_in(
     put_savings(view, number, change_balance(ctx, number, account, product, before, before + amount, amount))
     source = account_key(owner, MEMBER_FREE, product.asset)
     leg(ctx, source, ledger_key(number, product), amount, CODE_DEPOSIT)
-    _wake(ctx, account.product)
+    start_daily_job(ctx, account.product)
     note_deposit(view, account.member, ctx.environment.day)
     ctx.emit(Moved(number, account.member, paid_in=amount, paid_out=0))
 
@@ -359,7 +362,7 @@ def _forget_earned(ctx: Context, number: int, lost: int) -> None:
 # --- by the chain itself
 
 
-def _wake(ctx: Context, number: int) -> None:
+def start_daily_job(ctx: Context, number: int) -> None:
     """Let a product be brought up every day from now on, as long as somebody saves in it."""
     row = get_total(ctx.view, number)
     if row.job:

@@ -14,11 +14,13 @@ from protocol.contracts.savings.records import (
     FIXED_RATES,
     FIXED_SUMS,
     MATURING,
+    OWN_RATES,
     RATE_HISTORY,
     Account,
     Fixed,
     FixedSums,
     Product,
+    RateChange,
     Sums,
 )
 from protocol.finance.day_count import DayCount, position
@@ -55,6 +57,16 @@ def get_rates(view: View, number: int) -> tuple[int, ...]:
     return newest.rates
 
 
+def extend_rates(view: View, number: int, day: int) -> tuple[int, ...]:
+    """Return the rates of a day; a product that is younger has had its first ones since then."""
+    key = RATE_HISTORY.key(number, DAY_LAST - day)
+    for _, row in RATE_HISTORY.scan(view, number, start=key):
+        return row.rates
+    *_, (_, first) = RATE_HISTORY.scan(view, number)
+    RATE_HISTORY.put(view, key, RateChange(first.rates))
+    return first.rates
+
+
 def _weigh(bands: list[int], rates: tuple[int, ...]) -> int:
     return sum([amount * rate for amount, rate in zip(bands, rates, strict=True)])
 
@@ -76,6 +88,14 @@ def fix_rates(view: View, number: int, today: int) -> None:
     FIXED_SUMS.put(view, FIXED_SUMS.key(number), FixedSums(kept, changed=today))
 
 
+def keep_own_rates(view: View, number: int, account: Account, rates: tuple[int, ...]) -> None:
+    """Let a term deposit of an old system keep rates of its own, from before the day of its record on."""
+    OWN_RATES.put(view, OWN_RATES.key(number), Fixed(rates, since=account.as_of - 1))
+    key = FIXED_SUMS.key(account.product)
+    if FIXED_SUMS.get(view, key) is None:
+        FIXED_SUMS.put(view, key, FixedSums(Sums((0,) * len(rates), 0), changed=0))
+
+
 def take_change(view: View, number: int, today: int) -> bool:
     """Return whether deposits wait to join the sums, and forget a change that all of them can follow
     today."""
@@ -92,6 +112,9 @@ def find_fixed(view: View, number: int, account: Account) -> Fixed | None:
     # A peek costs no gas, so version 1 costs what it did.
     if not account.matures or FIXED_SUMS.peek(view, FIXED_SUMS.key(account.product)) is None:
         return None
+    own = OWN_RATES.peek(view, OWN_RATES.key(number))
+    if own is not None:
+        return own
     for _, row in FIXED_RATES.scan(view, account.product, start=FIXED_RATES.key(account.product, number)):
         return row if row.since < account.matures else None
     return None

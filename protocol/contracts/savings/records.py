@@ -222,6 +222,16 @@ FIXED_RATES: Final = Table(
 )
 
 
+OWN_RATES: Final = Table(
+    ID,
+    14,
+    "own_rates",
+    (uint_key("account", 32),),
+    Fixed,
+    doc="Rates that term deposits of an old system keep.",
+)
+
+
 class Sums(Record):
     """The deposits that keep older rates, by the day on which they mature."""
 

@@ -287,7 +287,8 @@ def pay_back_guarantors(ctx: Context, loan: int, case: Case, source: bytes, amou
 def end_guarantee(ctx: Context, loan: int, guarantor: int, guarantee: Guarantee) -> None:
     """Free what a guarantee holds, and forget it."""
     view = ctx.view
-    unlock(ctx, guarantee.account, guarantee.held)
+    if guarantee.held or get_version(ctx) == 1:  # an account in which nothing is locked may be closed
+        unlock(ctx, guarantee.account, guarantee.held)
     if guarantee.is_active:
         _note(ctx, get_case(view, loan), loan, -guarantee.held)
     GUARANTEE.delete(view, GUARANTEE.key(loan, guarantor))

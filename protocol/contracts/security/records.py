@@ -48,6 +48,9 @@ MARGIN_DAYS: Final = 7
 PAPER: Final = 0
 """Stands for documented collateral where the number of an asset stands."""
 
+NO_ACCOUNT: Final = (1 << 32) - 1
+"""Stands for the savings account of a guarantee of old books that locks nothing."""
+
 LoanId: TypeAlias = Annotated[int, Integer("loan", 1, (1 << 40) - 1)]
 PieceId: TypeAlias = Annotated[int, Integer("collateral", 1, COLLATERAL_MAX)]
 BasisPoints: TypeAlias = Annotated[int, Integer("basis points", 0, WHOLE_BP)]

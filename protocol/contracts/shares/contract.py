@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.shares import methods, queries, queue
+from protocol.contracts.shares import methods, queries, queue, take_over
 from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
     CLASSES,
@@ -69,5 +69,9 @@ VERSION_2: Final = replace(
     CONTRACT,
     version=queue.EXACT_VERSION,
     oldest_pin=1,
-    doc="A redemption is rounded once, not for each share; a yearly cap above 0 lets at least one share go.",
+    doc=(
+        "A redemption is rounded once, not for each share; a yearly cap above 0 lets at least one share go. "
+        "An opening book brings in old shares."
+    ),
+    methods=(*CONTRACT.methods, take_over.take_over),
 )

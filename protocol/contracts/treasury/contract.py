@@ -1,8 +1,9 @@
 """The contract treasury: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.treasury import funds, queries, spending
+from protocol.contracts.treasury import bookings, funds, queries, spending, take_over
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import COUNTER, FUNDS, ID, LINES, PAYMENTS, STREAMS, TIERS, YEARS
 from protocol.vm.contract import Contract
@@ -58,5 +59,31 @@ CONTRACT: Final = Contract(
         spending.Decided,
         spending.Streamed,
     ),
+    errors=TreasuryError.types(
+        without=(TreasuryError.UNKNOWN_BOOKING, TreasuryError.CLASS, TreasuryError.NOT_OWED)
+    ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    doc=(
+        "Treasurers book equipment, debts, other income and cost by hand, approved like payments. "
+        "An opening book brings in old funds, budget lines and general accounts."
+    ),
+    tables=(*CONTRACT.tables, bookings.BOOKINGS, bookings.BOOKING_COUNTER),
+    methods=(
+        *CONTRACT.methods,
+        take_over.take_over_account,
+        take_over.take_over_fund,
+        take_over.take_over_line,
+        bookings.book,
+        bookings.approve_booking,
+        bookings.reject_booking,
+        bookings.post_booking,
+    ),
+    queries=(*CONTRACT.queries, bookings.query_booking, bookings.query_bookings),
+    events=(*CONTRACT.events, bookings.BookingTurned.TYPE),
     errors=TreasuryError.types(),
 )

@@ -55,4 +55,15 @@ class TreasuryError(ContractError):
     TERMS = (2015, Retry.CHANGE,
         ("These terms contradict each other.", "Compare them with the limit that the rule names."),
         ("条款自相矛盾。", "请对照规则所定的限值。"))
+    UNKNOWN_BOOKING = (2016, Retry.CHANGE,
+        ("There is no such booking.", "Check its number."),
+        ("没有这笔记账申请。", "请检查编号。"))
+    CLASS = (2017, Retry.CHANGE,
+        ("This account cannot be booked to by hand.",
+         "Name two general accounts, or one and a free balance; the rest moves by its own commands."),
+        ("这个科目不能手工记账。",
+         "请指定两个一般科目，或一个一般科目和一个可用余额；其他科目各有专门的命令。"))
+    NOT_OWED = (2018, Retry.CHANGE,
+        ("Not so much is owed on this account.", "Book at most its balance."),
+        ("这个科目没有这么多欠款。", "记账金额不得超过它的余额。"))
     # fmt: on

@@ -1,0 +1,46 @@
+"""Cash and free balances of an old system (version 2), which parts of an opening book bring in."""
+
+from typing import Annotated
+
+from protocol.contracts import auth
+from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.records import ASSETS, CASHIERS, CUSTODIANS, ID, get_asset
+from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, account_key
+from protocol.contracts.open_book import bring_in, get_open_book, take_over_method
+from protocol.errors import Code
+from protocol.money import check_amount
+from protocol.types import Address
+from protocol.vm.context import Context, fail
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, Positive
+
+
+@take_over_method(ID, 19, gas=20)
+def take_over_cash(
+    ctx: Context,
+    holder: Address,
+    is_custodian: Annotated[bool, "class 1010; else a cashier, class 1020"],
+    amount: Positive,
+) -> Amount:
+    """Bring in what a bank or a cashier holds, whatever the cashier's limits; returns all that is issued."""
+    view = ctx.view
+    asset = get_open_book(view).asset
+    if is_custodian:
+        CUSTODIANS.need(
+            view, CUSTODIANS.key(asset, holder), AssetsError.NO_CUSTODIAN, "assets.custodian", holder
+        )
+    else:
+        CASHIERS.need(view, CASHIERS.key(holder, asset), Code.ROLE, "assets.cashier", holder)
+    row = get_asset(view, asset)
+    ASSETS.put(view, ASSETS.key(asset), replace(row, issued=check_amount(row.issued + amount)))
+    bring_in(ctx, account_key(holder, CUSTODY if is_custodian else CASHIER_FLOAT, asset), amount)
+    return row.issued + amount
+
+
+@take_over_method(ID, 20, gas=20)
+def take_over_balance(ctx: Context, account: Address, amount: Positive) -> Amount:
+    """Bring in the free balance of an account that is open; returns the amount."""
+    if not auth.is_open(ctx.view, account):
+        fail(Code.NO_ACCOUNT, "auth.account", None, account)
+    bring_in(ctx, account_key(account, MEMBER_FREE, get_open_book(ctx.view).asset), -amount)
+    return amount

@@ -1,0 +1,265 @@
+"""Running loans of an old system (version 2), which parts of an opening book bring in.
+
+A loan comes in as it stood on the cut-over day, with what its rows still ask for as its schedule. From there
+it is settled like any other, so the days since then are income of the chain, and a reversal goes back to it.
+
+*Source*: docs/internals/ledger.md#opening-books.
+"""
+
+from bisect import bisect_left
+from functools import partial
+from itertools import pairwise
+from typing import Annotated, Final
+
+from protocol.contracts.credit import api as credit
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.lending.book import NOTICE_DAYS, PENALTY_UNIT
+from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.daily_job import start_daily_job
+from protocol.contracts.lending.posting import FALL_GAS, save_book, settle_floor, settle_total
+from protocol.contracts.lending.product_records import PRODUCTS, Product, get_product, ledger_key
+from protocol.contracts.lending.records import (
+    ADDRESS_OF,
+    ADVANCES,
+    ALLOWANCE,
+    BY_MEMBER,
+    CLAIMS,
+    ID,
+    INTEREST_RECEIVABLE,
+    LOANS,
+    LOANS_OPEN_MAX,
+    PENALTY_RECEIVABLE,
+    PRINCIPAL,
+    PROVISIONS,
+    SEQUELS,
+    TOTALS,
+    Claim,
+    Instalment,
+    Loan,
+    LoanId,
+    LoanStatus,
+    ProductId,
+    Rate,
+    Sequel,
+    State,
+    put_instalment,
+    put_loan,
+    put_origin,
+    put_state,
+)
+from protocol.contracts.lending.terms import compute_service, find_due_day
+from protocol.contracts.members.records import MemberId
+from protocol.contracts.members.status import bind
+from protocol.contracts.members.take_over import get_old_member
+from protocol.contracts.open_book import (
+    Day,
+    OpeningError,
+    bring_in,
+    check_past,
+    check_reserved,
+    get_open_book,
+    take_over_method,
+)
+from protocol.contracts.security import api as security
+from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
+from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
+from protocol.contracts.security.take_over import take_over as take_over_security
+from protocol.errors import Code
+from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, count_parts
+from protocol.finance.schedule import ROWS_MAX, Method
+from protocol.money import check_amount
+from protocol.vm.context import Context, fail
+from protocol.vm.records import AtMost, Record, replace
+from protocol.vm.values import Amount, Positive
+
+DUE_DAYS_MAX: Final = 100 * 366
+"""Days after the cut-over by which the last row is due."""
+
+
+class OldRow(Record):
+    """What a row of the old schedule still asks for: its amounts less what was paid on them."""
+
+    due_day: Day
+    principal: Amount
+    interest: Amount
+
+
+@take_over_method(ID, 21, gas=2_000)
+def take_over(
+    ctx: Context,
+    loan: LoanId,
+    member: MemberId,
+    product: ProductId,
+    granted: Positive,
+    start: Day,
+    rate_ppm: Annotated[Rate | None, "nil: the product's"],
+    rows: Annotated[
+        tuple[OldRow, ...], AtMost(ROWS_MAX, low=1), "oldest first; their principal is class 1110"
+    ],
+    receivable: Annotated[Amount, "its interest in class 1120, due or not; the rest is income once paid"],
+    penalties: Annotated[Amount, "charged and not paid; class 1130"],
+    advance: Annotated[Amount, "paid and not used yet; class 2040"],
+    is_charged_off: Annotated[bool, "then its rows and penalties are owed beside the books, in no class"],
+    guarantees: Annotated[tuple[OldGuarantee, ...], AtMost(GUARANTEES_MAX)],
+    collateral: Annotated[tuple[OldCollateral, ...], AtMost(COLLATERAL_MAX)],
+) -> LoanId:
+    """Bring in a loan with what stands for it, whatever its product would lend; returns its number."""
+    view = ctx.view
+    book, terms = get_open_book(view), get_product(view, product)
+    get_old_member(view, member)
+    check_reserved(book.reserved.loans, loan, is_taken=LOANS.get(view, LOANS.key(loan)) is not None)
+    check_past(book, start)
+    if terms.asset != book.asset:
+        fail(Code.ASSET, "opening.asset", book.asset, terms.asset)
+    count = sum([1 for _ in LOANS.scan_index(view, BY_MEMBER, member)])
+    if count >= LOANS_OPEN_MAX:
+        fail(OpeningError.ROW, "lending.open", LOANS_OPEN_MAX, count + 1)
+    schedule = _read_rows(rows, start, book.day)
+    principal, interest = sum([row.principal for row in rows]), sum([row.interest for row in rows])
+    if principal > granted:
+        fail(OpeningError.ROW, "opening.principal", granted, loan)
+    if not check_amount(principal + interest + penalties):
+        fail(OpeningError.ROW, "opening.nothing_owed", None, loan)
+    if receivable > (0 if is_charged_off else interest) or (is_charged_off and advance):
+        fail(OpeningError.ROW, "opening.receivable", None, loan)
+    record = Loan(
+        member,
+        product,
+        LoanStatus.CHARGED_OFF if is_charged_off else LoanStatus.ACTIVE,
+        granted,
+        len(schedule),
+        interest,
+        income=0,
+        service=compute_service(schedule, book.day),
+        purpose="",
+        applied=start,
+        decided=start,
+        start=start,
+        rate_ppm=terms.rate_ppm if rate_ppm is None else rate_ppm,
+    )
+    put_loan(view, loan, record)
+    for n, row in enumerate(schedule):
+        put_instalment(view, loan, n, row)
+    bind(view, member, ID)
+    security.register(ctx, loan, member, terms.asset, terms.guarantors_max, terms.collateral)
+    take_over_security(ctx, loan, guarantees, collateral, principal_out=principal, principal=granted)
+    if is_charged_off:
+        _keep_claim(ctx, loan, record, schedule, penalties)
+    else:
+        old = State(principal, accrued=receivable * ACCRUAL_UNIT, penalty_booked=penalties, advance=advance)
+        _add_to_books(ctx, product, terms, old)
+        _go_on(ctx, loan, record, replace(terms, rate_ppm=record.rate_ppm), schedule, old)
+    return loan
+
+
+def _read_rows(rows: tuple[OldRow, ...], start: int, day: int) -> tuple[Instalment, ...]:
+    """Return the rows that ask for something; the last one when only penalties are owed."""
+    days = [start - 1, *[row.due_day for row in rows], day + DUE_DAYS_MAX + 1]
+    for before, due_day in pairwise(days):
+        if due_day <= before:
+            fail(OpeningError.ROW, "opening.due_days", before, due_day)
+    owed = [row for row in rows if row.principal or row.interest] or [rows[-1]]
+    return tuple([Instalment.agreed(row.due_day, row.principal, row.interest, deferred=0) for row in owed])
+
+
+def _keep_claim(ctx: Context, number: int, loan: Loan, rows: tuple[Instalment, ...], penalties: int) -> None:
+    """Leave a loan as a charge-off does."""
+    view, book = ctx.view, get_open_book(ctx.view)
+    lost, count = sum([row.principal for row in rows]), len(rows)
+    owed = lost + penalties + sum([row.interest for row in rows if row.due_day <= book.day])
+    if not owed:
+        fail(OpeningError.ROW, "opening.nothing_owed", None, number)
+    state = State(principal_out=0, as_of=book.day, due_n=count, late_n=count, is_suspended=True)
+    put_state(view, number, loan.product, state)
+    CLAIMS.put(view, CLAIMS.key(number), Claim(owed, recovered=0, borne=0))
+    term, oldest = rows[-1].due_day - loan.start, rows[0].due_day
+    credit.note_loan(ctx, loan.member, number, book.asset, loan.principal, lost, term, lost, oldest)
+    security.mark_late(ctx, number, True)
+
+
+def _add_to_books(ctx: Context, number: int, product: Product, old: State) -> None:
+    """Add the old balances of a loan to the accounts and sums of its product, in the best class."""
+    total, receivable = settle_total(ctx, number, product), old.accrued // ACCRUAL_UNIT
+    for account_class, balance in (
+        (PRINCIPAL, old.principal_out),
+        (INTEREST_RECEIVABLE, receivable),
+        (PENALTY_RECEIVABLE, old.penalty_booked),
+        (ADVANCES, -old.advance),
+    ):
+        bring_in(ctx, ledger_key(account_class, product, number), balance)
+    best, *others = total.class_principal
+    new = replace(
+        total,
+        principal=total.principal + old.principal_out,
+        exact=total.exact + old.accrued,
+        booked=total.booked + receivable,
+        penalties=total.penalties + old.penalty_booked,
+        advances=total.advances + old.advance,
+        loans=total.loans + 1,
+        class_principal=(best + old.principal_out, *others),
+    )
+    TOTALS.put(ctx.view, TOTALS.key(number), new)
+    start_daily_job(ctx, number)
+
+
+def _go_on(
+    ctx: Context, number: int, loan: Loan, product: Product, rows: tuple[Instalment, ...], old: State
+) -> None:
+    """Write how a loan stood at the cut-over, then let the days since then happen."""
+    view, day, today = ctx.view, get_open_book(ctx.view).day, ctx.environment.day
+    due = [row for row in rows if row.due_day <= day]
+    charged = sum([row.interest for row in due])
+    began = _find_period_start(product, loan.start, rows[0].due_day)
+    state = replace(
+        old,
+        as_of=day,
+        undue=max(_compute_undue(product, loan, rows, len(due), day), old.accrued - charged * ACCRUAL_UNIT),
+        due_n=len(due),
+        late_n=len([row for row in due if row.due_day + product.grace_days < day]),
+        penalty_exact=old.penalty_booked * PENALTY_UNIT,
+        penalty_charged=old.penalty_booked,
+        interest_charged=charged,
+    )
+    SEQUELS.put(view, SEQUELS.key(number), Sequel(taken_from=max(began, 1)))
+    book = Book2(product, loan, state, rows.__getitem__, taken_from=max(began, 1))
+    book.begin()
+    state.notices = len([days for days in NOTICE_DAYS if days <= book.days_late()])
+    put_origin(view, number, replace(state))
+    book.settle(today)
+    view.charge(FALL_GAS * (state.due_n - len(due)))
+    if state.unpaid_n < state.due_n:
+        state.next_day = today + 1  # the days on which its lateness asked for something may have passed
+    save_book(ctx, number, book, replace(old, as_of=today, notices=state.notices))
+
+
+def _find_period_start(product: Product, start: int, due_day: int) -> int:
+    """Return the day on which the row before one fell due; the start for the first row."""
+    count = bisect_left(range(1, ROWS_MAX + 1), due_day, key=partial(find_due_day, product, start))
+    if not count or find_due_day(product, start, count + 1) == due_day:
+        return find_due_day(product, start, count)
+    return max(find_due_day(product, due_day, -1), start)
+
+
+def _compute_undue(product: Product, loan: Loan, rows: tuple[Instalment, ...], due_n: int, day: int) -> int:
+    """Compute exactly what had arisen by a day of the next interest that falls due, evenly over its time."""
+    if due_n == len(rows):
+        return 0
+    row = rows[due_n]
+    since = rows[due_n - 1].due_day if due_n else loan.start
+    last_held = find_due_day(product, loan.start, product.grace_interest + 1)
+    if product.method != Method.BULLET and row.due_day > last_held:
+        since = max(since, _find_period_start(product, loan.start, row.due_day))
+    convention = DayCount(product.day_count)
+    whole = count_parts(since, row.due_day, convention)
+    gone = count_parts(min(since, day), day, convention)
+    return row.interest * ACCRUAL_UNIT * gone // whole if whole else 0
+
+
+def take_over_provisions(ctx: Context, balance: int) -> None:
+    """Put the old provisions (below 0) against the cost of all that the loans ask for; for `opening`."""
+    asset = get_open_book(ctx.view).asset
+    for key, product in list(PRODUCTS.scan(ctx.view)):
+        (number,) = PRODUCTS.parts(key)
+        if product.terms.asset == asset:
+            settle_floor(ctx, number, product.terms)
+    bring_in(ctx, account_key(ADDRESS_OF, PROVISIONS, asset), balance, of_class=ALLOWANCE)

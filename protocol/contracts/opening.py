@@ -1,0 +1,400 @@
+"""opening: the way by which the books of an old system come into the chain.
+
+The books are cut into *parts*, programs that hold take-over methods alone, and a list root stands for all of
+them. Only `begin` needs a decision. Anybody may send the parts, since each is proven and runs once, in order.
+
+*Source*: docs/internals/ledger.md#opening-books.
+"""
+
+from typing import Annotated, Final, TypeAlias
+
+from protocol import crypto
+from protocol.contracts import auth, sched
+from protocol.contracts.assets import take_over as assets
+from protocol.contracts.assets.records import get_asset
+from protocol.contracts.ledger.accounts import ACCOUNT, CASHIER_FLOAT, CUSTODY, AccountName
+from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.lending import records as loans
+from protocol.contracts.lending import take_over as lending
+from protocol.contracts.members import records as members
+from protocol.contracts.members.take_over import take_over as take_over_member
+from protocol.contracts.open_book import (
+    ADDRESS_OF,
+    ID,
+    OPEN_BOOK,
+    OPENING,
+    OPENING_BALANCE,
+    BookId,
+    Day,
+    OpenBook,
+    OpeningError,
+    Reserved,
+    Span,
+    check_no_open_book,
+    opening_key,
+)
+from protocol.contracts.registry.authority import is_by_members
+from protocol.contracts.registry.records import DECIDERS
+from protocol.contracts.savings import records as savings
+from protocol.contracts.savings.take_over import take_over as take_over_savings
+from protocol.contracts.shares.take_over import take_over as take_over_shares
+from protocol.contracts.stored import ProgramBytes
+from protocol.contracts.treasury.take_over import take_over_account
+from protocol.errors import CallFailed, Code, Reason
+from protocol.merkle.proof import ListProof, verify_item
+from protocol.money import compute_midnight
+from protocol.params import JOB_GAS_MIN
+from protocol.vm.context import Context, QueryContext, fail
+from protocol.vm.contract import GOV, Contract, Signed, System
+from protocol.vm.declare import method, query
+from protocol.vm.events import EventRecord, event, event_types
+from protocol.vm.execute import run_stored
+from protocol.vm.keys import uint_key
+from protocol.vm.kinds import Choice, Integer
+from protocol.vm.records import AtMost, Record, replace
+from protocol.vm.tables import Table
+from protocol.vm.values import AssetId, Balance, Hash, Time, Uint8, Uint16, Uint32, Uint48
+from protocol.vm.view import View
+
+CUT_OVER_DAYS_MAX: Final = 31
+"""Days by which the cut-over may lie before the day on which its book is begun."""
+OPEN_DAYS_MAX: Final = 62
+"""Days after the cut-over with whose end a book stops at the latest."""
+PROOF_HASHES_MAX: Final = 16
+PARTS_MAX: Final = 1 << PROOF_HASHES_MAX
+TOTALS_MAX: Final = 64
+"""Classes in the trial balance of a book."""
+NUMBERS_AHEAD_MAX: Final = 1_000_000
+"""By how much a book may raise a counter: the roll of a vote looks at every number of a member."""
+STOP_GAS: Final = 20 * JOB_GAS_MIN
+
+_NEEDED: Final = (
+    take_over_member,
+    take_over_shares,
+    take_over_savings,
+    take_over_account,
+    assets.take_over_cash,
+    lending.take_over,
+)
+"""A method of each contract whose second version a book needs."""
+
+PartNumber: TypeAlias = Annotated[int, Integer("part", 0, PARTS_MAX - 1)]
+Parts: TypeAlias = Annotated[int, Integer("parts", 1, PARTS_MAX)]
+Until: TypeAlias = Annotated[Time, "at which the book stops unless it is finished"]
+
+
+class BookState(Choice):
+    """How far an opening book has come."""
+
+    OPEN: Final = 1
+    FINISHED: Final = 2
+    STOPPED: Final = 3
+
+
+class ClassTotal(Record):
+    """A line of the old trial balance."""
+
+    class_: Uint16
+    balance: Annotated[Balance, "debits less credits"]
+
+
+Totals: TypeAlias = Annotated[tuple[ClassTotal, ...], AtMost(TOTALS_MAX), "ascending by class"]
+
+
+class Book(Record):
+    """Opening books."""
+
+    root: Annotated[Hash, "of the list of its parts"]
+    parts: Parts
+    asset: AssetId
+    day: Annotated[Day, "of the cut-over"]
+    totals: Totals
+    reserved: Reserved
+    is_first: Annotated[bool, "begun before there was a member, so the council may stop and resume it"]
+    state: Annotated[Uint8, BookState] = BookState.OPEN
+    done: Annotated[Uint32, "parts that are in; the number of the next one"] = 0
+    until: Until = 0
+    job: Annotated[Uint48, "that stops it"] = 0
+    fee: Annotated[auth.Fee | None, "of gas before it was opened"] = None
+
+
+class Counter(Record):
+    """Number of the newest book."""
+
+    books: Uint16
+
+
+BOOKS: Final = Table(ID, 2, "book", (uint_key("book", 16),), Book)
+COUNTER: Final = Table(ID, 3, "counter", (), Counter)
+
+
+@event(ID, 1)
+class Turned(EventRecord):
+    """An opening book is in another state."""
+
+    book: BookId
+    state: Annotated[Uint8, BookState]
+
+
+@method(ID, 1, *DECIDERS, gas=200)
+def begin(
+    ctx: Context,
+    root: Annotated[Hash, "of the list of its parts"],
+    parts: Parts,
+    asset: AssetId,
+    day: Annotated[Day, "of the cut-over"],
+    totals: Totals,
+    reserved: Annotated[Reserved, "each above all numbers that were given"],
+    until: Until,
+) -> BookId:
+    """Open a book and reserve its numbers; gas is free while it is open. Returns its number.
+
+    Rules: 1. one book at a time. 2. the council only before there is a member. 3. its totals take class 3990
+        to zero: they balance, or complete a book that stopped halfway.
+    """
+    view, today = ctx.view, ctx.environment.day
+    is_first = not any(members.ELIGIBLE.scan(view))
+    check_no_open_book(view)
+    _check_decider(ctx, is_first)
+    for needed in _NEEDED:
+        if (needed.contract, needed.id) not in ctx.registry.methods:
+            fail(Code.NOT_YET, "opening.version", 2, ctx.registry.by_id[needed.contract].name)
+    if not 0 <= today - day <= CUT_OVER_DAYS_MAX:
+        fail(OpeningError.DAY, "opening.days_back", CUT_OVER_DAYS_MAX, today - day)
+    _check_totals(view, asset, totals)
+    _reserve(view, reserved)
+    number = COUNTER.count_up(view, "books")
+    _open(ctx, number, Book(root, parts, asset, day, totals, reserved, is_first), until)
+    return number
+
+
+@method(ID, 2, Signed(), gas=400, pause_seconds_max=0)
+def put(
+    ctx: Context,
+    book: BookId,
+    part: PartNumber,
+    program: ProgramBytes,
+    proof: Annotated[tuple[Hash, ...], AtMost(PROOF_HASHES_MAX), "that it stands under the root"],
+) -> Uint32:
+    """Run the next part, all of it or nothing; returns how many are in. For anybody."""
+    view, row = ctx.view, _get_book(ctx.view, book, BookState.OPEN)
+    if part != row.done:
+        fail(OpeningError.NOT_NEXT, "opening.part", row.done, part)
+    if not verify_item(row.root, row.parts, part, program, ListProof(proof)):
+        fail(OpeningError.NOT_IN_BOOK, "opening.proof", None, part)
+    # Whom a transaction has touched may read all of it, and a part holds the balances of many.
+    touched, view.touched = view.touched, {}
+    inner = ctx.environment.enter(crypto.sha256(program), (), OPENING.name)
+    outcome = run_stored(view, ctx.registry, inner, program, must_pin=False)
+    view.touched = touched
+    if outcome.code != Code.OK:
+        raise CallFailed(outcome.code, outcome.reason or Reason("opening.program"))
+    BOOKS.put(view, BOOKS.key(book), replace(row, done=part + 1))
+    return part + 1
+
+
+@method(ID, 3, Signed(), gas=400, pause_seconds_max=0)
+def finish(ctx: Context, book: BookId) -> bool:
+    """Close a book whose parts are in and whose totals are met, to the unit. For anybody.
+
+    Rules: 1. the old provisions lower the cost of those that the loans have got. 2. the caller's free gas,
+        which the parts have used up, is full again.
+    """
+    view, row = ctx.view, _get_book(ctx.view, book, BookState.OPEN)
+    if row.done < row.parts:
+        fail(OpeningError.STATE, "opening.parts", row.parts, row.done)
+    expected = {total.class_: total.balance for total in row.totals}
+    lending.take_over_provisions(ctx.enter(loans.ID), expected.get(loans.ALLOWANCE, 0))
+    brought = _list_brought(view, book, row.asset)
+    for account_class in sorted(expected.keys() | brought.keys()):
+        if expected.get(account_class, 0) != brought.get(account_class, 0):
+            fail(OpeningError.TOTALS, "opening.total_of_class", None, account_class)
+    assert ctx.actor is not None, "the capability asks for an actor"
+    auth.refill_gas(view, ctx.actor)
+    _close(ctx, book, row, BookState.FINISHED)
+    return True
+
+
+@method(ID, 4, *DECIDERS, System("sched:opening"), gas=100, pause_seconds_max=0)
+def stop(ctx: Context, book: BookId) -> bool:
+    """Give a book up, as the chain does when its time is over: gas has its price, and members act.
+
+    *Rule*: what is in stays, against class 3990. A book of which nothing is in gives its numbers back.
+    """
+    row = _get_book(ctx.view, book, BookState.OPEN)
+    if ctx.environment.job is None:
+        _check_decider(ctx, row.is_first)
+    if not row.done:
+        _give_back(ctx.view, row.reserved)
+    _close(ctx, book, row, BookState.STOPPED)
+    return True
+
+
+@method(ID, 5, *DECIDERS, gas=100)
+def resume(ctx: Context, book: BookId, until: Until) -> bool:
+    """Open the newest book again that has stopped halfway."""
+    row = _get_book(ctx.view, book, BookState.STOPPED)
+    _check_decider(ctx, row.is_first)
+    if not row.done or BOOKS.get(ctx.view, BOOKS.key(book + 1)) is not None:
+        fail(OpeningError.STATE, "opening.resume", None, book)
+    _open(ctx, book, row, until)
+    return True
+
+
+def _get_book(view: View, number: int, state: int) -> Book:
+    row = BOOKS.need(view, BOOKS.key(number), OpeningError.NO_BOOK, "opening.book", number)
+    if row.state != state:
+        fail(OpeningError.STATE, "opening.state", state, row.state)
+    return row
+
+
+def _check_decider(ctx: Context, is_first: bool) -> None:
+    if not (is_first or is_by_members(ctx)):
+        fail(Code.ROLE, "opening.members_decide", GOV.name, ctx.actor)
+
+
+def _check_totals(view: View, asset: int, totals: tuple[ClassTotal, ...]) -> None:
+    classes = [total.class_ for total in totals]
+    if classes != sorted(dict.fromkeys(classes)):
+        fail(OpeningError.TOTALS, "opening.classes_ascend")
+    rest = find_balance(list_balances(view, asset), OPENING_BALANCE) + sum([one.balance for one in totals])
+    if rest:
+        fail(OpeningError.TOTALS, "opening.balanced", 0, rest)
+    row = get_asset(view, asset)
+    cash = sum([total.balance for total in totals if total.class_ in (CUSTODY, CASHIER_FLOAT)])
+    if cash > row.cap - row.issued:
+        fail(OpeningError.TOTALS, "opening.cash", row.cap - row.issued, cash)
+
+
+def _list_brought(view: View, book: int, asset: int) -> dict[int, int]:
+    """Return debits less credits of what a book has brought in, by class."""
+    found = {}
+    first = ACCOUNT.prefix + opening_key(book, asset, 0)
+    for key, account in ACCOUNT.scan(view, ADDRESS_OF, OPENING_BALANCE, asset, start=first):
+        found[AccountName.from_key(key[len(ACCOUNT.prefix) :]).sub - (book << 16)] = account.credit_balance
+    return found
+
+
+# --- what lasts as long as a book is open
+
+
+def _open(ctx: Context, number: int, row: Book, until: int) -> None:
+    view, environment = ctx.view, ctx.environment
+    latest = compute_midnight(row.day + OPEN_DAYS_MAX + 1, environment.utc_offset_seconds)
+    if not environment.time < until <= latest:
+        fail(OpeningError.DAY, "opening.until", latest, until)
+    job = sched.schedule(ctx, ((), (stop.instruction(number),)), (), until, gas=STOP_GAS)
+    fee = auth.FEE.get(view, auth.FEE.key())
+    auth.FEE.put(view, auth.FEE.key(), auth.Fee(row.asset, price=0))
+    OPEN_BOOK.put(view, OPEN_BOOK.key(), OpenBook(number, row.asset, row.day, row.reserved))
+    BOOKS.put(view, BOOKS.key(number), replace(row, state=BookState.OPEN, until=until, job=job, fee=fee))
+    ctx.emit(Turned(number, BookState.OPEN))
+
+
+def _close(ctx: Context, number: int, row: Book, state: int) -> None:
+    view = ctx.view
+    if ctx.environment.job is None:
+        sched.unschedule(ctx, row.job)
+    if auth.FEE.get(view, auth.FEE.key()) == auth.Fee(row.asset, price=0):  # else a vote has set one since
+        if row.fee is None:
+            auth.FEE.delete(view, auth.FEE.key())
+        else:
+            auth.FEE.put(view, auth.FEE.key(), row.fee)
+    OPEN_BOOK.delete(view, OPEN_BOOK.key())
+    BOOKS.put(view, BOOKS.key(number), replace(row, state=state, job=0, fee=None))
+    ctx.emit(Turned(number, state))
+
+
+# --- numbers
+
+
+class Newest(Record):
+    """The highest numbers that were given or reserved."""
+
+    member: Uint32
+    account: Annotated[Uint32, "of savings"]
+    loan: Uint32
+
+
+def _read_newest(view: View) -> Newest:
+    return Newest(
+        members.COUNTER.get_count(view, "members"),
+        savings.COUNTER.get_count(view, "accounts"),
+        loans.COUNTER.get_count(view, "loans"),
+    )
+
+
+def _write_newest(view: View, member: int, account: int, loan: int) -> None:
+    members.COUNTER.put_count(view, "members", member)
+    savings.COUNTER.put_count(view, "accounts", account)
+    loans.COUNTER.put_count(view, "loans", loan)
+
+
+def _pair_with_newest(view: View, reserved: Reserved) -> tuple[tuple[Span, int], ...]:
+    newest = _read_newest(view)
+    return (
+        (reserved.members, newest.member),
+        (reserved.accounts, newest.account),
+        (reserved.loans, newest.loan),
+    )
+
+
+def _reserve(view: View, reserved: Reserved) -> None:
+    pairs = _pair_with_newest(view, reserved)
+    for span, newest in pairs:
+        if span.last and not newest < span.first <= span.last:
+            fail(OpeningError.NUMBER, "opening.first_number", newest + 1, span.first)
+        if span.last > newest + NUMBERS_AHEAD_MAX:
+            fail(OpeningError.NUMBER, "opening.last_number", newest + NUMBERS_AHEAD_MAX, span.last)
+    _write_newest(view, *[max(span.last, newest) for span, newest in pairs])
+
+
+def _give_back(view: View, reserved: Reserved) -> None:
+    """Free the numbers above which none was given meanwhile."""
+    pairs = _pair_with_newest(view, reserved)
+    _write_newest(view, *[span.first - 1 if newest in span else newest for span, newest in pairs])
+
+
+# --- queries
+
+
+class Progress(Record):
+    """How far an opening book has come."""
+
+    book: BookId
+    root: Annotated[Hash, "of the list of its parts"]
+    state: Annotated[Uint8, BookState]
+    parts: Parts
+    done: Annotated[Uint32, "parts that are in; the number of the next one"]
+    day: Annotated[Day, "of the cut-over"]
+    until: Until
+
+
+@query(ID)
+def query_state(ctx: QueryContext, book: Annotated[BookId | None, "nil: the newest"]) -> Progress | None:
+    """Return how far an opening book has come."""
+    number = book or COUNTER.get_count(ctx.view, "books")
+    row = BOOKS.get(ctx.view, BOOKS.key(number))
+    if row is None:
+        return None
+    return Progress(number, row.root, row.state, row.parts, row.done, row.day, row.until)
+
+
+@query(ID)
+def query_newest(ctx: QueryContext) -> Newest:
+    """Return the numbers above which a book can reserve its own."""
+    return _read_newest(ctx.view)
+
+
+CONTRACT: Final = Contract(
+    ID,
+    "opening",
+    layer=4,
+    version=1,
+    doc="Opening books: members, balances and running loans of an old system, brought in part by part.",
+    tables=(OPEN_BOOK, BOOKS, COUNTER),
+    methods=(begin, put, finish, stop, resume),
+    queries=(query_state, query_newest),
+    events=event_types(Turned),
+    errors=OpeningError.types(),
+)

@@ -1,0 +1,98 @@
+"""Savings of an old system (version 2), which parts of an opening book bring in.
+
+An account comes in as it stood on the cut-over day and is then settled like any other, so it earns, and is
+credited, the same on whichever day its part runs.
+"""
+
+from typing import Annotated
+
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.members.records import MemberId
+from protocol.contracts.members.status import bind
+from protocol.contracts.members.take_over import get_old_member
+from protocol.contracts.open_book import (
+    Day,
+    OpeningError,
+    bring_in,
+    check_past,
+    check_reserved,
+    get_open_book,
+    take_over_method,
+)
+from protocol.contracts.savings.interest import join_total
+from protocol.contracts.savings.methods import start_daily_job
+from protocol.contracts.savings.rates import extend_rates, keep_own_rates
+from protocol.contracts.savings.records import (
+    ACCOUNTS,
+    ACCOUNTS_MAX,
+    ADDRESS_OF,
+    BY_MEMBER,
+    ID,
+    INTEREST_PAYABLE,
+    Account,
+    AccountId,
+    Basis,
+    ProductId,
+    ProductKind,
+    Rate,
+    get_product,
+    ledger_key,
+    put_savings,
+)
+from protocol.errors import Code
+from protocol.finance.day_count import ACCRUAL_UNIT
+from protocol.vm.context import Context, fail
+from protocol.vm.values import Amount
+
+
+@take_over_method(ID, 14, gas=200)
+def take_over(
+    ctx: Context,
+    account: AccountId,
+    member: MemberId,
+    product: ProductId,
+    balance: Amount,
+    interest: Annotated[Amount, "earned and not credited; class 2060"],
+    opened: Day,
+    matures: Annotated[Day, "of a term deposit, also in the past; else 0"],
+    rate_ppm: Annotated[Rate | None, "that a term deposit keeps; nil: the product's at the cut-over"],
+) -> AccountId:
+    """Bring in a savings account or a term deposit, also below the minimum; returns its number."""
+    view = ctx.view
+    book, terms = get_open_book(view), get_product(view, product)
+    get_old_member(view, member)
+    check_past(book, opened)
+    if terms.asset != book.asset:
+        fail(Code.ASSET, "opening.asset", book.asset, terms.asset)
+    is_term = terms.kind == ProductKind.FOR_A_TERM
+    if is_term != (matures > opened) or (not is_term and (matures or rate_ppm is not None)):
+        fail(OpeningError.ROW, "opening.term", None, account)
+    count = sum([1 for _ in ACCOUNTS.scan_index(view, BY_MEMBER, member)])
+    if count >= ACCOUNTS_MAX:
+        fail(OpeningError.ROW, "savings.accounts", ACCOUNTS_MAX, count + 1)
+    is_taken = ACCOUNTS.get(view, ACCOUNTS.key(account)) is not None
+    check_reserved(book.reserved.accounts, account, is_taken=is_taken)
+    old = Account(
+        member,
+        product,
+        earned=interest * ACCRUAL_UNIT,
+        as_of=book.day,
+        locked=0,
+        notice=0,
+        notice_day=0,
+        # A fall of the lowest balance takes back what was earned since this day, so never the old system's.
+        opened=book.day if terms.basis == Basis.MINIMUM else opened,
+        matures=matures,
+        base=balance,
+        put_in=terms.monthly,  # the deposit of the running month counts as made
+    )
+    rates = extend_rates(view, product, book.day)
+    if is_term:
+        keep_own_rates(view, account, old, rates if rate_ppm is None else (rate_ppm,) * len(rates))
+    open_account(view, ledger_key(account, terms))
+    bring_in(ctx, ledger_key(account, terms), -balance)
+    bring_in(ctx, account_key(ADDRESS_OF, INTEREST_PAYABLE, terms.asset, product), -interest)
+    put_savings(view, account, join_total(ctx, account, old, terms))
+    bind(view, member, ID)
+    start_daily_job(ctx, product)
+    return account

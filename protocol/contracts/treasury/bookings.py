@@ -1,0 +1,251 @@
+"""Bookings by hand (version 2): between general accounts, or with a free balance; approved like payments.
+
+*Source*: docs/internals/ledger.md#treasury.
+"""
+
+from typing import Annotated, Final, TypeAlias
+
+from protocol.contracts import auth, sched
+from protocol.contracts.ledger.accounts import (
+    MEMBER_FREE,
+    account_key,
+    get_account,
+)
+from protocol.contracts.ledger.legs import post
+from protocol.contracts.members.records import BOARD
+from protocol.contracts.treasury.errors import TreasuryError
+from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
+from protocol.contracts.treasury.records import (
+    APPROVALS_MAX,
+    BY_ANYBODY,
+    ID,
+    TIERS,
+    TREASURER,
+    YEARS,
+    PaymentState,
+    State,
+    Tiers,
+    holds_any,
+)
+from protocol.contracts.treasury.spending import PAY_DUE_GAS, count_approvals_needed
+from protocol.errors import Code
+from protocol.money import date_from_days
+from protocol.params import QUERY_ITEMS_MAX
+from protocol.types import Address
+from protocol.vm.context import Context, QueryContext, fail
+from protocol.vm.contract import GOV, Signed, System
+from protocol.vm.declare import method, query
+from protocol.vm.events import EventRecord, event
+from protocol.vm.keys import uint_key
+from protocol.vm.kinds import Integer
+from protocol.vm.records import AtMost, Inline, Record, replace
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import After, AssetId, Hash, Positive, Time, Uint16, Uint32, Uint48
+from protocol.vm.view import View
+
+CODE_BOOKED: Final = 2018
+WAITING_MAX: Final = QUERY_ITEMS_MAX // 4
+"""Bookings on a page."""
+_EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
+_CLAIMS: Final = (GeneralClass.INVESTMENTS, GeneralClass.OTHER_CLAIMS)
+_DEBTS: Final = (GeneralClass.TAX, GeneralClass.PAYABLES, GeneralClass.BORROWINGS)
+
+BookingId: TypeAlias = Annotated[int, Integer("booking", 0, (1 << 48) - 1)]
+
+
+class Side(Record):
+    """An account of a booking."""
+
+    class_: Annotated[Uint16, "a general one, or 2010"]
+    sub: Annotated[Uint32, "tells the accounts of a class apart"] = 0
+    holder: Annotated[Address | None, "of a free balance, class 2010; else nil"] = None
+
+
+class Entry(Record):
+    """What is to be booked."""
+
+    asset: AssetId
+    debit: Side
+    credit: Side
+    amount: Positive
+    document: Annotated[Hash, "the voucher"]
+    year: Annotated[Uint16, "last year, as long as it is not closed; 0: the running one"]
+
+
+class Booking(Record):
+    """Bookings by hand. One that is paid stands in the books."""
+
+    entry: Inline[Entry]
+    requester: Address
+    state: State = PaymentState.REQUESTED
+    approvals: Annotated[tuple[Address, ...], AtMost(APPROVALS_MAX)] = ()
+    due: Annotated[Time, "from when it can be posted, once approved"] = 0
+
+    @property
+    def is_open(self) -> bool:
+        """Return whether it waits for approvals or for its time."""
+        return self.state in (PaymentState.REQUESTED, PaymentState.APPROVED)
+
+
+class Counter(Record):
+    """Number of the newest booking."""
+
+    bookings: Uint48
+
+
+OPEN_BOOKINGS: Final = Index(12, "open_booking", (), lambda _, booking: () if booking.is_open else None)
+BOOKINGS: Final = Table(ID, 11, "booking", (uint_key("booking", 48),), Booking, (OPEN_BOOKINGS,))
+BOOKING_COUNTER: Final = Table(ID, 13, "booking_counter", (), Counter)
+
+
+@event(ID, 8)
+class BookingTurned(EventRecord):
+    """A booking is in another state."""
+
+    booking: BookingId
+    state: State
+
+
+@method(ID, 21, Signed(), gas=60)
+def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
+    """Ask for a booking between general accounts, or to a free balance, as a treasurer; returns its number.
+
+    *Rule*: a free balance is debited at its holder's request alone, who needs no office for it.
+    """
+    view, actor = ctx.view, ctx.actor
+    assert actor is not None, "the capability asks for an actor"
+    debit, credit = _find_key(view, entry.asset, entry.debit), _find_key(view, entry.asset, entry.credit)
+    if debit == credit or entry.debit.class_ == entry.credit.class_ == MEMBER_FREE:
+        fail(TreasuryError.CLASS, "treasury.two_accounts", None, entry.credit.class_)
+    if entry.debit.holder is None and not holds_any(ctx, TREASURER, BOARD):
+        fail(Code.ROLE, "treasury.requester", TREASURER, actor)
+    if entry.debit.holder not in (None, actor):
+        fail(Code.POLICY_UNMET, "ledger.authority", None, entry.debit.holder)
+    _check_now(ctx, entry)
+    number = BOOKING_COUNTER.count_up(view, "bookings")
+    _put(ctx, number, Booking(entry, actor))
+    return number
+
+
+@method(ID, 22, *BY_ANYBODY, gas=60)
+def approve_booking(ctx: Context, booking: BookingId) -> State:
+    """Approve a booking, by the tiers of payments; the last approval posts it unless it has a delay.
+
+    Rules: 1. neither who asked nor who is paid approves, and nobody twice. 2. gov's approval is enough, and
+        it alone debits reserves or surplus.
+    """
+    view, actor = ctx.view, ctx.actor
+    row = _get_booking(view, booking)
+    if row.state != PaymentState.REQUESTED:
+        fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, row.state)
+    entry, tiers = row.entry, TIERS.get(view, TIERS.key(row.entry.asset)) or Tiers()
+    if ctx.environment.system != GOV.name:
+        if entry.debit.class_ in _EQUITY:
+            fail(Code.ROLE, "treasury.equity", GOV.name, actor)
+        if actor is None or not holds_any(ctx, TREASURER):
+            fail(Code.ROLE, "treasury.approver", TREASURER, actor)
+        if actor in (row.requester, entry.credit.holder, *row.approvals):
+            fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
+        row = replace(row, approvals=(*row.approvals, actor))
+        if len(row.approvals) < count_approvals_needed(entry.amount, tiers.first, tiers.second):
+            BOOKINGS.put(view, BOOKINGS.key(booking), row)
+            return row.state
+    delay = tiers.delay_seconds if entry.amount > tiers.second else 0
+    row = replace(row, state=PaymentState.APPROVED, due=int(ctx.environment.time) + delay)
+    if not delay:
+        return _post(ctx, booking, row)
+    sched.schedule(ctx, ((), (post_booking.instruction(booking),)), (), row.due, gas=PAY_DUE_GAS)
+    return _put(ctx, booking, row)
+
+
+@method(ID, 23, *BY_ANYBODY, gas=40, pause_seconds_max=0)
+def reject_booking(ctx: Context, booking: BookingId) -> State:
+    """Refuse a booking, or take one's own request back; returns the state."""
+    row = _get_booking(ctx.view, booking)
+    if not row.is_open:
+        fail(TreasuryError.STATE, "treasury.reject", PaymentState.APPROVED, row.state)
+    if ctx.actor != row.requester and not holds_any(ctx, TREASURER, BOARD):
+        fail(Code.ROLE, "treasury.reject", TREASURER, ctx.actor)
+    return _put(ctx, booking, replace(row, state=PaymentState.REJECTED))
+
+
+@method(ID, 24, *BY_ANYBODY, System("sched:treasury"), gas=40)
+def post_booking(ctx: Context, booking: BookingId) -> State:
+    """Post an approved booking whose delay is over, as the chain does; returns the state. For anybody."""
+    row, now = _get_booking(ctx.view, booking), int(ctx.environment.time)
+    if row.state != PaymentState.APPROVED:
+        return row.state
+    if now < row.due:
+        fail(TreasuryError.TOO_EARLY, "treasury.due", row.due, now)
+    return _post(ctx, booking, row)
+
+
+def _find_key(view: View, asset: int, side: Side) -> bytes:
+    if side.holder is None:
+        return general_key(side.class_, asset, side.sub)
+    if side.class_ != MEMBER_FREE or side.sub:
+        fail(TreasuryError.CLASS, "treasury.holder", MEMBER_FREE, side.class_)
+    if not auth.is_open(view, side.holder):
+        fail(Code.NO_ACCOUNT, "treasury.payee", None, side.holder)
+    return account_key(side.holder, MEMBER_FREE, asset)
+
+
+def _check_now(ctx: Context, entry: Entry) -> None:
+    """Check what may change while a booking waits: its year is open, and no debt or claim is overpaid."""
+    view = ctx.view
+    last_year = date_from_days(ctx.environment.day)[0] - 1
+    if entry.year not in (0, last_year):
+        fail(TreasuryError.TERMS, "treasury.booking_year", last_year, entry.year)
+    if entry.year and YEARS.get(view, YEARS.key(entry.asset, entry.year)) is not None:
+        fail(TreasuryError.YEAR_CLOSED, "treasury.year_closed", None, entry.year)
+    for side, classes, sign in ((entry.debit, _DEBTS, 1), (entry.credit, _CLAIMS, -1)):
+        if side.class_ in classes:
+            account = get_account(view, general_key(side.class_, entry.asset, side.sub))
+            owed = 0 if account is None else sign * account.credit_balance
+            if entry.amount > owed:
+                fail(TreasuryError.NOT_OWED, "treasury.owed", max(owed, 0), entry.amount)
+
+
+def _post(ctx: Context, number: int, row: Booking) -> int:
+    view, entry = ctx.view, row.entry
+    _check_now(ctx, entry)
+    debit, credit = _find_key(view, entry.asset, entry.debit), _find_key(view, entry.asset, entry.credit)
+    open_general(view, debit)
+    open_general(view, credit)
+    post(view, ctx.environment, debit, credit, entry.amount, CODE_BOOKED, number.to_bytes(6, "big"))
+    return _put(ctx, number, replace(row, state=PaymentState.PAID))
+
+
+def _put(ctx: Context, number: int, row: Booking) -> int:
+    BOOKINGS.put(ctx.view, BOOKINGS.key(number), row)
+    ctx.emit(BookingTurned(number, row.state))
+    return row.state
+
+
+def _get_booking(view: View, number: int) -> Booking:
+    return BOOKINGS.need(
+        view, BOOKINGS.key(number), TreasuryError.UNKNOWN_BOOKING, "treasury.booking", number
+    )
+
+
+class BookingAnswer(Record):
+    """A booking with its number."""
+
+    booking: BookingId
+    record: Inline[Booking]
+
+
+@query(ID)
+def query_booking(ctx: QueryContext, booking: BookingId) -> BookingAnswer | None:
+    """Return a booking."""
+    row = BOOKINGS.get(ctx.view, BOOKINGS.key(booking))
+    return None if row is None else BookingAnswer(booking, row)
+
+
+@query(ID)
+def query_bookings(
+    ctx: QueryContext, after: After[BookingId]
+) -> Annotated[tuple[BookingAnswer, ...], AtMost(WAITING_MAX)]:
+    """List the bookings that wait for approval, or for their time; oldest first."""
+    page = BOOKINGS.page(ctx.view, OPEN_BOOKINGS, after=() if after is None else (after,))
+    return tuple([BookingAnswer(booking, row) for (booking,), row in page[:WAITING_MAX]])

@@ -1,0 +1,88 @@
+"""Funds, budget lines and general accounts of an old system (version 2), which an opening book brings in."""
+
+from typing import Annotated
+
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.legs import post
+from protocol.contracts.members.records import RoleName
+from protocol.contracts.open_book import CODE_BROUGHT_IN, bring_in, get_open_book, take_over_method
+from protocol.contracts.treasury.general import general_key, open_general
+from protocol.contracts.treasury.records import (
+    ADDRESS_OF,
+    COST,
+    COUNTER,
+    FUNDS,
+    ID,
+    LINES,
+    Carry,
+    Fund,
+    FundId,
+    Line,
+    LineId,
+    Name,
+    Year,
+    get_fund,
+    reserve_key,
+)
+from protocol.errors import Code
+from protocol.money import check_amount
+from protocol.vm.context import Context, fail
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, Balance, Positive, Uint16, Uint32
+from protocol.vm.view import View
+
+
+@take_over_method(ID, 18, gas=20)
+def take_over_account(
+    ctx: Context,
+    class_: Annotated[Uint16, "one that a treasurer books to"],
+    sub: Annotated[Uint32, "tells the accounts of a class apart"],
+    balance: Annotated[Balance, "debits less credits"],
+) -> Balance:
+    """Bring in a general account, such as equipment, a payable or the year's income; returns the balance."""
+    account = general_key(class_, get_open_book(ctx.view).asset, sub)
+    open_general(ctx.view, account)
+    bring_in(ctx, account, balance)
+    return balance
+
+
+@take_over_method(ID, 19, gas=20)
+def take_over_fund(ctx: Context, fund: FundId, balance: Positive) -> Amount:
+    """Bring in what a fund has; returns it."""
+    bring_in(ctx, reserve_key(fund, _get_fund(ctx.view, fund).asset), -balance)
+    return balance
+
+
+@take_over_method(ID, 20, gas=40)
+def take_over_line(
+    ctx: Context,
+    fund: FundId,
+    name: Name,
+    amount: Amount,
+    spent: Annotated[Amount, "it is part of the old books' class 5020, and moves to the line from account 0"],
+    year: Year,
+    carry: Carry,
+    owner: RoleName,
+) -> LineId:
+    """Bring in a budget line, whatever its fund has; returns its number.
+
+    *Rule*: a line that is overspent grows to what was spent.
+    """
+    view, row = ctx.view, _get_fund(ctx.view, fund)
+    line = Line(fund, name, max(amount, spent), spent, committed=0, year=year, carry=carry, owner=owner)
+    number = COUNTER.count_up(view, "lines")
+    LINES.put(view, LINES.key(number), line)
+    FUNDS.put(view, FUNDS.key(fund), replace(row, allotted=check_amount(row.allotted + line.left)))
+    if spent:
+        cost, general = account_key(ADDRESS_OF, COST, row.asset, number), general_key(COST, row.asset)
+        open_account(view, cost)
+        open_general(view, general)
+        post(view, ctx.environment, cost, general, spent, CODE_BROUGHT_IN)
+    return number
+
+
+def _get_fund(view: View, number: int) -> Fund:
+    fund, asset = get_fund(view, number), get_open_book(view).asset
+    if fund.asset != asset:
+        fail(Code.ASSET, "opening.asset", asset, fund.asset)
+    return fund

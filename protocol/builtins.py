@@ -57,6 +57,10 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""
 
+FIRST_VERSIONS: Final = (*BUILTINS, *[later for later in LATER_VERSIONS if later.version == 1])
+"""Of every builtin."""
 NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))
 
 REGISTRY: Final = Registry(BUILTINS, auth.has_role, grants, paused_until, LATER_VERSIONS, find_holding)
+LATEST: Final = REGISTRY.at(NEWEST) or REGISTRY
+"""Every builtin in its newest version: it has all names, whichever versions a chain runs."""

@@ -38,6 +38,7 @@ CODES: Final = {
     2012: ("fund used for spending", "动用专项资金"),
     2014: ("loss borne by a fund", "专项资金弥补损失"),
     2016: ("loss made good to a fund", "收回损失，归还专项资金"),
+    2018: ("booked by the treasurer", "手工记账"),
     2202: ("deposit for a proposal", "提案押金"),
     2204: ("deposit for a proposal given back", "退还提案押金"),
     2206: ("deposit for a proposal forfeited", "提案押金不退"),
@@ -76,6 +77,7 @@ CODES: Final = {
     3322: ("collateral sold: rest for its owner", "担保物成交余款"),
     3324: ("proceeds of collateral collected", "收取担保物处置款"),
     3326: ("loan {loan}: guarantor paid back", "{loan} 号贷款：归还担保人"),
+    4902: ("balance of the old books", "旧账转入的余额"),
 }
 _TAKEN_BACK: Final = {
     (3102, _INTEREST_DUE): CODES[3104],
@@ -94,6 +96,7 @@ _PARTS_OF_BOOKS: Final = {
     SAVINGS_CLASSES: ("savings", "存款"),
     (3010,): ("shares", "股金"),
     (3030,): ("funds", "专项资金"),
+    (3990,): ("the old books", "旧账"),
 }
 _BUILTIN_KEEPERS: Final = tuple(map(compute_contract_address, ("lending", "security", "shares", "voting")))
 """Who else sets money aside is a plugin, which posts under its number: that may equal a code."""

@@ -128,7 +128,8 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
     left = list(programs)
     while True:
         try:
-            apply_genesis(replace(genesis, programs=tuple([program.value for program in left])))
+            values = tuple([program.value for program in left])
+            apply_genesis(replace(genesis, programs=pin_versions(values, VERSIONS)))
         except Rejected as rejected:
             found = _PROGRAM.fullmatch(rejected.detail)
             if found is None:

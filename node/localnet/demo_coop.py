@@ -306,7 +306,8 @@ def _offices() -> Value:
 
 def _voting() -> list[Value]:
     """The types of votes, each in a program of its own, and over which of them members may leave."""
-    types = [decide(VOTE, {"name": name, "number": number}) for name, number in COOP.votes.items()]
+    # The village brings in no books, and can be founded with contracts that have no such methods.
+    types = [decide(VOTE, {"name": name, "number": n}) for name, n in COOP.votes.items() if name != "books"]
     terms = [decide(LEAVING, {"like": like}) for like in list_usual(LEAVING.name, COOP.kind)]
     return [*(_program((), one) for one in types), _program((), *terms)]
 

@@ -347,7 +347,7 @@ def find_job(receipt: Receipt) -> tuple[int | None, Address | None]:
 
 def event_form(event: Event, facts: ChainFacts) -> EventForm:
     """Write an event with the names of its schema."""
-    contract = facts.registry.by_id.get(event.contract)
+    contract = next(iter(facts.list_versions(event.contract)), None)
     if contract is None:
         return EventForm(str(event.contract), str(event.event), plain_json(event.fields))
     for declared in (one for version in facts.list_versions(contract.id) for one in version.events):

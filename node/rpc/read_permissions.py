@@ -53,7 +53,7 @@ chain_getBlocks chain_getCertificate chain_getEpochs chain_getEvidence chain_get
 chain_getMigration chain_getValidators chain_submitEvidence coop_signIn coop_unsubscribe credit_bands
 docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product lending_products
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
-mempool_getStatus node_getInfo node_getLimits node_getStatus
+mempool_getStatus node_getInfo node_getLimits node_getStatus opening_state
 registry_convictions registry_parameters registry_paused registry_pending registry_ready
 registry_takenOver registry_upgrades registry_versions rpc.discover
 savings_liquidity savings_product savings_products savings_rates savings_total security_limits
@@ -70,7 +70,7 @@ PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 
 FOR_ACCOUNTS: Final = frozenset({"assets_getCashiers", "member_getPayee"})
 """For everybody who has an account."""
-FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_waiting"})
+FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 

@@ -29,6 +29,7 @@ from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
 from protocol.contracts.members.records import find_by_account
 from protocol.errors import Code, Rejected
+from protocol.params import PLUGIN_ID_MIN
 from protocol.types import Address, Hash32, Height, Seconds, TimeMs, TxId
 from protocol.vm.contract import Contract, Registry
 from protocol.vm.view import StateReader, View
@@ -56,8 +57,8 @@ class ChainFacts:
 
     def list_versions(self, contract: int) -> list[Contract]:
         """List all versions of a builtin, first to newest: the books hold calls and events of each."""
-        first = self.registry.by_id.get(contract)
-        return [] if first is None else [first, *[one for one in self.registry.newer if one.id == contract]]
+        known = (*self.registry.contracts, *self.registry.newer)
+        return [one for one in known if one.id == contract < PLUGIN_ID_MIN]
 
     @property
     def chain_id(self) -> str:

@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from node.messages.message import Bilingual
 from node.terms.templates import number_votes
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATEST
 from protocol.codec import Value
 from protocol.types import Address
 from protocol.vm.contract import Registry
@@ -76,7 +76,7 @@ class Coop:
     name_of: Callable[[Address], str] = _name_nobody
     find_existing: Callable[[str, str], Existing | None] = _find_nothing
     list_existing: Callable[[str], tuple[str, ...]] = _list_nothing
-    registry: Registry = REGISTRY
+    registry: Registry = LATEST
 
     @property
     def currency(self) -> Currency:

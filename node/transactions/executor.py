@@ -20,7 +20,7 @@ from node.store.job_proof import HISTORY_KEY, JobProof
 from node.store.records import BlockCommit, Head
 from node.store.state import StateAhead, state_damaged
 from node.store.store import Store
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATEST
 from protocol.chain.block import (
     Block,
     Header,
@@ -109,7 +109,7 @@ class Queries:
 
     def ask(self, question: Question[R]) -> R:
         """Return the answer as its declared type."""
-        contract = REGISTRY.by_id[question.contract].name
+        contract = LATEST.by_id[question.contract].name
         answer = answer_query(self.state, self.time, contract, question.name, question.arguments, None)
         return question.read(answer)
 

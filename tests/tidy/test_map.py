@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from pathlib import Path
 
-from protocol.builtins import BUILTINS
+from protocol.builtins import FIRST_VERSIONS
 
 PAGE = Path("docs/internals/architecture.md")
 
@@ -18,7 +18,7 @@ def test_the_map_names_every_folder(texts: dict[Path, str]) -> None:
 
 def test_the_map_has_a_line_for_each_contract(texts: dict[Path, str]) -> None:
     named = re.findall(r"^\| `(\w+)` \|", texts[PAGE], re.MULTILINE)
-    assert named == [contract.name for contract in BUILTINS]
+    assert named == [contract.name for contract in FIRST_VERSIONS]
 
 
 def test_the_paths_of_the_map_exist(root: Path, texts: dict[Path, str]) -> None:

@@ -10,6 +10,7 @@ from node.cli.columns import pad
 from node.cli.council import Account
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NOTHING, Words
+from node.cli.member.bookkeeping import book_app
 from node.cli.member.calls import show_answer
 from node.cli.member.decision_words import describe_program
 from node.cli.member.decisions import Asked, Values, check_account, make_program, read_shown
@@ -34,6 +35,7 @@ from protocol.errors import Rejected
 from protocol.params import POLICY_LEAVES_MAX
 
 treasury_app = App(name="treasury", help="The co-op's money: funds, budget, payments.")
+treasury_app.command(book_app)
 multisig_app = App(name="multisig", help="Decide together: programs that wait for the signers of an account.")
 
 STATES = {

@@ -50,7 +50,19 @@ _SUMS: Final = {
     ("shares", "bought"): ("paid", "The shares cost {sum}.", "股金共 {sum}。"),
     ("savings", "moved"): ("paidOut", "You get {sum}.", "您将收到 {sum}。"),
 }
-_DAY_FIELDS: Final = ("day", "until", "until_day", "anchor_day", "holidays")
+_DAY_FIELDS: Final = (
+    "day",
+    "until",
+    "until_day",
+    "anchor_day",
+    "holidays",
+    "joined",
+    "since",
+    "opened",
+    "matures",
+    "start",
+    "due_day",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -280,6 +292,8 @@ class _Record:
             return show_percent(number)
         if name in _DAY_FIELDS and kind == "u32":
             return show_day(number) if number else say("-", "无")
+        if (name, number) == ("year", 0):
+            return say("this one", "本年")
         if name in ("year", "class") and kind != "share class":
             return str(number)
         title = find_title(self.words.client, kind, number)

@@ -30,7 +30,6 @@ from protocol.contracts.treasury.records import (
 from protocol.contracts.treasury.spending import PAY_DUE_GAS, count_approvals_needed
 from protocol.errors import Code
 from protocol.money import date_from_days
-from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import GOV, Signed, System
@@ -40,12 +39,10 @@ from protocol.vm.keys import uint_key
 from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Inline, Record, replace
 from protocol.vm.tables import Index, Table
-from protocol.vm.values import After, AssetId, Hash, Positive, Time, Uint16, Uint32, Uint48
+from protocol.vm.values import After, AssetId, Hash, Page, Positive, Time, Uint16, Uint32, Uint48
 from protocol.vm.view import View
 
 CODE_BOOKED: Final = 2018
-WAITING_MAX: Final = QUERY_ITEMS_MAX // 4
-"""Bookings on a page."""
 _EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
 _CLAIMS: Final = (GeneralClass.INVESTMENTS, GeneralClass.OTHER_CLAIMS)
 _DEBTS: Final = (GeneralClass.TAX, GeneralClass.PAYABLES, GeneralClass.BORROWINGS)
@@ -243,9 +240,7 @@ def query_booking(ctx: QueryContext, booking: BookingId) -> BookingAnswer | None
 
 
 @query(ID)
-def query_bookings(
-    ctx: QueryContext, after: After[BookingId]
-) -> Annotated[tuple[BookingAnswer, ...], AtMost(WAITING_MAX)]:
+def query_bookings(ctx: QueryContext, after: After[BookingId]) -> Page[BookingAnswer]:
     """List the bookings that wait for approval, or for their time; oldest first."""
     page = BOOKINGS.page(ctx.view, OPEN_BOOKINGS, after=() if after is None else (after,))
-    return tuple([BookingAnswer(booking, row) for (booking,), row in page[:WAITING_MAX]])
+    return tuple([BookingAnswer(booking, row) for (booking,), row in page])

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.builtins import BUILTINS
+from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.vm.contract import Contract
 from protocol.vm.kinds import Field
 
@@ -23,7 +23,7 @@ def test_pages_are_current() -> None:
         assert path.read_text() == text, f"{path.name} is out of date: run scripts/reference"
 
 
-@pytest.mark.parametrize("contract", BUILTINS, ids=lambda c: str(c.name))
+@pytest.mark.parametrize("contract", (*BUILTINS, *LATER_VERSIONS), ids=lambda c: f"{c.name} {c.version}")
 def test_schema_is_complete(contract: Contract) -> None:
     assert contract.doc.endswith(".")
     docs = [m.doc for m in contract.methods] + [q.doc for q in contract.queries]
@@ -31,7 +31,7 @@ def test_schema_is_complete(contract: Contract) -> None:
     docs += [t.doc for t in contract.tables]
     assert all(doc.endswith(".") for doc in docs)
     for ids in ([m.id for m in contract.methods], [e.id for e in contract.events]):
-        assert ids == sorted(set(ids))
+        assert len(ids) == len(set(ids)) and (ids == sorted(ids) or contract.version > 1)
     assert all(error.code // 100 == contract.id for error in contract.errors)
     numbers = [t.number for t in contract.tables] + [i.number for t in contract.tables for i in t.indexes]
     assert len(numbers) == len(set(numbers))
@@ -46,7 +46,7 @@ def every_field(contract: Contract) -> list[Field]:
     return fields
 
 
-@pytest.mark.parametrize("contract", BUILTINS, ids=lambda c: str(c.name))
+@pytest.mark.parametrize("contract", (*BUILTINS, *LATER_VERSIONS), ids=lambda c: f"{c.name} {c.version}")
 def test_names_are_plain(contract: Contract) -> None:
     for field in every_field(contract):
         assert field.name.isidentifier(), field.name

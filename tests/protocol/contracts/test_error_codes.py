@@ -10,7 +10,7 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
-from protocol.builtins import BUILTINS
+from protocol.builtins import LATEST
 from protocol.errors import USER_ASSERT_BASE, Code
 
 TESTS = Path(__file__).parents[2]
@@ -47,7 +47,7 @@ def find_unasked(sources: list[str]) -> list[str]:
     named = {value for value in values if isinstance(value, int)}
     kernel |= {Code.OK, *([Code.ASSERT] if USER_ASSERT_BASE in named else [])}
     unasked = [f"kernel.{code.name}" for code in Code if code not in kernel]
-    for contract in BUILTINS:
+    for contract in LATEST.contracts:
         unasked += [f"{contract.name}.{e.name}" for e in contract.errors if e.code not in named]
     return unasked
 

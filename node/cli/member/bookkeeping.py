@@ -1,0 +1,142 @@
+"""`coop treasury book`: bookings by hand, of equipment, debts, and other income and cost."""
+
+import re
+from typing import Any, Final
+
+from cyclopts import App
+
+from node.cli.member.actions import act, show_receipt
+from node.cli.member.arguments import NOTHING, Words
+from node.cli.member.call_words import describe_call
+from node.cli.member.member_session import say, session
+from node.cli.member.submit import ask_all, open_actor, open_words
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED
+from node.rpc.values import kind_value
+from node.typed_input import read_amount, straighten
+from protocol.contracts.ledger.accounts import MEMBER_FREE
+from protocol.contracts.treasury import bookings
+from protocol.contracts.treasury.general import GENERAL_CLASSES
+from protocol.contracts.treasury.records import PaymentState
+from protocol.params import UINT32_MAX
+from protocol.vm.records import from_value, shape_of
+
+book_app = App(name="book", help="Book by hand: equipment, debts, other income and cost.")
+
+_ACCOUNT: Final = re.compile(r"([0-9]{4})(?:\.([0-9]{1,10}))?")
+
+
+@book_app.default
+def book(
+    debit: str,
+    credit: str,
+    amount: str,
+    /,
+    *,
+    voucher: str = NOTHING,
+    year: int = 0,
+    currency: str = "",
+    dry_run: bool = False,
+) -> None:
+    """Ask for a booking; other treasurers approve it, as they would a payment of its size.
+
+    As in: coop treasury book 2110 ada 500 pays a payable; 5020 1510 120 writes equipment down.
+
+    Args:
+        debit: A class such as 2110, an account in it such as 2110.7, or you for your own free balance.
+        credit: The same, or the contact whose free balance gets the amount.
+        amount: As in 100 or 100.50.
+        voucher: Its digest: @FILE, or 0x-hex.
+        year: Last year, for what belongs to it while it is not closed.
+        currency: Its code, where the co-op has several.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    words, fields = actor.words, {field.name: field for field in bookings.book.arguments}
+    asset = words.find_asset(currency)
+    entry = bookings.Entry(
+        asset.number,
+        _read_side(debit),
+        _read_side(credit),
+        read_amount(amount, asset.decimals, asset.symbol),
+        document=words.read(fields["document"], voucher, {}),  # type: ignore[arg-type]
+        year=words.read(fields["year"], str(year), {}),  # type: ignore[arg-type]
+    )
+    show_receipt(act(actor, (bookings.book.instruction(entry),), dry_run=dry_run), words)
+
+
+@book_app.command(name="list")
+def list_waiting() -> None:
+    """List the bookings that wait for approval, or for their time."""
+    words = open_words(session.client(), session.home.chain().genesis)
+    rows = _list_waiting(words)
+    lines = [_describe(row, words) for row in rows]
+    session.terminal.show(rows, "\n".join(lines) or say("no booking waits", "没有待办的记账申请"))
+
+
+@book_app.command
+def approve(booking: int, /, *, dry_run: bool = False) -> None:
+    """Approve a booking; the last approval posts it, unless its size asks for a delay."""
+    _decide("treasury.approve_booking", booking, dry_run=dry_run)
+
+
+@book_app.command
+def reject(booking: int, /, *, dry_run: bool = False) -> None:
+    """Refuse a booking, or take your own request back."""
+    _decide("treasury.reject_booking", booking, dry_run=dry_run)
+
+
+def _decide(method: str, booking: int, *, dry_run: bool) -> None:
+    actor = open_actor()
+    call = actor.words.read_call(method, [str(booking)], actor.address)
+    for row in _list_waiting(actor.words):
+        if row["booking"] == booking:
+            session.terminal.note(_describe(row, actor.words))
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
+
+
+def _read_side(text: str) -> bookings.Side:
+    found = _ACCOUNT.fullmatch(straighten(text))
+    if found is None:
+        return bookings.Side(MEMBER_FREE, holder=session.home.find_address(text))
+    account_class, sub = int(found[1]), int(found[2] or 0)
+    if account_class not in GENERAL_CLASSES or sub > UINT32_MAX:
+        raise Failure(
+            NOTHING_SIGNED,
+            Bilingual(
+                "{text} is no account that is booked to by hand.",
+                "{text} 不是可以手工记账的科目。",
+                text=text,
+            ),
+            Bilingual(
+                "name a contact, or one of these classes: {classes}",
+                "请写联系人，或以下科目之一：{classes}",
+                classes=" ".join(map(str, GENERAL_CLASSES)),
+            ),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    return bookings.Side(account_class, sub)
+
+
+def _list_waiting(words: Words) -> list[Any]:
+    return ask_all(words.client, "treasury_bookings", "booking")
+
+
+def _describe(row: dict[str, Any], words: Words) -> str:
+    """Write a booking as it was asked for, and how far it has come."""
+    plain = kind_value(shape_of(bookings.BookingAnswer).kind, row, session.home.chain().hrp, "booking")
+    record = from_value(bookings.BookingAnswer, plain).record
+    names = say(", ", "、").join(map(session.home.name_of, record.approvals)) or say("nobody yet", "暂无")
+    text = say(
+        "booking {number} of {who}: {call}\n  approved by {names}",
+        "{number} 号记账申请，申请人 {who}：{call}\n  审批人：{names}",
+        number=row["booking"],
+        who=session.home.name_of(record.requester),
+        call=describe_call(bookings.book.instruction(record.entry), words),
+        names=names,
+    )
+    if record.state == PaymentState.APPROVED:
+        text += say("; waits until {due}", "；{due} 入账", due=words.show_time(record.due))
+    return text

@@ -455,7 +455,9 @@ OPERATION_NUMBERS: Final = {
     "plugin.clash": 204,
     "restart.refused": 210, "restart.no_key": 211, "restart.unreadable": 212,
     "found.disk": 240, "terms.file": 241, "terms.toml": 242,
-    "books.disk": 280, "books.not_made": 281, "books.damaged": 282,
+    "books.disk": 280, "books.not_made": 281, "books.damaged": 282, "books.chain": 283,
+    "books.begun": 284, "books.in_use": 285, "books.misfit": 286, "books.day": 287, "books.refused": 288,
+    "books.stalled": 289,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""

@@ -35,7 +35,6 @@ from protocol.chain.transaction import (
 from protocol.codec import Value
 from protocol.contracts.multisig.methods import propose, reveal
 from protocol.contracts.policies import LeafTag, address_of_key, compute_address
-from protocol.contracts.registry import contract as registry
 from protocol.crypto import SecretKey
 from protocol.types import Address, Hash32
 
@@ -137,14 +136,10 @@ def send_as_council(
     genesis: Genesis,
     council: Council,
     call: Value,
-    pins: Value = ((registry.CONTRACT.id, registry.CONTRACT.version),),
 ) -> dict[str, Any]:
     """Sign a call with as many keys as decide, send it, and return the receipt.
 
     With fewer keys the call is proposed to the others, and the command ends with `Exit.MORE_SIGNATURES`.
-
-    Args:
-        pins: contract and version that a proposed call is meant for.
 
     Raises:
         Failure: refused, or the outcome is unknown.
@@ -152,7 +147,7 @@ def send_as_council(
     known = _ask_account(client, genesis, council.address)
     is_revealed = known is not None and known["policy"] is not None
     if not council.is_complete:
-        program = codec.encode((pins, (call,)))
+        program = codec.encode(((_ask_pin(client, call),), (call,)))
         _propose_to_others(client, genesis, council, program, is_revealed=is_revealed)
 
     def sign(tx: Transaction) -> SignedTransaction:
@@ -163,6 +158,13 @@ def send_as_council(
         return assemble(tx, genesis_hash, tuple(signatures), reveals)
 
     return send_call(client, genesis, council.address, call, sign)
+
+
+def _ask_pin(client: RpcClient, call: Value) -> tuple[int, int]:
+    """Return the contract of a call, and the version of it that the chain runs."""
+    assert type(call) is tuple and type(call[0]) is int, "an instruction"
+    versions = {int(one["contract"]): int(one["version"]) for one in client.call("registry_versions")["value"]}
+    return call[0], versions.get(call[0], 1)
 
 
 def _propose_to_others(

@@ -8,7 +8,8 @@ from typing import Any, Protocol, TypeAlias
 from node.wallet.vault import Vault
 from protocol.chain.genesis import Genesis
 from protocol.crypto import SecretKey
-from protocol.types import Address
+from protocol.types import Address, Height
+from protocol.vm.view import MemoryState
 
 
 class Chain(Protocol):
@@ -28,6 +29,9 @@ class Chain(Protocol):
     def read_clock(self) -> int:
         """Return the time from which a transaction's life counts, Unix seconds."""
 
+    def copy_state(self) -> tuple[Height, MemoryState]:
+        """Return the newest height, and a copy of the state after it."""
+
 
 @dataclass(frozen=True, slots=True)
 class Registrar:
@@ -43,6 +47,7 @@ class Step(StrEnum):
 
     MEMBERS = "members"
     REGISTER = "register"
+    TRIAL = "trial"
     PARTS = "parts"
 
 

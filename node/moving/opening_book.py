@@ -3,12 +3,14 @@
     FOLDER/opening-HASH/       one for each chain, so that a rehearsal never touches the real book
         opening.book           this file's subject; it has balances, but no name and no code
         opening.codes          names and claim codes, sealed (`claim_codes.py`)
+        opening.decision       what the board or the members were asked to decide, if they were
         letters.printed        present once letters were printed from this book
 
 Amounts are minor units at the end of the cut-over day.
 """
 
 from datetime import date
+from enum import StrEnum
 from pathlib import Path
 from typing import Final
 
@@ -21,9 +23,11 @@ from node.moving.old_books import OldStanding
 from protocol import crypto
 from protocol.chain.genesis import Genesis
 from protocol.merkle.proof import list_root
+from protocol.money import days_from_date
 from protocol.types import Address, Hash32
 
 BOOK_FILE: Final = "opening.book"
+DECISION_FILE: Final = "opening.decision"
 PRINTED_FILE: Final = "letters.printed"
 _HEADER: Final = b"coopd opening book 1\n"
 _DIGEST_BYTES: Final = 32
@@ -70,12 +74,37 @@ class MovedLoan(msgspec.Struct, frozen=True, array_like=True):
     is_charged_off: bool
 
 
+class MovedAccount(msgspec.Struct, frozen=True, array_like=True):
+    """A general account by its old code, and by class and sub on the chain; debits are above zero."""
+
+    code: str
+    ledger_class: int
+    sub: int
+    balance: int
+
+
+class Note(StrEnum):
+    """Where the chain has something otherwise than the old books."""
+
+    RENUMBERED = "renumbered"
+    DORMANT = "dormant"
+    CLOSED_WITH_BALANCE = "closed_with_balance"
+    NUMBER_TWICE = "number_twice"
+    OWN_RATE = "own_rate"
+    GUARANTEE_SHORT = "guarantee_short"
+    NO_OFFICE = "no_office"
+    CASH_HOLDER = "cash_holder"
+    BANK_HOLDER = "bank_holder"
+
+
 class OpeningBook(msgspec.Struct, frozen=True):
     """Old books, ready for one chain.
 
     Args:
         asset: number of the currency.
         totals: ledger class and its balance, ascending; debits are above zero.
+        notes: for each, whom it concerns: old numbers, names of cards, addresses.
+        register: commitments of the records that were put into the vault for it.
         parts: encoded programs, in the order in which they run.
     """
 
@@ -88,10 +117,18 @@ class OpeningBook(msgspec.Struct, frozen=True):
     members: tuple[MovedMember, ...]
     loans: tuple[MovedLoan, ...]
     parts: tuple[bytes, ...]
+    accounts: tuple[MovedAccount, ...] = ()
+    notes: dict[Note, list[str]] = {}
+    register: tuple[bytes, ...] = ()
 
     def compute_root(self) -> Hash32:
         """Compute the digest that stands for all parts on the chain."""
         return list_root(self.parts)
+
+
+def count_days(day: date) -> int:
+    """Return a date as the chain has it: days since 1970-01-01."""
+    return days_from_date(day.year, day.month, day.day)
 
 
 def find_opening_folder(folder: Path, genesis: Genesis) -> Path:
@@ -143,11 +180,30 @@ def read_book(folder: Path, genesis: Genesis) -> OpeningBook:
 
 
 def write_book(folder: Path, genesis: Genesis, book: OpeningBook) -> None:
-    """Write a book in the place of the one before, for which letters may have been printed."""
+    """Write a book, or replace the one that has the same root."""
     place, data = find_opening_folder(folder, genesis), msgspec.msgpack.encode(book)
     with disk_errors("books.disk", Bilingual("write the opening book", "写入期初账")):
         write_whole(place / BOOK_FILE, _HEADER + crypto.sha256(data) + data)
-        (place / PRINTED_FILE).unlink(missing_ok=True)
+
+
+def remove_book(folder: Path, genesis: Genesis) -> None:
+    """Remove a book, and what says that it is in use; its codes stay."""
+    with disk_errors("books.disk", Bilingual("write the opening book", "写入期初账")):
+        for name in (BOOK_FILE, DECISION_FILE, PRINTED_FILE):
+            (find_opening_folder(folder, genesis) / name).unlink(missing_ok=True)
+
+
+def write_decision(folder: Path, genesis: Genesis, program: str) -> Path:
+    """Write the call that others shall decide, as `coop` reads it; returns the file."""
+    path = find_opening_folder(folder, genesis) / DECISION_FILE
+    with disk_errors("books.disk", Bilingual("write the opening book", "写入期初账")):
+        write_whole(path, program.encode() + b"\n")
+    return path
+
+
+def is_proposed(folder: Path, genesis: Genesis) -> bool:
+    """Return whether the board or the members were asked to begin the book."""
+    return (find_opening_folder(folder, genesis) / DECISION_FILE).exists()
 
 
 def mark_printed(folder: Path, genesis: Genesis) -> None:

@@ -35,9 +35,10 @@ class Entry(NamedTuple):
     name: str
     papers: str
 
-    def make_record(self) -> Papers:
-        """Salt it for the vault; the member has no number yet."""
-        return Papers(0, ENTRY_FILE, secrets.token_bytes(SALT_BYTES), "\n".join(map(_plain, self)).encode())
+    def make_record(self, member: int = 0, salt: bytes = b"") -> Papers:
+        """Salt it for the vault; an applicant has no number yet, and gets a fresh salt."""
+        content = "\n".join(map(_plain, self)).encode()
+        return Papers(member, ENTRY_FILE, salt or secrets.token_bytes(SALT_BYTES), content)
 
 
 def read_entry(content: bytes) -> Entry:

@@ -22,6 +22,7 @@ import unicodedata
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -68,11 +69,11 @@ class Papers:
         return compute_commitment(self.salt, self.content)
 
 
-def shape_name(text: str) -> str:
-    """Return the name of a file as a record holds it: what can be shown, composed, of at most 200 bytes."""
+def shape_name(text: str, bytes_max: int = NAME_BYTES_MAX) -> str:
+    """Return the name of a file as a record holds it: what can be shown, composed, and cut to size."""
     shown = "".join([char for char in text if char.isprintable()])
     composed = unicodedata.ucd_3_2_0.normalize("NFC", shown)  # as the codec compares
-    return composed.encode()[:NAME_BYTES_MAX].decode(errors="ignore")
+    return composed.encode()[:bytes_max].decode(errors="ignore")
 
 
 def compute_commitment(salt: bytes, content: bytes) -> Hash32:
@@ -118,7 +119,12 @@ class Vault:
                 Bilingual("the number has neither digits nor letters.", "这个号码既无数字也无字母。"),
                 Bilingual("type it as it stands on the paper", "请照证件上的写法输入"),
             )
-        return Hash32(hmac.digest(self.pepper(), plain.encode(), hashlib.sha256))
+        return self.make_tagger()(number)
+
+    def make_tagger(self) -> Callable[[str], Hash32]:
+        """Return what computes the tags of many numbers; the pepper is read once, and only when needed."""
+        pepper = cache(self.pepper)
+        return lambda number: Hash32(hmac.digest(pepper(), plain_number(number).encode(), hashlib.sha256))
 
     def pepper(self) -> bytes:
         """Return the secret of the registrars; one is drawn when there is none yet."""

@@ -228,14 +228,13 @@ def prove_item(leaves: Sequence[bytes], index: int) -> ListProof:
         index: 0 <= index < len(leaves).
     """
     assert 0 <= index < len(leaves)
-    level = _leaf_level(leaves)
-    path = []
-    while len(level) > 1:
-        if index ^ 1 < len(level):
-            path.append(level[index ^ 1])
-        level = _level_above(level)
-        index >>= 1
-    return ListProof(tuple(path))
+    return _read_path(_list_levels(leaves), index)
+
+
+def prove_items(leaves: Sequence[bytes]) -> list[ListProof]:
+    """Make the audit paths of all items; the list is hashed once."""
+    levels = _list_levels(leaves)
+    return [_read_path(levels, index) for index in range(len(leaves))]
 
 
 def verify_item(root: bytes, size: int, index: int, leaf: bytes, proof: ListProof) -> bool:
@@ -266,6 +265,18 @@ def verify_leaf_hash(root: bytes, size: int, index: int, leaf_hash: bytes, proof
         index >>= 1
         last >>= 1
     return last == 0 and digest == root
+
+
+def _list_levels(leaves: Sequence[bytes]) -> list[list[bytes]]:
+    levels = [_leaf_level(leaves)]
+    while len(levels[-1]) > 1:
+        levels.append(_level_above(levels[-1]))
+    return levels
+
+
+def _read_path(levels: list[list[bytes]], index: int) -> ListProof:
+    siblings = [(level, index >> height ^ 1) for height, level in enumerate(levels)]
+    return ListProof(tuple([level[at] for level, at in siblings if at < len(level)]))
 
 
 def _leaf_level(leaves: Sequence[bytes]) -> list[bytes]:

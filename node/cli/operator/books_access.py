@@ -1,6 +1,7 @@
 """The chain and the keys with which the commands of `coopd books` work."""
 
 from collections.abc import Callable, Sequence
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Final
@@ -13,7 +14,8 @@ from node.cli.session import session
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError
 from node.messages.message import Bilingual
-from protocol.chain.genesis import Genesis
+from protocol.types import Height
+from protocol.vm.view import MemoryState
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
@@ -39,8 +41,9 @@ class RegistrarOptions:
 class Gateways:
     """A chain behind several gateways: when one fails, the next one gets this call and the later ones."""
 
-    def __init__(self, genesis: Genesis, clients: Sequence[RpcClient]) -> None:
-        self.genesis = genesis
+    def __init__(self, place: "Place", clients: Sequence[RpcClient]) -> None:
+        self.genesis = place.genesis
+        self._config = place.configs[0]
         self._clients = list(clients)
 
     def call(self, method: str, **params: Any) -> Any:
@@ -54,6 +57,15 @@ class Gateways:
     def read_clock(self) -> int:
         """Return the time from which a transaction's life counts, Unix seconds."""
         return int(self._ask(lambda client: read_clock(client, self.genesis)))
+
+    def copy_state(self) -> tuple[Height, MemoryState]:
+        """Return the newest height of this machine's node, and a copy of the state after it."""
+        from node.plugins.loading import install_plugins
+        from node.store.store import Store
+
+        install_plugins(self._config.plugins)
+        with closing(Store.open(self._config.store_path, readonly=True)) as store, store.view() as view:
+            return Height(view.height), MemoryState(dict(view.items()))
 
     def find_client(self) -> RpcClient:
         """Return a gateway that answers."""
@@ -93,7 +105,7 @@ def open_chain(place: "Place", urls: Sequence[str] = (), registrar: "Registrar |
 
     language = session.terminal.language
     others = [RpcClient(url, None, language, sign_in=sign_in if registrar else None) for url in urls]
-    return Gateways(genesis, [*map(client_of, place.configs), *others])
+    return Gateways(place, [*map(client_of, place.configs), *others])
 
 
 def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":

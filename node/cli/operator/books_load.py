@@ -1,0 +1,220 @@
+"""`coopd books make` and `coopd books load`: from books that are read to the opening of the ledger."""
+
+import shlex
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from cyclopts import Parameter
+
+from node.cli.operator.books_access import Gateways, RegistrarOptions, open_chain, open_registrar
+from node.cli.operator.books_given import GivenOptions, find_given
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual, Template
+
+if TYPE_CHECKING:
+    from node.cli.council import Council
+    from node.moving.chain import Step
+    from node.moving.opening_book import OpeningBook
+    from node.moving.trial import Trial
+
+_STEPS: Final = {
+    "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
+    "register": Template("register: {done:,} of {total:,}", "名册：{done:,} / {total:,}"),
+    "trial": Template("trying on a copy: {done:,} of {total:,}", "在副本上试算：{done:,} / {total:,}"),
+    "parts": Template("parts in: {done:,} of {total:,}", "已导入：{done:,} / {total:,}"),
+}
+
+
+def make(
+    folder: Path,
+    /,
+    *,
+    given: GivenOptions | None = None,
+    registrar: RegistrarOptions | None = None,
+    founding: Path | None = None,
+    again: bool = False,
+) -> None:
+    """Make the opening book from files that are ready: numbers, claim codes, the sealed register. Nothing is sent.
+
+    Args:
+        folder: Of the old books.
+        given: What is known ahead of the files.
+        registrar: Whose key seals register and codes.
+        founding: Folder with founding.toml and the cards, after a founding of several.
+        again: Replace a book from which letters were printed, or that was proposed.
+    """
+    from node.cli.operator.found_alone import FOUNDING_FOLDER
+    from node.cli.operator.target_node import find_place
+    from node.moving.book_summary import describe_book, summarize
+    from node.moving.making import make_book
+    from node.moving.reading.folder import read_books
+
+    place = find_place()
+    books = read_books(folder, find_given(folder, given or GivenOptions())).books
+    if books is None:
+        raise Failure(
+            Bilingual("The opening book was not made.", "没有生成期初账。"),
+            Bilingual("the files have open questions or problems.", "文件里还有没回答的问题或没改正的错误。"),
+            Bilingual("see them: coopd books read {folder}", "请查看：coopd books read {folder}", folder=_quote(folder)),
+            "books.not_ready",
+        )
+    own = place.configs[0].home / FOUNDING_FOLDER
+    book = make_book(
+        folder,
+        books,
+        open_chain(place),
+        open_registrar(place, registrar or RegistrarOptions()),
+        founding=founding or (own if own.exists() else None),
+        again=again,
+        progress=_show_progress,
+    )
+    then = Bilingual(
+        "The opening book is made; nothing was sent. Next: coopd books load {folder}",
+        "期初账已生成，尚未发送。下一步：coopd books load {folder}",
+        folder=_quote(folder),
+    )
+    _show(summarize(book), [*describe_book(book), then])
+
+
+def load(
+    folder: Path,
+    /,
+    *,
+    registrar: RegistrarOptions | None = None,
+    board: Path | None = None,
+    gateway: Annotated[tuple[str, ...], Parameter(negative=())] = (),
+    dry_run: bool = False,
+) -> int:
+    """Bring the opening book into the chain; after any stop, type it again.
+
+    The book is tried on a copy before it is begun. Exit code 5: the board or the members must decide first.
+
+    Args:
+        folder: Of the old books.
+        registrar: Whose key sends the parts; any account may.
+        board: Folder of the board's keys.
+        gateway: Address of another operator's gateway, for when this node fails; again for each one more.
+        dry_run: Run all of it on a copy of this node's state; sign and send nothing.
+    """
+    from node.cli.operator.target_node import find_place
+    from node.moving.book_summary import describe_book, summarize
+    from node.moving.loading import Stage, find_state, load_book
+    from node.moving.opening_book import read_book
+    from node.moving.trial import try_book
+
+    place = find_place()
+    book, sender = read_book(folder, place.genesis), open_registrar(place, registrar or RegistrarOptions())
+    chain = open_chain(place, gateway, sender)
+    if dry_run:
+        _show_trial(book, try_book(chain, book, sender.address, _show_progress))
+        return Exit.OK
+    if find_state(chain, book).stage in (Stage.NOT_BEGUN, Stage.STOPPED):
+        is_first = try_book(chain, book, sender.address, _show_progress).is_first
+        council = _find_board(board or place.board, is_named=board is not None) if is_first else None
+        if council is None:
+            _ask_for_decision(folder, chain, book, by_board=is_first)
+            return Exit.MORE_SIGNATURES
+        _begin(chain, book, council)
+    load_book(chain, book, sender, _show_progress)
+    then = Bilingual(
+        "The books are in, and all totals agree. Next: coopd books letters {folder} --out DIR",
+        "旧账已导入，各项合计相符。下一步：coopd books letters {folder} --out 文件夹",
+        folder=_quote(folder),
+    )
+    _show({"state": "finished", **summarize(book)}, [describe_book(book)[0], then])
+    return Exit.OK
+
+
+def _find_board(folder: Path, *, is_named: bool) -> "Council | None":
+    """Return the board, if as many of its keys are here as decide."""
+    from dataclasses import replace
+
+    from node.cli.council import read_council
+
+    council = read_council(folder) if is_named or folder.exists() else None
+    if council is None or not council.is_complete:
+        return None
+    return replace(council, names=council.names[: council.threshold])
+
+
+def _begin(chain: Gateways, book: "OpeningBook", council: "Council") -> None:
+    from node.cli.council import send_as_council
+    from node.moving.book_summary import describe_book
+    from node.moving.loading import make_begin
+
+    terminal = session.terminal
+    terminal.note("\n".join(map(terminal.translate, describe_book(book))))
+    terminal.confirm(
+        Bilingual(
+            "Bring these books in, as the board? Afterwards only bookings can correct them.",
+            "以理事会的名义导入这些账吗？导入后只能记账更正。",
+        )
+    )
+    send_as_council(chain.find_client(), chain.genesis, council, make_begin(chain, book))
+
+
+def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> None:
+    from node.moving.book_summary import describe_book, summarize
+    from node.moving.loading import format_call, make_begin
+    from node.moving.opening_book import write_decision
+
+    program = format_call(make_begin(chain, book))
+    typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'
+    if by_board:
+        command = f"coop multisig propose board {typed}"
+        who = Bilingual(
+            "The trial went through. The board must begin the book, and its keys are not here. Unless that is "
+            "under way, one of them types\n  {command}\nand the others: coop multisig approve NUMBER",
+            "试算通过。须由理事会决定开始导入，而密钥不在这里。如果还没有提议，请一位理事执行\n  {command}\n"
+            "其他理事再执行：coop multisig approve 编号",
+            command=command,
+        )
+    else:
+        command = f'coop propose ordinary "Books of {book.cut_over}" {typed}'
+        who = Bilingual(
+            "The trial went through. The co-op has members, so they must vote on the book. Unless that is under "
+            "way, a member types\n  {command}\nThe vote must take effect within 31 days of the cut-over.",
+            "试算通过。本社已有社员，须由社员表决。如果还没有提案，请一位社员执行\n  {command}\n表决须在切换日后 31 天内生效。",
+            command=command,
+        )
+    then = Bilingual("Then: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder))
+    waits = {"state": "waits", "decidedBy": "board" if by_board else "members", "program": program, "command": command}
+    _show(waits | summarize(book), [*describe_book(book), who, then])
+
+
+def _show_trial(book: "OpeningBook", trial: "Trial") -> None:
+    from node.moving.book_summary import describe_book, summarize
+    from node.rpc.amounts import format_amount
+
+    rows = [
+        f"  {ledger_class}  {format_amount(balance, book.decimals):>22}"
+        for ledger_class, balance in trial.balances.items()
+        if balance
+    ]
+    head = Bilingual(
+        "The trial went through; nothing was sent. The chain would have today, by class:",
+        "试算通过，没有发送。导入后今天各类余额将是：",
+    )
+    balances = {str(ledger_class): balance for ledger_class, balance in trial.balances.items()}
+    value = {"state": "tried", "gas": trial.gas, "balances": balances, **summarize(book)}
+    _show(value, [*describe_book(book), head, *rows])
+
+
+def _show_progress(step: "Step", done: int, total: int) -> None:
+    """Count on one line of a terminal, in steps of a hundredth."""
+    terminal = session.terminal
+    is_due = done == total or done % (total // 100 or 1) == 0
+    if is_due and sys.stderr.isatty() and not terminal.quiet and not terminal.json:
+        line = terminal.translate(_STEPS[step](done=done, total=total))
+        sys.stderr.write(f"\r{line}" + ("\n" if done == total else ""))
+        sys.stderr.flush()
+
+
+def _show(value: dict[str, Any], lines: list[Any]) -> None:
+    session.terminal.show(value, "\n".join(map(session.terminal.translate, lines)))
+
+
+def _quote(path: Path) -> str:
+    return shlex.quote(str(path))

@@ -1,0 +1,66 @@
+"""`coopd books product`: the board makes a product or fund that the old books name and the co-op lacks."""
+
+from pathlib import Path
+from typing import Literal
+
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import SIGN_AS_COUNCIL
+
+
+def product(
+    form: Literal["savings", "loan"], name: str, /, *, rate: str, like: str = "", board: Path | None = None
+) -> None:
+    """Make a product that the old books name and the co-op lacks, with the keys of the board.
+
+    Args:
+        form: savings or loan.
+        name: As the files have it.
+        rate: A year, as in "4 %".
+        like: Template for all else: book, notice, term, monthly, group; "equal principal", "equal instalment",
+            flat, "at the end". Other values: coop product new
+        board: Folder of the board's keys.
+    """
+    from node.cli.council import load_council, send_as_council
+    from node.cli.operator.books_access import open_chain
+    from node.cli.operator.found_alone import FOUNDING_FOLDER
+    from node.cli.operator.target_node import find_place
+    from node.founding.rehearsal import note_product
+    from node.moving.chain_facts import ask_facts
+    from node.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
+    from node.terms.products import LOAN, SAVINGS
+    from node.terms.toml_writer import format_table
+    from node.typed_input import fold_name
+
+    place, terminal = find_place(), session.terminal
+    chain, (kind, section) = open_chain(place), (LOAN, "loans") if form == "loan" else (SAVINGS, "savings")
+    facts = ask_facts(chain)
+    coop = facts.make_coop()
+    if fold_name(name) in map(fold_name, facts.loans if kind is LOAN else facts.savings):
+        raise _refused(Bilingual("the co-op has {name} already.", "本社已有 {name}。", name=name))
+    council = load_council(board or place.board)
+    table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
+    try:
+        terms = read_terms(kind, table | ({"approvals": 1} if kind is LOAN and council.size == 1 else {}), coop)
+    except BadTerms as bad:
+        raise _refused(describe_problems(bad.problems)) from None
+    text = format_table(kind, write_terms(kind, terms.arguments, coop), f"[[{section}]]", terminal.translate)
+    terminal.note(text)
+    terminal.confirm(SIGN_AS_COUNCIL)
+    receipt = send_as_council(chain.find_client(), chain.genesis, council, terms.make_call())
+    if (founding := place.configs[0].home / FOUNDING_FOLDER).exists():
+        note_product(founding, text)
+    made = {"name": name, "product": int(receipt["results"][0])}
+    said = Bilingual("{name} is product {product} now.", "{name} 已成为 {product} 号品种。", **made)
+    terminal.show(made, terminal.translate(said))
+
+
+def _refused(why: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("No product was made.", "没有新增品种。"),
+        why,
+        Bilingual("see what there is: coop product list", "请查看现有品种和模板：coop product list"),
+        "terms.refused",
+        Exit.USAGE,
+    )

@@ -163,7 +163,9 @@ def send_as_council(
 def _ask_pin(client: RpcClient, call: Value) -> tuple[int, int]:
     """Return the contract of a call, and the version of it that the chain runs."""
     assert type(call) is tuple and type(call[0]) is int, "an instruction"
-    versions = {int(one["contract"]): int(one["version"]) for one in client.call("registry_versions")["value"]}
+    versions = {
+        int(one["contract"]): int(one["version"]) for one in client.call("registry_versions")["value"]
+    }
     return call[0], versions.get(call[0], 1)
 
 

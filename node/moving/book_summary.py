@@ -1,4 +1,4 @@
-"""An opening book in words and as JSON: what it holds, and what the chain has otherwise than the old books."""
+"""An opening book in words and as JSON: what it holds, and where it departs from the old books."""
 
 from typing import Any, Final
 
@@ -11,7 +11,8 @@ from node.rpc.values import to_hex
 SUBJECTS_SHOWN_MAX: Final = 8
 _NOTES: Final = {
     Note.RENUMBERED: Template(
-        "Members who get a new number, since theirs is not free: {who}", "原编号不能沿用、改用新编号的社员：{who}"
+        "Members who get a new number, since theirs is not free: {who}",
+        "原编号不能沿用、改用新编号的社员：{who}",
     ),
     Note.DORMANT: Template("Dormant members, who come in as active: {who}", "休眠社员按正常社员导入：{who}"),
     Note.CLOSED_WITH_BALANCE: Template(
@@ -23,7 +24,8 @@ _NOTES: Final = {
         "身份证号与前面的社员相同，不生成查重码：{who}",
     ),
     Note.OWN_RATE: Template(
-        "Savings that earn their product's rate from now on, not their own: {who}", "今后按品种利率而非原利率计息：{who}"
+        "Savings that earn their product's rate from now on, not their own: {who}",
+        "今后按品种利率而非原利率计息：{who}",
     ),
     Note.GUARANTEE_SHORT: Template(
         "Guarantees that the guarantor's largest savings account covers only in part: {who}",
@@ -33,7 +35,9 @@ _NOTES: Final = {
         "Offices that are not given, since the holder of the card is no active member: {who}",
         "持卡人不是正常社员，未授予职务：{who}",
     ),
-    Note.CASH_HOLDER: Template("All cash in hand goes to one cashier: {who}", "库存现金全部记在一名出纳名下：{who}"),
+    Note.CASH_HOLDER: Template(
+        "All cash in hand goes to one cashier: {who}", "库存现金全部记在一名出纳名下：{who}"
+    ),
     Note.BANK_HOLDER: Template(
         "All money at the bank goes to one custodian: {who}", "银行里的钱全部记在一名保管人名下：{who}"
     ),
@@ -70,11 +74,29 @@ def describe_book(book: OpeningBook) -> list[Bilingual]:
 
     lines = [
         Bilingual(
-            "Books of {day}, members: {count:,}", "截至 {day} 的账，社员 {count:,} 人", day=book.cut_over, count=len(book.members)
+            "Books of {day}, members: {count:,}",
+            "截至 {day} 的账，社员 {count:,} 人",
+            day=book.cut_over,
+            count=len(book.members),
         ),
-        Bilingual("  shares   {count:>9,}  {sum:>24}", "  股金 {count:>9,} 股 {sum:>24}", count=shares, sum=money(shares * book.share_par)),
-        Bilingual("  savings  {count:>9,}  {sum:>24}", "  存款 {count:>9,} 户 {sum:>24}", count=len(deposits), sum=money(sum(deposits))),
-        Bilingual("  loans    {count:>9,}  {sum:>24}", "  贷款 {count:>9,} 笔 {sum:>24}", count=len(loans), sum=money(sum(loans))),
+        Bilingual(
+            "  shares   {count:>9,}  {sum:>24}",
+            "  股金 {count:>9,} 股 {sum:>24}",
+            count=shares,
+            sum=money(shares * book.share_par),
+        ),
+        Bilingual(
+            "  savings  {count:>9,}  {sum:>24}",
+            "  存款 {count:>9,} 户 {sum:>24}",
+            count=len(deposits),
+            sum=money(sum(deposits)),
+        ),
+        Bilingual(
+            "  loans    {count:>9,}  {sum:>24}",
+            "  贷款 {count:>9,} 笔 {sum:>24}",
+            count=len(loans),
+            sum=money(sum(loans)),
+        ),
         Bilingual("  root     {root}", "  校验码 {root}", root=to_hex(book.compute_root())),
     ]
     return [*lines, *[_NOTES[note](who=_list_some(who)) for note, who in book.notes.items()]]
@@ -82,5 +104,7 @@ def describe_book(book: OpeningBook) -> list[Bilingual]:
 
 def _list_some(subjects: list[str]) -> Bilingual:
     more = len(subjects) - SUBJECTS_SHOWN_MAX
-    rest = [Bilingual("{more:,} more (--json)", "另有 {more:,} 项（见 --json）", more=more)] if more > 0 else []
+    rest = (
+        [Bilingual("{more:,} more (--json)", "另有 {more:,} 项（见 --json）", more=more)] if more > 0 else []
+    )
     return join_messages([*map(show_line, subjects[:SUBJECTS_SHOWN_MAX]), *rest])

@@ -51,10 +51,14 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> ChainFacts:
     Raises:
         OperationError: books.chain, or no gateway answers.
     """
-    if not any(int(one["contract"]) == opening.CONTRACT.id for one in chain.call("registry_versions")["value"]):
+    if not any(
+        int(one["contract"]) == opening.CONTRACT.id for one in chain.call("registry_versions")["value"]
+    ):
         raise refuse_chain(
             Bilingual("it runs without the contract opening.", "它还没有启用 opening 合约。"),
-            Bilingual("take the newer rules first: coopd contract newer", "请先启用新规则：coopd contract newer"),
+            Bilingual(
+                "take the newer rules first: coopd contract newer", "请先启用新规则：coopd contract newer"
+            ),
         )
     assets = [row for row in _ask_pages(chain, "assets_assets", "asset") if symbol in (None, row["symbol"])]
     if not assets:
@@ -87,7 +91,10 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> ChainFacts:
 def refuse_chain(why: Bilingual, do: Bilingual) -> OperationError:
     """Return the error of a chain that cannot take books."""
     return OperationError(
-        "books.chain", Bilingual("Books cannot be brought into this chain.", "不能向这本账导入旧账。"), why, do
+        "books.chain",
+        Bilingual("Books cannot be brought into this chain.", "不能向这本账导入旧账。"),
+        why,
+        do,
     )
 
 

@@ -27,7 +27,6 @@ from node.wallet.letters import derive_letter_key, letter_policy
 from node.wallet.register import Entry
 from node.wallet.vault import Papers, Vault, plain_number, shape_name
 from protocol import crypto
-from protocol.addresses import format_address
 from protocol.contracts.assets import take_over as assets
 from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE
 from protocol.contracts.lending import records as loans
@@ -37,12 +36,12 @@ from protocol.contracts.members.records import MemberKind, MemberStatus
 from protocol.contracts.opening import NUMBERS_AHEAD_MAX
 from protocol.contracts.policies import compute_address
 from protocol.contracts.savings import take_over as savings
+from protocol.contracts.savings.records import INTEREST_PAYABLE, SAVINGS, TERM_DEPOSIT
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.shares import take_over as shares
+from protocol.contracts.shares.records import ESCROW, SHARE_CAPITAL
 from protocol.contracts.treasury import take_over as treasury
 from protocol.contracts.treasury.general import GENERAL_CLASSES, GeneralClass
-from protocol.contracts.savings.records import INTEREST_PAYABLE, SAVINGS, TERM_DEPOSIT
-from protocol.contracts.shares.records import ESCROW, SHARE_CAPITAL
 from protocol.contracts.treasury.records import FUND_RESERVE
 from protocol.params import UINT32_MAX
 from protocol.types import Address
@@ -88,7 +87,8 @@ _NO_END: Final = Template(
     "{member}：{product} 是定期，但文件里既没有存入日，也没有到期日",
 )
 _NO_TERM: Final = Template(
-    "{member}: this deposit has an end, and {product} has no term", "{member}：这笔有到期日，但 {product} 不是定期"
+    "{member}: this deposit has an end, and {product} has no term",
+    "{member}：这笔有到期日，但 {product} 不是定期",
 )
 _OVERDRAWN: Final = Template(
     "class {ledger_class} is below zero; an overdraft belongs to 2120, a deficit to 3050",
@@ -106,7 +106,10 @@ def refuse_books(reasons: list[Bilingual]) -> OperationError:
     rest = [Bilingual("and {more:,} more", "另有 {more:,} 处", more=more)] if more > 0 else []
     return OperationError(
         "books.misfit",
-        Bilingual("The opening book was not made: the chain cannot take these books.", "没有生成期初账：旧账与账本不符。"),
+        Bilingual(
+            "The opening book was not made: the chain cannot take these books.",
+            "没有生成期初账：旧账与账本不符。",
+        ),
         join_messages([*reasons[:MISFITS_SHOWN_MAX], *rest], "\n", "\n"),
         Bilingual("mend each of them, then make it again", "请逐项解决后重新生成"),
     )
@@ -215,7 +218,9 @@ class Conversion:
         if old.card:
             address = self._find(self._founders.accounts, old.card, _NO_CARD) or Address(bytes(20))
         else:
-            address = compute_address(letter_policy(derive_letter_key(self._chain, addressee.code).public_key))
+            address = compute_address(
+                letter_policy(derive_letter_key(self._chain, addressee.code).public_key)
+            )
         record = Entry(old.name, old.national_number).make_record(number, addressee.salt)
         self.register.append(record)
         status = self._choose_status(old, is_bound=is_bound)
@@ -225,7 +230,9 @@ class Conversion:
         )
         yield TakeOver(call, CALL_GAS)
         if old.shares or old.share_instalment:
-            call = shares.take_over.instruction(number, facts.share_class, old.shares, old.share_instalment, joined)
+            call = shares.take_over.instruction(
+                number, facts.share_class, old.shares, old.share_instalment, joined
+            )
             yield TakeOver(call, CALL_GAS)
         if old.free_balance:
             yield TakeOver(assets.take_over_balance.instruction(address, old.free_balance), CALL_GAS)
@@ -311,10 +318,14 @@ class Conversion:
 
     def _convert_loan(self, old: OldLoan, number: int, *, accrues_interest: bool) -> TakeOver:
         member, day = self._members[old.member].number, count_days(self._day)
-        rows = tuple([
-            lending.OldRow(count_days(row.due), row.principal - row.principal_paid, row.interest - row.interest_paid)
-            for row in old.rows
-        ])
+        rows = tuple(
+            [
+                lending.OldRow(
+                    count_days(row.due), row.principal - row.principal_paid, row.interest - row.interest_paid
+                )
+                for row in old.rows
+            ]
+        )
         principal = sum([row.principal for row in rows])
         interest = sum([row.interest for row in rows if row.due_day <= day])
         receivable = interest if accrues_interest and not old.is_charged_off else 0
@@ -324,7 +335,16 @@ class Conversion:
             self._totals[loans.PENALTY_RECEIVABLE] += old.penalties
             self._totals[loans.ADVANCES] -= old.advance
         self._loans.append(
-            MovedLoan(old.number, number, member, old.product, principal, interest, old.penalties, old.is_charged_off)
+            MovedLoan(
+                old.number,
+                number,
+                member,
+                old.product,
+                principal,
+                interest,
+                old.penalties,
+                old.is_charged_off,
+            )
         )
         call = lending.take_over.instruction(
             number,
@@ -403,7 +423,9 @@ class Conversion:
     def _convert_funds(self) -> Iterator[TakeOver]:
         balances: Counter[int] = Counter()
         for account in self._list(FUND_RESERVE):
-            balances[self._find(self._facts.funds, account.fund or account.name, _NO_FUND) or 0] -= account.balance
+            balances[self._find(self._facts.funds, account.fund or account.name, _NO_FUND) or 0] -= (
+                account.balance
+            )
         self._totals[FUND_RESERVE] = -balances.total()
         for fund, balance in balances.items():
             if balance < 0:
@@ -413,7 +435,13 @@ class Conversion:
         for line in self._books.budget_lines:
             fund = self._find(self._facts.funds, line.fund, _NO_FUND) or 0
             call = treasury.take_over_line.instruction(
-                fund, shape_name(line.name, LINE_NAME_BYTES_MAX), line.amount, line.spent, self._day.year, False, ""
+                fund,
+                shape_name(line.name, LINE_NAME_BYTES_MAX),
+                line.amount,
+                line.spent,
+                self._day.year,
+                False,
+                "",
             )
             yield TakeOver(call, CALL_GAS)
 

@@ -42,7 +42,14 @@ STALL_SECONDS: Final = 180.0
 """A load gives up when no part has come in for so long."""
 _PASSING: Final = frozenset(
     {
-        *("rpc.unreachable", "rpc.unusable", "rpc.rate", "node.not_ready", "node.unreachable", "node.timeout"),
+        *(
+            "rpc.unreachable",
+            "rpc.unusable",
+            "rpc.rate",
+            "node.not_ready",
+            "node.unreachable",
+            "node.timeout",
+        ),
         *("tx.duplicate", "tx.nonce_used", "tx.nonce_gap", "tx.expired", "tx.mempool_full", "tx.no_quota"),
     }
 )
@@ -90,7 +97,9 @@ def check_cut_over(chain: Chain, cut_over: date) -> None:
             "books.day",
             Bilingual("Books of {day} cannot be brought in.", "不能导入截至 {day} 的旧账。", day=cut_over),
             ahead if back < 0 else old,
-            Bilingual("export the books anew, as of a day of the last month", "请重新导出最近一个月内某一天的旧账"),
+            Bilingual(
+                "export the books anew, as of a day of the last month", "请重新导出最近一个月内某一天的旧账"
+            ),
         )
 
 
@@ -109,7 +118,9 @@ def make_begin(chain: Chain, book: OpeningBook) -> tuple[Value, ...]:
         _span([loan.number for loan in book.loans]),
     )
     totals = tuple([opening.ClassTotal(*total) for total in book.totals])
-    return opening.begin.instruction(book.compute_root(), len(book.parts), book.asset, day, totals, reserved, until)
+    return opening.begin.instruction(
+        book.compute_root(), len(book.parts), book.asset, day, totals, reserved, until
+    )
 
 
 def format_call(call: tuple[Value, ...]) -> str:
@@ -117,8 +128,13 @@ def format_call(call: tuple[Value, ...]) -> str:
     _, number, _, arguments = call
     method = opening.begin if number == opening.begin.id else opening.resume
     assert type(arguments) is tuple
-    values = [kind_json(f.kind, _plain(value), HRP_MAIN) for f, value in zip(method.arguments, arguments, strict=True)]
-    words = [msgspec.json.encode(one).decode() if isinstance(one, list | dict) else str(one) for one in values]
+    values = [
+        kind_json(f.kind, _plain(value), HRP_MAIN)
+        for f, value in zip(method.arguments, arguments, strict=True)
+    ]
+    words = [
+        msgspec.json.encode(one).decode() if isinstance(one, list | dict) else str(one) for one in values
+    ]
     return shlex.join([f"opening.{method.name}", *words])
 
 
@@ -148,7 +164,7 @@ def load_book(
             if state.stage is not Stage.BEGUN:
                 raise _not_open()
             lanes = account["value"]["lanes"] if account["value"] else []
-            if sender.send(state.parts_done, 1 + (int(lanes[LANE]) if LANE < len(lanes) else 0)):
+            if sender.send(state.parts_done, 1 + (int(lanes[LANE]) if len(lanes) > LANE else 0)):
                 return
             why = Bilingual("another program sends the same parts.", "另一个程序也在发送同样的内容。")
         except OperationError as error:
@@ -209,7 +225,9 @@ class _Sender:
 
     def _sign(self, step: int, sequence: int, until: Seconds) -> str:
         program, actors = ((), (self._steps[step],)), (self._registrar.address,)
-        tx = Transaction(self._chain.genesis.name, actors, 0, LANE, sequence, until, Gas(TX_GAS_MAX), 0, program)
+        tx = Transaction(
+            self._chain.genesis.name, actors, 0, LANE, sequence, until, Gas(TX_GAS_MAX), 0, program
+        )
         signature = make_signature(self._registrar.secret, compute_tx_id(tx.encode(), self._genesis_hash))
         return to_hex(assemble(tx, self._genesis_hash, (signature,)).raw)
 
@@ -218,7 +236,9 @@ def name_step(step: int, parts: int) -> Bilingual:
     """Say which step of a book this is."""
     if step == parts:
         return Bilingual("the totals of the book", "期初账的合计数")
-    return Bilingual("part {part:,} of {parts:,}", "第 {part:,} 部分（共 {parts:,} 部分）", part=step + 1, parts=parts)
+    return Bilingual(
+        "part {part:,} of {parts:,}", "第 {part:,} 部分（共 {parts:,} 部分）", part=step + 1, parts=parts
+    )
 
 
 def _find_state(chain: Chain, root: Hash32, **at: Any) -> BookState:

@@ -65,7 +65,9 @@ def make_book(
     check_may_draw(chain, registrar)
     earlier = open_codes(folder, genesis, vault) if has_codes(folder, genesis) else {}
     addressees = {
-        one.number: draw_addressee(one.name, one.village, has_card=bool(one.card), before=earlier.get(one.number))
+        one.number: draw_addressee(
+            one.name, one.village, has_card=bool(one.card), before=earlier.get(one.number)
+        )
         for one in books.members
     }
     conversion = Conversion(books, genesis.name, facts, founders, addressees, vault)
@@ -112,10 +114,12 @@ def _read_founders(chain: Chain, folder: Path | None) -> Founders:
         if chain.genesis.is_dev:
             raise refuse_chain(
                 Bilingual(
-                    "it is one of development, whose keys may be public.", "这是开发用的账本，密钥可能是公开的。"
+                    "it is one of development, whose keys may be public.",
+                    "这是开发用的账本，密钥可能是公开的。",
                 ),
                 Bilingual(
-                    "found one for it: coopd found --rehearsal; or name the folder of its founding: --founding DIR",
+                    "found one for it: coopd found --rehearsal; or name the folder of its founding: "
+                    "--founding DIR",
                     "请另建一本演练账：coopd found --rehearsal；或指定它的创立文件夹：--founding 文件夹",
                 ),
             )
@@ -144,7 +148,8 @@ def _read_founding(chain: Chain, folder: Path) -> Founding:
                 file=folder / FOUNDING_FILE,
             ),
             Bilingual(
-                "name the folder as it was accepted: --founding DIR", "请指定当时接受的创立文件夹：--founding 文件夹"
+                "name the folder as it was accepted: --founding DIR",
+                "请指定当时接受的创立文件夹：--founding 文件夹",
             ),
         )
     return founding
@@ -196,6 +201,7 @@ def _in_use(*, is_printed: bool) -> OperationError:
         _NOT_MADE,
         printed if is_printed else proposed,
         Bilingual(
-            "withdraw the letters or the proposal, then add --again", "请先收回开户信或撤回提议，再加上 --again"
+            "withdraw the letters or the proposal, then add --again",
+            "请先收回开户信或撤回提议，再加上 --again",
         ),
     )

@@ -8,17 +8,24 @@ from typing import Final, NamedTuple
 
 from node.messages.message import Bilingual
 from node.moving.chain import Chain, Progress, Step, ignore_progress
-from node.moving.loading import Stage, check_cut_over, find_state, list_steps, make_begin, name_step, refuse_step
+from node.moving.loading import (
+    Stage,
+    check_cut_over,
+    find_state,
+    list_steps,
+    make_begin,
+    name_step,
+    refuse_step,
+)
 from node.moving.opening_book import OpeningBook
 from protocol import codec
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt
-from protocol.codec import Value
 from protocol.contracts import opening
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.members import take_over as members
-from protocol.contracts.open_book import ADDRESS_OF, OPENING
+from protocol.contracts.open_book import OPENING
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings import take_over as savings
 from protocol.contracts.shares import take_over as shares
@@ -60,7 +67,9 @@ def try_book(chain: Chain, book: OpeningBook, sender: Address, progress: Progres
         check_cut_over(chain, book.cut_over)
     copy = _Copy(chain)
     if state.stage in (Stage.NOT_BEGUN, Stage.STOPPED):
-        outcome = copy.run(codec.encode(((), (acted_by(NO_ACTOR, make_begin(chain, book)),))), system=GOV.name)
+        outcome = copy.run(
+            codec.encode(((), (acted_by(NO_ACTOR, make_begin(chain, book)),))), system=GOV.name
+        )
         if outcome.code != Code.OK:
             raise refuse_step(Bilingual("the beginning of the book", "期初账的开始"), _as_receipt(outcome))
     number = state.number or opening.COUNTER.get_count(copy.view, "books")
@@ -128,4 +137,14 @@ def _name_row(book: OpeningBook, step: int, copy: _Copy) -> Bilingual | None:
 
 
 def _as_receipt(outcome: Outcome) -> Receipt:
-    return Receipt(TxId(bytes(32)), Height(0), 0, outcome.code, Gas(0), (), (), outcome.failed_instruction, outcome.reason)
+    return Receipt(
+        TxId(bytes(32)),
+        Height(0),
+        0,
+        outcome.code,
+        Gas(0),
+        (),
+        (),
+        outcome.failed_instruction,
+        outcome.reason,
+    )

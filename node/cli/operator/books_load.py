@@ -36,7 +36,7 @@ def make(
     founding: Path | None = None,
     again: bool = False,
 ) -> None:
-    """Make the opening book from files that are ready: numbers, claim codes, the sealed register. Nothing is sent.
+    """Make the opening book from files that are ready: numbers, claim codes, register. Nothing is sent.
 
     Args:
         folder: Of the old books.
@@ -57,7 +57,11 @@ def make(
         raise Failure(
             Bilingual("The opening book was not made.", "没有生成期初账。"),
             Bilingual("the files have open questions or problems.", "文件里还有没回答的问题或没改正的错误。"),
-            Bilingual("see them: coopd books read {folder}", "请查看：coopd books read {folder}", folder=_quote(folder)),
+            Bilingual(
+                "see them: coopd books read {folder}",
+                "请查看：coopd books read {folder}",
+                folder=_quote(folder),
+            ),
             "books.not_ready",
         )
     own = place.configs[0].home / FOUNDING_FOLDER
@@ -165,22 +169,31 @@ def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_
     if by_board:
         command = f"coop multisig propose board {typed}"
         who = Bilingual(
-            "The trial went through. The board must begin the book, and its keys are not here. Unless that is "
-            "under way, one of them types\n  {command}\nand the others: coop multisig approve NUMBER",
+            "The trial went through. The board must begin the book, and its keys are not here. Unless that "
+            "is under way, one of them types\n  {command}\nand the others: coop multisig approve NUMBER",
             "试算通过。须由理事会决定开始导入，而密钥不在这里。如果还没有提议，请一位理事执行\n  {command}\n"
             "其他理事再执行：coop multisig approve 编号",
             command=command,
         )
     else:
-        command = f'coop propose ordinary "Books of {book.cut_over}" {typed}'
+        command = f'coop propose books "Books of {book.cut_over}" {typed}'
         who = Bilingual(
-            "The trial went through. The co-op has members, so they must vote on the book. Unless that is under "
-            "way, a member types\n  {command}\nThe vote must take effect within 31 days of the cut-over.",
-            "试算通过。本社已有社员，须由社员表决。如果还没有提案，请一位社员执行\n  {command}\n表决须在切换日后 31 天内生效。",
+            "The trial went through. The co-op has members, so they must vote on the book. Unless that is "
+            "under way, a member types\n  {command}\n"
+            "The vote must take effect within 31 days of the cut-over.",
+            "试算通过。本社已有社员，须由社员表决。如果还没有提案，请一位社员执行\n  {command}\n"
+            "表决须在切换日后 31 天内生效。",
             command=command,
         )
-    then = Bilingual("Then: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder))
-    waits = {"state": "waits", "decidedBy": "board" if by_board else "members", "program": program, "command": command}
+    then = Bilingual(
+        "Then: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
+    )
+    waits = {
+        "state": "waits",
+        "decidedBy": "board" if by_board else "members",
+        "program": program,
+        "command": command,
+    }
     _show(waits | summarize(book), [*describe_book(book), who, then])
 
 

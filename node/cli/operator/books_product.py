@@ -18,8 +18,8 @@ def product(
         form: savings or loan.
         name: As the files have it.
         rate: A year, as in "4 %".
-        like: Template for all else: book, notice, term, monthly, group; "equal principal", "equal instalment",
-            flat, "at the end". Other values: coop product new
+        like: Template for all else: book, notice, term, monthly, group; "equal principal",
+            "equal instalment", flat, "at the end". Other values: coop product new
         board: Folder of the board's keys.
     """
     from node.cli.council import load_council, send_as_council
@@ -42,7 +42,9 @@ def product(
     council = load_council(board or place.board)
     table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
     try:
-        terms = read_terms(kind, table | ({"approvals": 1} if kind is LOAN and council.size == 1 else {}), coop)
+        terms = read_terms(
+            kind, table | ({"approvals": 1} if kind is LOAN and council.size == 1 else {}), coop
+        )
     except BadTerms as bad:
         raise _refused(describe_problems(bad.problems)) from None
     text = format_table(kind, write_terms(kind, terms.arguments, coop), f"[[{section}]]", terminal.translate)

@@ -1,0 +1,76 @@
+"""Old books of any size, with all that the reader can find in files."""
+
+from collections import Counter
+from dataclasses import replace
+from datetime import date, timedelta
+
+from node.moving.old_books import (
+    Given,
+    OldAccount,
+    OldBooks,
+    OldDeposit,
+    OldGuarantee,
+    OldLoan,
+    OldMember,
+    OldRow,
+)
+
+CUT_OVER = date(2026, 11, 30)
+GIVEN = Given(CUT_OVER, "KES", 2, 50_000, ("Regular Savings",), ("Normal Loan",), ("Education",))
+
+
+def invent_member(number: int, **changes) -> OldMember:
+    deposits = (OldDeposit("Regular Savings", 1_000_000 + number),)
+    joined = date(2012, 1, 1) + timedelta(number % 4_000)
+    member = OldMember(
+        f"M-{number:04}",
+        f"Zawadi Kisheto{number}",
+        joined,
+        national_number=f"99{number:07}",
+        shares=5,
+        deposits=deposits,
+    )
+    return replace(member, **changes)
+
+
+def invent_loan(number: int, member: str, rows: int = 18, **changes) -> OldLoan:
+    """Return a loan whose first open row fell due two weeks before the cut-over."""
+    due = [date(2026 + (10 + n) // 12, (10 + n) % 12 + 1, 15) for n in range(rows)]
+    schedule = tuple(OldRow(day, 100_000, 1_000 * (rows - n)) for n, day in enumerate(due))
+    loan = OldLoan(
+        f"LN/{number}", member, "Normal Loan", 100_000 * (rows + 6), date(2026, 4, 15), 120_000, schedule
+    )
+    return replace(loan, **changes)
+
+
+def balance_books(members, loans=(), accounts=(), given=GIVEN) -> OldBooks:
+    """Add the accounts that the rows sum to, cash for all of it, and a surplus that takes the rest."""
+    totals = Counter()
+    for member in members:
+        totals[3010] -= member.shares * given.share_par
+        totals[2040] -= member.share_instalment
+        totals[2010] -= member.free_balance
+        totals[2020] -= sum(deposit.balance for deposit in member.deposits)
+        totals[2060] -= sum(deposit.interest for deposit in member.deposits)
+    totals[1010] = -totals.total()
+    for loan in loans:
+        if not loan.is_charged_off:
+            totals[1110] += sum(row.principal - row.principal_paid for row in loan.rows)
+            totals[1120] += sum(
+                row.interest - row.interest_paid for row in loan.rows if row.due <= given.cut_over
+            )
+            totals[1130] += loan.penalties
+            totals[2040] -= loan.advance
+    totals[3050] = -totals.total() - sum(account.balance for account in accounts)
+    summed = [OldAccount(str(number), f"class {number}", number, total) for number, total in totals.items()]
+    return OldBooks(given, tuple(members), tuple(loans), (*summed, *accounts))
+
+
+def invent_books(count: int) -> OldBooks:
+    """Return books in which every fourth member has a loan, for which the next one stands."""
+    members = [invent_member(number) for number in range(1, count + 1)]
+    loans = [
+        invent_loan(at, members[at].number, guarantees=(OldGuarantee(members[at + 1].number, 300_000),))
+        for at in range(0, count - 1, 4)
+    ]
+    return balance_books(members, loans)

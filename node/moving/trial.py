@@ -4,7 +4,7 @@ A part that fails on the chain leaves its book halfway, so every book is tried b
 """
 
 from collections.abc import Mapping
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from node.messages.message import Bilingual
 from node.moving.chain import Chain, Progress, Step, ignore_progress
@@ -122,7 +122,8 @@ def _name_row(book: OpeningBook, step: int, copy: _Copy) -> Bilingual | None:
     if step == len(book.parts):
         return None
     at = copy.run(book.parts[step], system=OPENING.name).failed_instruction
-    match None if at is None else codec.decode_own(book.parts[step])[1][at]:
+    program: Any = codec.decode_own(book.parts[step])
+    match None if at is None else program[1][at]:
         case (lending.take_over.contract, lending.take_over.id, _, (number, *_)):
             old = next(loan.old_number for loan in book.loans if loan.number == number)
             return Bilingual("loan {old}", "贷款 {old}", old=old)

@@ -25,6 +25,8 @@ from protocol.vm.records import replace
 
 NEAR_PART: Final = 4
 """What is paid in the last quarter of a period is meant for the row that ends it."""
+PAYOFF_LATE_DAYS: Final = 7
+"""A payoff may come after the due days of so many days, and is still known as one."""
 _LONGEST_DAY_PARTS: Final = YEAR_PARTS // 360
 
 
@@ -199,11 +201,24 @@ class Book2(Book):
             self._set_slope()
 
     def _is_payoff(self) -> bool:
-        """Return whether money in advance covers the principal, or would have before the last due day."""
+        """Return whether money in advance covers the principal, or would have before the last due days.
+
+        *Rule*: what is no more than the coming row is meant for that row, unless the row ends the loan.
+        """
         state, coming = self.state, self.row(self.state.due_n)
         lack = state.principal_out - state.advance
-        since = state.penalty_charged + (self.row(state.due_n - 1).interest if state.due_n else 0)
-        return lack <= (since if state.advance > coming.principal + coming.interest else 0)
+        if state.advance <= coming.principal + coming.interest and coming.principal < state.principal_out:
+            return lack <= 0
+        return lack <= state.penalty_charged + self._count_last_interest()
+
+    def _count_last_interest(self) -> int:
+        """Return the interest of the last row that fell due, and of those in the days just before it."""
+        last, interest = self.state.due_n - 1, 0
+        for n in range(last, -1, -1):
+            if self.row(n).due_day <= self.row(last).due_day - PAYOFF_LATE_DAYS:
+                break
+            interest += self.row(n).interest
+        return interest
 
     def _remake(self) -> None:
         state, numbers = self.state, range(self.state.due_n, self.loan.rows)

@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.book_2 import PAYOFF_LATE_DAYS
 from protocol.contracts.lending.contract import CONTRACT, VERSION_2
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.records import LoanStatus
@@ -12,7 +13,7 @@ from protocol.contracts.security.records import MARGIN_DAYS, list_collateral
 from protocol.errors import Code
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import DayCount
-from protocol.finance.schedule import Method
+from protocol.finance.schedule import Method, PeriodUnit
 from protocol.money import add_months, days_from_date
 from protocol.vm.view import View
 from tests.protocol.calls import auth, lending, security
@@ -88,6 +89,22 @@ def test_also_when_a_row_fell_due_between(version: int, expected: int) -> None:
     bank.pay_on(1, 0, bank.payoff)
     bank.go(12)
     assert bank.payoff == expected
+
+
+@pytest.mark.parametrize("is_daily", [False, True])
+def test_also_when_one_row_is_left(is_daily: bool) -> None:
+    bank = Borrowed(2, 600_000, 2, is_daily=is_daily)
+    bank.go(1, -1)
+    bank.pay_on(1, 0, bank.payoff)
+    bank.go(12)
+    assert bank.payoff == 202
+
+
+@pytest.mark.parametrize("above", [0, 1])
+def test_also_when_the_rows_of_several_days_fell_due_between(above: int) -> None:
+    bank = Borrowed(2, 600_000, period_unit=int(PeriodUnit.DAYS), every=1)
+    bank.pay_on(0, PAYOFF_LATE_DAYS + above, bank.payoff)
+    assert bank.stored(1).advance > 0 if above else bank.stored(1).principal_out == bank.payoff > 0
 
 
 def test_instalments_paid_ahead_stay_money_in_advance() -> None:

@@ -86,7 +86,8 @@ class Model:
         self.out = sum(debt.principal for debt in self.fallen + self.coming)
         if not (self.kept and self.coming and self.out):
             return
-        is_more = self.kept > self.coming[0].principal + self.coming[0].interest
+        row = self.coming[0]
+        is_more = self.kept > row.principal + row.interest or row.principal >= self.out
         is_payoff = self.kept + is_more * (self.last_interest + self.fined) >= self.out
         if is_payoff or self.terms.early_rule != FutureRule.NEXT:
             self.out -= self.take(self.out)

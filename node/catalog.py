@@ -394,6 +394,11 @@ _MONEY: Final = (
     _entry(1923, "claim.full", Retry.LATER,
         ("Too many wait for the desk.", "{limit} claims wait here already.", "Try again at your turn."),
         ("等待开通的人太多。", "这里已有 {limit} 份申请。", "请轮到您时再试。")),
+    _entry(1924, "claim.estate", Retry.NEVER,
+        ("This account waits for the estate.", "Its member is on record as deceased.",
+         "Ask the board to name the executor. If the record is wrong, come to the desk with the letter."),
+        ("这个账户在等待遗产处理。", "这位社员登记为已故。",
+         "请理事会指定遗产管理人。登记有误的，请本人带信到柜台。")),
     _entry(1910, "signin.malformed", Retry.CHANGE,
         ("The sign-in cannot be read.", "It is no proof in the form that this gateway takes.",
          "Sign in again with a current version of coop."),
@@ -458,6 +463,10 @@ OPERATION_NUMBERS: Final = {
     "books.disk": 280, "books.not_made": 281, "books.damaged": 282, "books.chain": 283,
     "books.begun": 284, "books.in_use": 285, "books.misfit": 286, "books.day": 287, "books.refused": 288,
     "books.stalled": 289,
+    "books.disk": 280, "books.not_made": 281, "books.damaged": 282,
+    "compare.day": 320, "compare.disk": 321, "compare.damaged": 322, "letters.disk": 323,
+    "archive.key": 324, "archive.malformed": 325, "archive.size": 326, "archive.disk": 327,
+    "compare.empty": 328, "compare.not_loaded": 329,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""

@@ -48,6 +48,7 @@ class Letter(NamedTuple):
     sequence: int
     reveals: bool
     officers: list[Address]
+    member: int | None
 
     def sign(self, tx: Transaction) -> SignedTransaction:
         """Sign the half that is the member's."""
@@ -91,7 +92,8 @@ def open_letter(typed: str, member: int | None) -> Letter:
     secret = derive_letter_key(chain, code)
     found = session.client().call("claim_prepare", key=to_hex(secret.public_key), member=member)
     officers = list(map(home.find_address, found["officers"]))
-    return Letter(secret, home.find_address(found["address"]), found["sequence"], found["reveals"], officers)
+    account = home.find_address(found["address"])
+    return Letter(secret, account, found["sequence"], found["reveals"], officers, found.get("member"))
 
 
 def claim_account(

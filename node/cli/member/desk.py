@@ -7,14 +7,13 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.actions import act, act_and_show, describe_calls, show_receipt
+from node.cli.member.actions import act, act_and_show, describe_calls, describe_receipt, show_receipt
 from node.cli.member.arguments import NOTHING, split_call
-from node.cli.member.claiming import offer_file, open_letter
+from node.cli.member.claiming import Letter, offer_file, open_letter
 from node.cli.member.devices import find_page
 from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.papers import find_entries, open_vault
-from node.cli.member.printed_letter import PrintedLetter
 from node.cli.member.submit import Actor, deliver, open_actor, warn_of_equal
 from node.cli.payments import read_clock, read_typed_amount
 from node.cli.terminal import Exit, Failure
@@ -33,15 +32,18 @@ from node.wallet.letters import (
     letter_policy,
     read_claim,
 )
+from node.wallet.printed_letter import PrintedLetter, render_letters
 from node.wallet.register import Entry
 from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed, make_signature
 from protocol.codec import Value
 from protocol.contracts import auth, recovery
+from protocol.contracts.assets.cash import confirm_cash
 from protocol.contracts.members import methods as members
 from protocol.contracts.members.records import MemberKind
 from protocol.contracts.multisig import methods as multisig
 from protocol.contracts.policies import address_of_key, compute_address, read_policy
 from protocol.types import Address, PublicKey
+from protocol.vm.program import TAG_RESULT, acted_by
 
 COUNTER_GAS: Final = 100_000
 """For what a member does at the counter; the officer cannot try it first, since the rows are not his."""
@@ -90,26 +92,7 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_ru
         dry_run: Sign and send nothing; show what would happen.
     """
     actor = open_actor()
-    accounts = [_find_holder(actor, holder) for holder in holders]
-    if not 2 <= needed <= len(set(accounts)) == len(accounts):
-        raise Failure(
-            NOTHING_SIGNED,
-            Bilingual(
-                "{needed} shall sign, and {count} different key holders are named.",
-                "须有 {needed} 人签名，而列出了 {count} 位不同的签名人。",
-                needed=needed,
-                count=len(set(accounts)),
-            ),
-            Bilingual(
-                "name each key holder once; at least two sign together",
-                "请把每位签名人列一次，至少两人共同签名",
-            ),
-            "desk.holders",
-            Exit.USAGE,
-        )
-    # Accounts, not keys: a holder who gets a new phone still signs for the group.
-    policy = (needed, tuple([(1, holder, 1) for holder in accounts]))
-    read_policy(policy)
+    accounts, policy = _read_holders(actor, holders, needed)
     account = compute_address(policy)
     calls = [
         multisig.reveal.instruction(account, policy),
@@ -256,6 +239,54 @@ def pay(
     _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, dry_run)
 
 
+@desk_app.command
+def cash(
+    amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
+) -> None:
+    """Pay out cash as a cashier, to a member without a phone who types the code; prints the slip.
+
+    Args:
+        amount: As in 25 or 25.50.
+        ref: Number of the paper receipt.
+        currency: Its symbol; that of the co-op without it.
+        member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    card = _open_card(actor, member)
+
+    def make_calls(own: int) -> tuple[Value, ...]:
+        asking = actor.words.read_call(
+            "assets.cash_out", [actor.account, currency, amount, ref], card.account, own
+        )
+        return asking, (confirm_cash.contract, confirm_cash.id, 1 - own, ((TAG_RESULT, 0),))
+
+    _act_for(actor, card, make_calls, dry_run)
+
+
+@desk_app.command
+def claim_group(*holders: str, needed: int = 2, member: int | None = None, dry_run: bool = False) -> None:
+    """Give the account of a group that has a letter to its key holders. The code is dead from then on.
+
+    Args:
+        holders: Each by member number, or by the file of: coop found card --for officer
+        needed: So many of them sign together.
+        member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    accounts, policy = _read_holders(actor, holders, needed)
+    card = _open_card(actor, member)
+
+    def make_calls(own: int) -> tuple[Value, ...]:
+        # Opening an account takes a registrar; holders who are members have theirs.
+        new = [one for one, holder in zip(accounts, holders, strict=True) if not holder.isdecimal()]
+        opening = [acted_by(1 - own, auth.open_.instruction(one)) for one in new]
+        return *opening, acted_by(own, auth.set_policy.instruction(card.account, policy))
+
+    _act_for(actor, card, make_calls, dry_run)
+
+
 @desk_app.command(name="call")
 def call_for(first: str, /, *further: str, member: int | None = None, dry_run: bool = False) -> None:
     """Do anything else for a member without a phone, all or nothing: members.pay_fee 'shares.buy 1 5'.
@@ -300,8 +331,9 @@ def audit() -> None:
     )
 
 
-def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
-    actor, card = open_actor(), open_letter("", member)
+def _open_card(actor: Actor, member: int | None) -> Letter:
+    """Take the code that a member types, and show the officer whose it is."""
+    card = open_letter("", member)
     if actor.address not in card.officers:
         raise Failure(
             NOTHING_SIGNED,
@@ -312,16 +344,54 @@ def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
             Bilingual("ask one of them to do it", "请交给他们办理"),
             "desk.office",
         )
+    if card.member is not None:
+        found = actor.client.call("desk_findMember", officer=actor.account, member=card.member)
+        commitment = from_hex(found["kycCommit"])
+        entry = find_entries([commitment]).get(commitment, Entry("", ""))
+        whose = say("The letter is of member {member}.", "这是 {member} 号社员的开户信。", member=card.member)
+        session.terminal.note(f"{whose}\n  {_describe_entry(*entry)}")
+    return card
+
+
+def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
+    actor = open_actor()
+    card = _open_card(actor, member)
 
     def make_calls(own: int) -> tuple[Value, ...]:
         return tuple([actor.words.read_call(name, texts, card.account, own) for name, *texts in calls])
 
+    _act_for(actor, card, make_calls, dry_run)
+
+
+def _act_for(
+    actor: Actor, card: Letter, make_calls: Callable[[int], tuple[Value, ...]], dry_run: bool
+) -> None:
+    """Sign with letter and office, and print the slip."""
     tx = card.build(actor.address, make_calls, COUNTER_GAS, read_clock(actor.client, actor.genesis))
     if dry_run:
         return _show_untried(actor, tx)
     if is_chinese() or not session.terminal.yes:
         session.terminal.note("\n".join(describe_calls(tx, actor.words)))
-    show_receipt(_countersign(actor, card.sign(tx)), actor.words)
+    coop = actor.client.call("page_getSetup")["name"]
+    receipt = _countersign(actor, card.sign(tx))
+    slip = [
+        say(
+            "{coop}: counter slip, {time}\nMember {member} ({account}), served by {officer}",
+            "{coop} 柜台单据，{time}\n{member} 号社员（{account}），经办人 {officer}",
+            coop=coop,
+            time=actor.words.show_time(actor.words.now),
+            member=card.member or "-",
+            account=_name(card.account),
+            officer=actor.name,
+        ),
+        *describe_receipt(receipt, actor.words),
+        receipt["ref"],
+        say(
+            "Keep this slip, and compare your statement: who has seen your code could use it again.",
+            "请保存这张单据，并核对对账单。见过开户码的柜台有可能再次使用它。",
+        ),
+    ]
+    session.terminal.show(receipt | {"slip": slip}, "\n".join(slip))
 
 
 def _show_untried(actor: Actor, tx: Transaction) -> None:
@@ -373,7 +443,7 @@ def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter
 
 def _write(file: Path, printed: PrintedLetter) -> None:
     try:
-        write_whole(file, printed.render(session.terminal.language).encode())
+        write_whole(file, render_letters([printed], session.terminal.language).encode())
     except OSError as error:
         raise _not_written(SENTENCE_ABOUT(subject=file, text=as_message(error.strerror))) from None
 
@@ -426,6 +496,31 @@ def _list_claims(actor: Actor) -> list[dict[str, Any]]:
     ]
 
 
+def _read_holders(actor: Actor, holders: tuple[str, ...], needed: int) -> tuple[list[Address], Value]:
+    """Return the accounts of a group's key holders, and the policy by which so many of them sign."""
+    accounts = [_find_holder(actor, holder) for holder in holders]
+    if not 2 <= needed <= len(set(accounts)) == len(accounts):
+        raise Failure(
+            NOTHING_SIGNED,
+            Bilingual(
+                "{needed} shall sign, and {count} different key holders are named.",
+                "须有 {needed} 人签名，而列出了 {count} 位不同的签名人。",
+                needed=needed,
+                count=len(set(accounts)),
+            ),
+            Bilingual(
+                "name each key holder once; at least two sign together",
+                "请把每位签名人列一次，至少两人共同签名",
+            ),
+            "desk.holders",
+            Exit.USAGE,
+        )
+    # Accounts, not keys: a holder who gets a new phone still signs for the group.
+    policy = (needed, tuple([(1, holder, 1) for holder in accounts]))
+    read_policy(policy)
+    return accounts, policy
+
+
 def _find_holder(actor: Actor, holder: str) -> Address:
     from node.founding.cards import read_card
     from node.terms.toml_file import read_toml_file
@@ -450,19 +545,7 @@ def _describe(item: dict[str, Any]) -> str:
                 who=who,
             )
         )
-    entry = (
-        say(
-            "name: {name}   papers: {papers}",
-            "姓名：{name}   证件：{papers}",
-            name=item["name"],
-            papers=item["papers"] or "-",
-        )
-        if item["name"]
-        else say(
-            "The register here has no name. Ask the registrar: coop papers share",
-            "这里的名册中没有姓名。请登记员执行：coop papers share",
-        )
-    )
+    entry = _describe_entry(item["name"], item["papers"])
     return (
         session.terminal.translate(
             Bilingual(
@@ -473,6 +556,17 @@ def _describe(item: dict[str, Any]) -> str:
             )
         )
         + f"\n  {entry}"
+    )
+
+
+def _describe_entry(name: str, papers: str) -> str:
+    if not name:
+        return say(
+            "The register here has no name. Ask the registrar: coop papers share",
+            "这里的名册中没有姓名。请登记员执行：coop papers share",
+        )
+    return say(
+        "name: {name}   papers: {papers}", "姓名：{name}   证件：{papers}", name=name, papers=papers or "-"
     )
 
 

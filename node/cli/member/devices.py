@@ -16,6 +16,7 @@ from node.messages.stock_phrases import NOTHING_SIGNED
 from node.rpc.values import from_hex, to_hex
 from node.typed_input import fold_name
 from node.wallet.letters import compute_check_number
+from node.wallet.printed_letter import complete_page
 from protocol import p256
 from protocol.contracts import auth
 from protocol.contracts.policies import LeafTag
@@ -30,11 +31,8 @@ device_app = App(name="device", help="Phones and browsers that sign for you on t
 
 
 def find_page(named: str = "") -> str:
-    """Return the address of the members' page; passkeys need a name, so this machine is `localhost`."""
-    url = (named or session.client().url).rstrip("/").removesuffix("/rpc")
-    if "://" not in url:
-        url = f"{'https' if named else 'http'}://{url}"
-    return url.replace("://127.0.0.1", "://localhost") + "/"
+    """Return the address of the members' page: the one that is named, else that of the gateway."""
+    return complete_page(named) if named else complete_page(session.client().url, "http")
 
 
 @device_app.command

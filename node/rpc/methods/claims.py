@@ -22,7 +22,7 @@ from node.wallet.letters import (
 )
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth
-from protocol.contracts.members.records import find_by_account, find_member, get_member
+from protocol.contracts.members.records import MemberStatus, find_by_account, find_member, get_member
 from protocol.contracts.policies import compute_address
 from protocol.types import Address, PublicKey
 from protocol.vm.view import View
@@ -60,6 +60,7 @@ class Prepared(Form):
     sequence: int
     reveals: bool
     officers: list[str]
+    member: int | None
 
 
 class Offered(Form):
@@ -105,6 +106,7 @@ async def prepare(call: Call, params: LetterParams) -> Prepared:
             _next_sequence(view, account),
             auth.find_policy(view, account) is None,
             officers[:OFFICERS_MAX],
+            find_by_account(view, account),
         )
 
 
@@ -133,6 +135,9 @@ async def offer(call: Call, params: ClaimParams) -> Offered:
     auth.check_expiry(call.now(), CLAIM_LANE, valid_until)
     with call.view() as view:
         _check_letter(view, claim.account, claim.letter_key)
+        member = find_by_account(view, claim.account)
+        if member is not None and get_member(view, member).status == MemberStatus.DECEASED:
+            raise RpcFailure("claim.estate")
         if others or sequence != _next_sequence(view, claim.account):
             raise RpcFailure("claim.malformed")
         if by_officer.keys().isdisjoint(_list_officers(view)):
@@ -208,7 +213,7 @@ METHODS: tuple[Method[Any], ...] = (
         Offered,
         "Hand a half-signed claim to the desk.",
         offer,
-        (*_REFUSALS, "claim.malformed", "claim.full"),
+        (*_REFUSALS, "claim.malformed", "claim.full", "claim.estate"),
         Scope.SUBMIT,
     ),
     Method("claim_list", OfficerParams, ClaimList, "Claims that wait for an officer.", list_claims),

@@ -117,6 +117,12 @@ class Person(Form):
     address: str
 
 
+class Registered(Person):
+    """A member, with the commitment by which a desk finds name and papers in its register."""
+
+    kyc_commit: str
+
+
 class Served(Person):
     """A member who has acted so many `times`, always beside one `officer`."""
 
@@ -213,7 +219,7 @@ async def get_work(call: Call, params: WorkParams) -> Work:
     return work
 
 
-async def get_person(call: Call, params: MemberNumberParams) -> Person:
+async def get_person(call: Call, params: MemberNumberParams) -> Registered:
     """Return the account of a member, to who serves members."""
     officer = read_address(params.officer, call.facts.hrp)
     with call.view() as view:
@@ -223,7 +229,7 @@ async def get_person(call: Call, params: MemberNumberParams) -> Person:
         found = find_member(view, params.member)
     if found is None:
         raise RpcFailure("members.unknown_member", rule="members.member", limit="-", actual=params.member)
-    return Person(params.member, call.name(found.account))
+    return Registered(params.member, call.name(found.account), to_hex(found.kyc_commit))
 
 
 async def list_served(call: Call, params: AuditParams) -> ServedPage:
@@ -354,7 +360,7 @@ METHODS: tuple[Method[Any], ...] = (
     Method(
         "desk_findMember",
         MemberNumberParams,
-        Person,
+        Registered,
         "The account of a member, for officers.",
         get_person,
         ("members.unknown_member",),

@@ -9,6 +9,24 @@ from enum import StrEnum
 from typing import NamedTuple
 
 
+class RepaymentMethod(StrEnum):
+    """How a loan of the old system is repaid."""
+
+    FLAT = "flat"
+    EQUAL_PRINCIPAL = "equal_principal"
+    EQUAL_INSTALMENT = "equal_instalment"
+    INTEREST_ONLY = "interest_only"
+    BULLET = "bullet"
+
+
+class ProductTerms(NamedTuple):
+    """What a loan product asks for; it counts for loans whose files do not say."""
+
+    product: str
+    rate_ppm: int
+    method: RepaymentMethod | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class Given:
     """What is known ahead of the files: the cut-over day, and what the co-op was founded with."""
@@ -22,6 +40,7 @@ class Given:
     funds: tuple[str, ...] = ()
     cards: tuple[str, ...] = ()
     """Names of the board and officers, who have keys already."""
+    loan_terms: tuple[ProductTerms, ...] = ()
 
 
 class OldStanding(StrEnum):
@@ -93,7 +112,7 @@ class OldCollateral(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class OldLoan:
-    """A running loan. Its rows, oldest first, leave its principal; those due by the cut-over its interest."""
+    """A running loan. Its rows, oldest first and each on a day of its own, leave its principal."""
 
     number: str
     member: str
@@ -108,6 +127,19 @@ class OldLoan:
     guarantees: tuple[OldGuarantee, ...] = ()
     collateral: tuple[OldCollateral, ...] = ()
     is_charged_off: bool = False
+    interest_not_due: int = 0
+    """The part of the interest of later rows that the old books count as receivable already."""
+    method: RepaymentMethod | None = None
+
+    @property
+    def principal(self) -> int:
+        """Return what is still lent."""
+        return sum(row.principal - row.principal_paid for row in self.rows)
+
+    def compute_receivable(self, cut_over: date) -> int:
+        """Return its interest in class 1120: what rows that are due leave, and `interest_not_due`."""
+        due = sum(row.interest - row.interest_paid for row in self.rows if row.due <= cut_over)
+        return due + self.interest_not_due
 
 
 class OldAccount(NamedTuple):

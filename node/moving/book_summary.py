@@ -1,6 +1,6 @@
 """An opening book in words and as JSON: what it holds, and where it departs from the old books."""
 
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual, Template, join_messages
@@ -42,6 +42,18 @@ _NOTES: Final = {
         "All money at the bank goes to one custodian: {who}", "银行里的钱全部记在一名保管人名下：{who}"
     ),
 }
+_HOLDINGS: Final = {
+    "shares": Template("  shares   {count:>9,}  {sum:>24}", "  股金 {count:>9,} 股 {sum:>24}"),
+    "savings": Template("  savings  {count:>9,}  {sum:>24}", "  存款 {count:>9,} 户 {sum:>24}"),
+    "loans": Template("  loans    {count:>9,}  {sum:>24}", "  贷款 {count:>9,} 笔 {sum:>24}"),
+}
+
+
+class Holding(NamedTuple):
+    """How many shares, accounts or loans there are, and their sum."""
+
+    number: int
+    amount: int
 
 
 def summarize(book: OpeningBook) -> dict[str, Any]:
@@ -63,43 +75,41 @@ def summarize(book: OpeningBook) -> dict[str, Any]:
     }
 
 
-def describe_book(book: OpeningBook) -> list[Bilingual]:
-    """Return the lines that a treasurer and the board compare with the old books."""
+def count_holdings(book: OpeningBook) -> dict[str, Holding]:
+    """Return the shares, the savings and the running loans of a book."""
     deposits = [deposit.balance for member in book.members for deposit in member.deposits]
     loans = [loan.principal for loan in book.loans if not loan.is_charged_off]
     shares = sum([member.shares for member in book.members])
+    return {
+        "shares": Holding(shares, shares * book.share_par),
+        "savings": Holding(len(deposits), sum(deposits)),
+        "loans": Holding(len(loans), sum(loans)),
+    }
 
-    def money(amount: int) -> str:
-        return format_amount(amount, book.decimals, book.symbol)
 
-    lines = [
-        Bilingual(
-            "Books of {day}, members: {count:,}",
-            "截至 {day} 的账，社员 {count:,} 人",
-            day=book.cut_over,
-            count=len(book.members),
-        ),
-        Bilingual(
-            "  shares   {count:>9,}  {sum:>24}",
-            "  股金 {count:>9,} 股 {sum:>24}",
-            count=shares,
-            sum=money(shares * book.share_par),
-        ),
-        Bilingual(
-            "  savings  {count:>9,}  {sum:>24}",
-            "  存款 {count:>9,} 户 {sum:>24}",
-            count=len(deposits),
-            sum=money(sum(deposits)),
-        ),
-        Bilingual(
-            "  loans    {count:>9,}  {sum:>24}",
-            "  贷款 {count:>9,} 笔 {sum:>24}",
-            count=len(loans),
-            sum=money(sum(loans)),
-        ),
-        Bilingual("  root     {root}", "  校验码 {root}", root=to_hex(book.compute_root())),
+def describe_book(book: OpeningBook) -> list[Bilingual]:
+    """Return the lines that a treasurer and the board compare with the old books."""
+    holdings = [
+        _HOLDINGS[name](count=one.number, sum=format_amount(one.amount, book.decimals, book.symbol))
+        for name, one in count_holdings(book).items()
     ]
-    return [*lines, *[_NOTES[note](who=_list_some(who)) for note, who in book.notes.items()]]
+    root = Bilingual("  root     {root}", "  校验码 {root}", root=to_hex(book.compute_root()))
+    return [name_book(book), *holdings, root, *describe_notes(book)]
+
+
+def name_book(book: OpeningBook) -> Bilingual:
+    """Say of which day a book is, and of how many members."""
+    return Bilingual(
+        "Books of {day}, members: {count:,}",
+        "截至 {day} 的账，社员 {count:,} 人",
+        day=book.cut_over,
+        count=len(book.members),
+    )
+
+
+def describe_notes(book: OpeningBook) -> list[Bilingual]:
+    """Say where a book departs from the old books."""
+    return [_NOTES[note](who=_list_some(who)) for note, who in book.notes.items()]
 
 
 def _list_some(subjects: list[str]) -> Bilingual:

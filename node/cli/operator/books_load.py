@@ -3,7 +3,7 @@
 import shlex
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
 from cyclopts import Parameter
 
@@ -15,16 +15,29 @@ from node.messages.message import Bilingual, Template
 
 if TYPE_CHECKING:
     from node.cli.council import Council
+    from node.cli.operator.target_node import Place
     from node.moving.chain import Step
     from node.moving.opening_book import OpeningBook
     from node.moving.trial import Trial
 
-_STEPS: Final = {
+STEPS: Final = {
     "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
     "register": Template("register: {done:,} of {total:,}", "名册：{done:,} / {total:,}"),
     "trial": Template("trying on a copy: {done:,} of {total:,}", "在副本上试算：{done:,} / {total:,}"),
     "parts": Template("parts in: {done:,} of {total:,}", "已导入：{done:,} / {total:,}"),
 }
+BEGIN_AS_BOARD: Final = Bilingual(
+    "Bring these books in, as the board? Afterwards only bookings can correct them.",
+    "以理事会的名义导入这些账吗？导入后只能记账更正。",
+)
+
+
+class Proposal(NamedTuple):
+    """The call that begins a book, the command that proposes it, and who must type that."""
+
+    program: str
+    command: str
+    text: Bilingual
 
 
 def make(
@@ -45,7 +58,6 @@ def make(
         founding: Folder with founding.toml and the cards, after a founding of several.
         again: Replace a book from which letters were printed, or that was proposed.
     """
-    from node.cli.operator.found_alone import FOUNDING_FOLDER
     from node.cli.operator.target_node import find_place
     from node.moving.book_summary import describe_book, summarize
     from node.moving.making import make_book
@@ -64,13 +76,12 @@ def make(
             ),
             "books.not_ready",
         )
-    own = place.configs[0].home / FOUNDING_FOLDER
     book = make_book(
         folder,
         books,
         open_chain(place),
         open_registrar(place, registrar or RegistrarOptions()),
-        founding=founding or (own if own.exists() else None),
+        founding=founding or find_founding(place),
         again=again,
         progress=_show_progress,
     )
@@ -116,7 +127,7 @@ def load(
         return Exit.OK
     if find_state(chain, book).stage in (Stage.NOT_BEGUN, Stage.STOPPED):
         is_first = try_book(chain, book, sender.address, _show_progress).is_first
-        council = _find_board(board or place.board, is_named=board is not None) if is_first else None
+        council = find_board(board or place.board, is_named=board is not None) if is_first else None
         if council is None:
             _ask_for_decision(folder, chain, book, by_board=is_first)
             return Exit.MORE_SIGNATURES
@@ -131,7 +142,15 @@ def load(
     return Exit.OK
 
 
-def _find_board(folder: Path, *, is_named: bool) -> "Council | None":
+def find_founding(place: "Place") -> Path | None:
+    """Return the folder of the founding, if one person has founded the chain on this node."""
+    from node.cli.operator.found_alone import FOUNDING_FOLDER
+
+    own = place.configs[0].home / FOUNDING_FOLDER
+    return own if own.exists() else None
+
+
+def find_board(folder: Path, *, is_named: bool) -> "Council | None":
     """Return the board, if as many of its keys are here as decide."""
     from dataclasses import replace
 
@@ -150,17 +169,12 @@ def _begin(chain: Gateways, book: "OpeningBook", council: "Council") -> None:
 
     terminal = session.terminal
     terminal.note("\n".join(map(terminal.translate, describe_book(book))))
-    terminal.confirm(
-        Bilingual(
-            "Bring these books in, as the board? Afterwards only bookings can correct them.",
-            "以理事会的名义导入这些账吗？导入后只能记账更正。",
-        )
-    )
+    terminal.confirm(BEGIN_AS_BOARD)
     send_as_council(chain.find_client(), chain.genesis, council, make_begin(chain, book))
 
 
-def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> None:
-    from node.moving.book_summary import describe_book, summarize
+def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> Proposal:
+    """Write the call that the board or the members must decide into the folder."""
     from node.moving.loading import format_call, make_begin
     from node.moving.opening_book import write_decision
 
@@ -185,6 +199,13 @@ def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_
             "表决须在切换日后 31 天内生效。",
             command=command,
         )
+    return Proposal(program, command, who)
+
+
+def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> None:
+    from node.moving.book_summary import describe_book, summarize
+
+    program, command, who = write_proposal(folder, chain, book, by_board=by_board)
     then = Bilingual(
         "Then: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
     )
@@ -220,7 +241,7 @@ def _show_progress(step: "Step", done: int, total: int) -> None:
     terminal = session.terminal
     is_due = done == total or done % (total // 100 or 1) == 0
     if is_due and sys.stderr.isatty() and not terminal.quiet and not terminal.json:
-        line = terminal.translate(_STEPS[step](done=done, total=total))
+        line = terminal.translate(STEPS[step](done=done, total=total))
         sys.stderr.write(f"\r{line}" + ("\n" if done == total else ""))
         sys.stderr.flush()
 

@@ -328,7 +328,7 @@ class Conversion:
         )
         principal = sum([row.principal for row in rows])
         interest = sum([row.interest for row in rows if row.due_day <= day])
-        receivable = interest if accrues_interest and not old.is_charged_off else 0
+        receivable = old.compute_receivable(self._day) if accrues_interest and not old.is_charged_off else 0
         if not old.is_charged_off:
             self._totals[loans.PRINCIPAL] += principal
             self._totals[loans.INTEREST_RECEIVABLE] += receivable

@@ -40,6 +40,7 @@ class Exit(IntEnum):
     UNREACHABLE = 3
     UNKNOWN = 4
     MORE_SIGNATURES = 5
+    QUESTIONS = 6
 
 
 DEBUG: Final = "COOPD_DEBUG"

@@ -136,6 +136,10 @@ class OldLoan:
         """Return what is still lent."""
         return sum(row.principal - row.principal_paid for row in self.rows)
 
+    def count_days_late(self, cut_over: date) -> int:
+        """Return the days since its oldest open row fell due."""
+        return max((cut_over - self.rows[0].due).days, 0)
+
     def compute_receivable(self, cut_over: date) -> int:
         """Return its interest in class 1120: what rows that are due leave, and `interest_not_due`."""
         due = sum(row.interest - row.interest_paid for row in self.rows if row.due <= cut_over)

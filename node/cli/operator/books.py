@@ -4,8 +4,11 @@ from cyclopts import App
 
 from node.cli.operator.books_load import load, make
 from node.cli.operator.books_product import product
+from node.cli.operator.books_read import answer, read
 
 books_app = App(name="books", help="Bring in the books of today from spreadsheets and exports.")
+books_app.command(read)
+books_app.command(answer)
 books_app.command(product)
 books_app.command(make)
 books_app.command(load)

@@ -1,7 +1,7 @@
 """answers.toml: the answers to a folder's questions, and its cut-over day.
 
-An answer stands under the id of its question, which names a cell. Rows move and files are renamed, so the table
-`[subjects]` keeps a digest of what each answer was about: an answer follows its subject, never its cell.
+An answer stands under the id of its question, which names a cell. Rows move and files are renamed, so the
+table `[subjects]` keeps a digest of what each answer was about: an answer follows its subject, not its cell.
 """
 
 from collections.abc import Iterable, Mapping
@@ -39,6 +39,11 @@ class Answers:
     comments: tuple[str, ...] = (_HEAD,)
 
 
+def get_topic(subject: str) -> str:
+    """Return the part of a subject that says what was asked; the rest stands for the amount of that day."""
+    return subject.partition(".")[0]
+
+
 def load_answers(folder: Path) -> Answers:
     """Read the answers of a folder, if it has any.
 
@@ -61,12 +66,18 @@ def load_answers(folder: Path) -> Answers:
     return Answers(None if day is None else read_date(str(day)), table, subjects, comments)
 
 
+def list_answered_cards(folder: Path) -> tuple[str, ...]:
+    """Return the names of the founding cards for which a folder has answers."""
+    start = "member.card "
+    return tuple(key.removeprefix(start) for key in load_answers(folder).by_id if key.startswith(start))
+
+
 def read_answer(question: Question, answer: object, decimals: int = 0) -> Answer:
     """Return an answer as it is kept: one of the choices, or the amounts that were asked for.
 
     Args:
-        answer: as typed, or as it stands in TOML or JSON. An amount is an integer of minor units, or a text such
-            as "1,250.50"; several are a table, or a text such as "cash=1,250.50; bank=300".
+        answer: as typed, or as it stands in TOML or JSON. An amount is an integer of minor units, or a text
+            such as "1,250.50"; several are a table, or a text such as "cash=1,250.50; bank=300".
         decimals: of the currency, for amounts that are text.
 
     Raises:
@@ -75,7 +86,7 @@ def read_answer(question: Question, answer: object, decimals: int = 0) -> Answer
     if question.amounts:
         return _read_amounts(question, answer, decimals)
     values = [choice.value for choice in question.choices]
-    if str(answer) in values:
+    if str(answer) in values or str(answer) in question.others:
         return str(answer)
     for value in values:
         if fold_name(value) == fold_name(str(answer)):
@@ -97,18 +108,18 @@ def save_answers(
         OperationError: the file cannot be read or written.
     """
     answers = load_answers(folder)
-    ids = {subject: key for key, subject in answers.subjects.items()}
+    ids = {get_topic(subject): key for key, subject in answers.subjects.items()}
     for question, answer in given:
-        if (earlier := ids.pop(question.subject, None)) is not None:
+        if (earlier := ids.pop(get_topic(question.subject), None)) is not None:
             answers.by_id.pop(earlier, None)
             del answers.subjects[earlier]
         if question.id in answers.subjects and question.id in answers.by_id:
             # The cell holds something else now. What stood there may have moved, and keeps its answer.
             subject = answers.subjects[question.id]
-            ids[subject] = aside = f"{question.code} {subject}"
+            ids[get_topic(subject)] = aside = f"{question.code} {subject}"
             answers.by_id[aside], answers.subjects[aside] = answers.by_id[question.id], subject
         answers.by_id[question.id], answers.subjects[question.id] = answer, question.subject
-        ids[question.subject] = question.id
+        ids[get_topic(question.subject)] = question.id
     answers.cut_over = cut_over or answers.cut_over
     with disk_errors("books.disk", Bilingual("save the answers", "保存回答")):
         write_whole(folder / ANSWERS_FILE, _format(answers).encode())

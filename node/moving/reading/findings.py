@@ -4,8 +4,8 @@ A `text` holds no name and no content of a cell. Those stand in `shown`, which p
 """
 
 import unicodedata
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
 from node.messages.message import Bilingual, join_messages, verbatim
@@ -75,12 +75,20 @@ class Question(Finding):
         subject: digest of what is asked about; it stays when rows move or files get another name.
         amounts: where amounts are asked for: their names, with what the files suggest. The choice `confirm`
             takes them as they are.
+        others: answers that count too, and are too many to be listed: numbers of members.
+        answer: of a question that is settled.
     """
 
     id: str = ""
     subject: str = ""
     choices: tuple[Choice, ...] = ()
     amounts: Mapping[str, int] = field(default_factory=dict)
+    others: Collection[str] = field(default=(), repr=False, compare=False)
+    answer: Answer | None = None
+
+    def with_answer(self, answer: Answer) -> "Question":
+        """Return the question as settled."""
+        return replace(self, answer=answer)
 
 
 def list_some(items: Sequence[object]) -> Bilingual:

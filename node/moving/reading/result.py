@@ -1,6 +1,7 @@
 """The result of reading a folder."""
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -44,6 +45,7 @@ class Reading:
     Args:
         only: the one kind that was read, without control totals.
         answered: the questions that answers.toml settled.
+        totals: what the rows sum to, by the names of the control totals.
     """
 
     given: Given
@@ -59,6 +61,7 @@ class Reading:
     loans: tuple[OldLoan, ...] = ()
     accounts: tuple[OldAccount, ...] = ()
     budget_lines: tuple[OldBudgetLine, ...] = ()
+    totals: Mapping[str, int] = field(default_factory=dict)
 
     @property
     def outcome(self) -> Outcome:

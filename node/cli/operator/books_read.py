@@ -1,0 +1,192 @@
+"""`coopd books read` and `coopd books answer`: read the old books, and settle what they leave open."""
+
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final, Literal
+
+from cyclopts import Parameter
+
+from node.cli.operator.books_given import GivenOptions, find_given, find_only
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
+
+if TYPE_CHECKING:
+    from node.moving.reading.findings import Answer, Question
+    from node.moving.reading.result import Reading
+
+Only = Literal["members", "loans", "accounts"]
+Settings = Annotated[tuple[str, ...], Parameter(negative=())]
+
+_EXITS: Final = {"ready": Exit.OK, "refused": Exit.REFUSED, "questions": Exit.QUESTIONS}
+
+
+def read(
+    folder: Path, /, *, only: Only | None = None, private: bool = False, given: GivenOptions | None = None
+) -> int:
+    """Read the files of the old books, and show totals, problems and questions. Nothing is written.
+
+    Exit code 0: ready; 1: problems; 6: questions.
+
+    Args:
+        folder: With the files as they were saved: .xlsx, .csv, .tsv, .txt.
+        only: Read one kind alone, without control totals.
+        private: Show places, but no names and no content of cells.
+        given: What is known ahead of the files.
+    """
+    from node.moving.reading.folder import read_books
+
+    options = given or GivenOptions()
+    return _show(
+        read_books(folder, find_given(folder, options), only=only or find_only(options)), private=private
+    )
+
+
+def answer(
+    folder: Path,
+    /,
+    *,
+    settings: Annotated[Settings, Parameter(name="--set")] = (),
+    only: Only | None = None,
+    private: bool = False,
+    given: GivenOptions | None = None,
+) -> int:
+    """Answer the open questions one by one. The answers go to answers.toml, and are never asked for again.
+
+    Exit code as for `read`.
+
+    Args:
+        folder: Of the old books.
+        settings: Answer without being asked: "ID=ANSWER", or "CODE=ANSWER" for all open questions of a code,
+            as in "date.order=dmy". Repeat it for each.
+        only: Read one kind alone, without control totals.
+        private: Show places, but no names and no content of cells.
+        given: What is known ahead of the files.
+    """
+    from node.moving.reading.answers import save_answers
+    from node.moving.reading.folder import read_books
+
+    options = given or GivenOptions()
+    known, kind = find_given(folder, options), only or find_only(options)
+    reading = read_books(folder, known, only=kind)
+    if not settings and reading.questions and not sys.stdin.isatty():
+        raise _no_answer(Bilingual("nobody is there to ask.", "无人可以询问。"))
+    # Answers that were written by hand are tied to what they are about.
+    save_answers(
+        folder, [(one, one.answer) for one in reading.answered if one.answer is not None], known.cut_over
+    )
+    left, passed = list(settings), set[str]()
+    while _apply(folder, reading, left) if settings else _ask_all(folder, reading, passed, private=private):
+        reading = read_books(folder, known, only=kind)  # An answer can lead to further questions.
+    if left:
+        raise _no_answer(
+            Bilingual(
+                "{setting!r} names no question of this folder.",
+                "{setting!r} 不是这个文件夹中的问题。",
+                setting=left[0],
+            )
+        )
+    return _show(reading, private=private)
+
+
+def _show(reading: "Reading", *, private: bool) -> int:
+    from node.moving.reading.json_form import to_json
+    from node.moving.reading.summary import describe_reading
+
+    terminal = session.terminal
+    value = to_json(reading, terminal.language, private=private) if terminal.json else None
+    terminal.show(value, lambda: describe_reading(reading, terminal.language, private=private))
+    return _EXITS[reading.outcome]
+
+
+def _apply(folder: Path, reading: "Reading", settings: list[str]) -> bool:
+    """Save and remove the settings that name a question; return whether any did."""
+    from node.moving.reading.answers import read_answer, save_answers
+
+    answers: dict[str, tuple[Question, Answer]] = {}
+    count = len(settings)
+    for setting in tuple(settings):
+        named = [
+            (one, one.id)
+            for one in (*reading.questions, *reading.answered)
+            if setting.startswith(f"{one.id}=")
+        ]
+        by_code = [
+            (one, one.code)
+            for one in reading.questions
+            if setting.startswith(f"{one.code}=") and one.id not in answers
+        ]
+        for question, key in named or by_code:
+            answers[question.id] = (
+                question,
+                read_answer(question, setting[len(key) + 1 :], reading.given.decimals),
+            )
+        if named or by_code or any(setting.startswith(f"{one.code}=") for one in reading.answered):
+            settings.remove(setting)
+    save_answers(folder, answers.values())
+    return len(settings) < count and bool(answers)
+
+
+def _ask_all(folder: Path, reading: "Reading", passed: set[str], *, private: bool) -> bool:
+    """Ask what was not passed over, and save each answer at once; return whether any was given."""
+    from node.moving.reading.answers import save_answers
+
+    questions = [one for one in reading.questions if one.subject not in passed]
+    for count, question in enumerate(questions, 1):
+        sys.stderr.write(
+            f"\n{count}/{len(questions)}  {session.terminal.translate(question.describe(private=private))}\n"
+        )
+        given = _ask(question, reading.given.decimals, private=private)
+        if given is None:
+            passed.add(question.subject)
+        else:
+            save_answers(folder, [(question, given)])
+    return any(one.subject not in passed for one in questions)
+
+
+def _ask(question: "Question", decimals: int, *, private: bool) -> "Answer | None":
+    from node.cli.prompts import Unclear, ask
+    from node.moving.reading.answers import read_answer
+    from node.moving.reading.summary import describe_choice
+    from node.typed_input import BadInput
+
+    terminal = session.terminal
+    lines: list[str] = [describe_choice(choice, private=private) for choice in question.choices]
+    if question.others:
+        lines.append(Bilingual("or the number of any member", "或任一社员的编号"))
+    if question.amounts:
+        form = "; ".join(f"{name}=..." for name in question.amounts)
+        lines.append(Bilingual("or other amounts: {form}", "或另填金额：{form}", form=form))
+    sys.stderr.write(_list([terminal.translate(line) for line in lines]))
+
+    def read_typed(text: str) -> "Answer | None":
+        try:
+            return read_answer(question, text, decimals) if text else None
+        except BadInput as bad:
+            raise Unclear(bad.why) from None
+
+    prompt = Bilingual("Answer (Enter: later)", "请回答（直接回车：以后再答）")
+    return ask(terminal, "--set", terminal.translate(prompt), read_typed, None)
+
+
+def _list(lines: Sequence[str]) -> str:
+    """Return choices below each other; many short ones as a paragraph."""
+    import textwrap
+
+    if all(" " not in line and "（" not in line for line in lines):
+        return textwrap.fill("  ".join(lines), 100, initial_indent="  ", subsequent_indent="  ") + "\n"
+    return "".join(f"  {line}\n" for line in lines)
+
+
+def _no_answer(why: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("An answer could not be taken.", "有回答没能采用。"),
+        why,
+        Bilingual(
+            'see the questions with coopd books read, then add --set "ID=ANSWER"',
+            '请先用 coopd books read 查看问题，再加上：--set "编号=回答"',
+        ),
+        "books.answer",
+        Exit.USAGE,
+    )

@@ -10,14 +10,12 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol import crypto
 from protocol.contracts import auth, sched
-from protocol.contracts.assets import take_over as assets
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.ledger.accounts import ACCOUNT, CASHIER_FLOAT, CUSTODY, AccountName
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.members import records as members
-from protocol.contracts.members.take_over import take_over as take_over_member
 from protocol.contracts.open_book import (
     ADDRESS_OF,
     ID,
@@ -36,10 +34,7 @@ from protocol.contracts.open_book import (
 from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings import records as savings
-from protocol.contracts.savings.take_over import take_over as take_over_savings
-from protocol.contracts.shares.take_over import take_over as take_over_shares
 from protocol.contracts.stored import ProgramBytes
-from protocol.contracts.treasury.take_over import take_over_account
 from protocol.errors import CallFailed, Code, Reason
 from protocol.merkle.proof import ListProof, verify_item
 from protocol.money import compute_midnight
@@ -68,15 +63,8 @@ NUMBERS_AHEAD_MAX: Final = 1_000_000
 """By how much a book may raise a counter: the roll of a vote looks at every number of a member."""
 STOP_GAS: Final = 20 * JOB_GAS_MIN
 
-_NEEDED: Final = (
-    take_over_member,
-    take_over_shares,
-    take_over_savings,
-    take_over_account,
-    assets.take_over_cash,
-    lending.take_over,
-)
-"""A method of each contract whose second version a book needs."""
+_NEEDED: Final = ("assets", "members", "treasury", "shares", "savings", "security", "lending")
+"""Contracts whose second version a book needs; a vote can give them one by one."""
 
 PartNumber: TypeAlias = Annotated[int, Integer("part", 0, PARTS_MAX - 1)]
 Parts: TypeAlias = Annotated[int, Integer("parts", 1, PARTS_MAX)]
@@ -156,9 +144,9 @@ def begin(
     is_first = not any(members.ELIGIBLE.scan(view))
     check_no_open_book(view)
     _check_decider(ctx, is_first)
-    for needed in _NEEDED:
-        if (needed.contract, needed.id) not in ctx.registry.methods:
-            fail(Code.NOT_YET, "opening.version", 2, ctx.registry.by_id[needed.contract].name)
+    for name in _NEEDED:
+        if ctx.registry.by_name[name].version == 1:
+            fail(Code.NOT_YET, "opening.version", 2, name)
     if not 0 <= today - day <= CUT_OVER_DAYS_MAX:
         fail(OpeningError.DAY, "opening.days_back", CUT_OVER_DAYS_MAX, today - day)
     _check_totals(view, asset, totals)

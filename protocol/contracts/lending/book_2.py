@@ -39,7 +39,7 @@ class Book2(Book):
         taken_from: day from which rows of an old system run; grace and free rows before it are used up.
     """
 
-    __slots__ = ("diverted", "free_until")
+    __slots__ = ("diverted", "free_until", "is_taken_over")
 
     def __init__(
         self,
@@ -51,7 +51,7 @@ class Book2(Book):
         diverted: int = 0,
         taken_from: int = 0,
     ) -> None:
-        self.diverted, self.free_until = diverted, 0
+        self.diverted, self.free_until, self.is_taken_over = diverted, 0, taken_from > 0
         if taken_from or (loan.reschedules and not has_old_rows):
             self.free_until = find_due_day(product, loan.start, product.interest_free)
             product = shorten_grace(product, loan.start, taken_from or loan.restructured - HELD_DAYS)
@@ -62,6 +62,9 @@ class Book2(Book):
     def settle(self, day: int) -> None:
         """Let everything happen up to the beginning of a day, to a state of either version."""
         self._hold_cap()
+        if self.is_taken_over and self.state.advance:  # old books may hold it beside arrears
+            self.state.advance -= self._allocate(self.state.advance)
+            self._refresh()
         self._use_advance()
         super().settle(day)
 

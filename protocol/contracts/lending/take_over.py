@@ -6,16 +6,14 @@ it is settled like any other, so the days since then are income of the chain, an
 *Source*: docs/internals/ledger.md#opening-books.
 """
 
-from bisect import bisect_left
-from functools import partial
-from itertools import pairwise
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.lending.book import NOTICE_DAYS, PENALTY_UNIT
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import start_daily_job
+from protocol.contracts.lending.old_schedule import OldRow, OldSchedule
 from protocol.contracts.lending.posting import FALL_GAS, save_book, settle_floor, settle_total
 from protocol.contracts.lending.product_records import PRODUCTS, Product, get_product, ledger_key
 from protocol.contracts.lending.records import (
@@ -47,7 +45,7 @@ from protocol.contracts.lending.records import (
     put_origin,
     put_state,
 )
-from protocol.contracts.lending.terms import compute_service, find_due_day
+from protocol.contracts.lending.terms import compute_service
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.members.status import bind
 from protocol.contracts.members.take_over import get_old_member
@@ -65,23 +63,12 @@ from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.security.take_over import take_over as take_over_security
 from protocol.errors import Code
-from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, count_parts
-from protocol.finance.schedule import ROWS_MAX, Method
+from protocol.finance.day_count import ACCRUAL_UNIT
+from protocol.finance.schedule import ROWS_MAX
 from protocol.money import check_amount
 from protocol.vm.context import Context, fail
-from protocol.vm.records import AtMost, Record, replace
+from protocol.vm.records import AtMost, replace
 from protocol.vm.values import Amount, Positive
-
-DUE_DAYS_MAX: Final = 100 * 366
-"""Days after the cut-over by which the last row is due."""
-
-
-class OldRow(Record):
-    """What a row of the old schedule still asks for: its amounts less what was paid on them."""
-
-    due_day: Day
-    principal: Amount
-    interest: Amount
 
 
 @take_over_method(ID, 21, gas=2_000)
@@ -114,7 +101,9 @@ def take_over(
     count = sum([1 for _ in LOANS.scan_index(view, BY_MEMBER, member)])
     if count >= LOANS_OPEN_MAX:
         fail(OpeningError.ROW, "lending.open", LOANS_OPEN_MAX, count + 1)
-    schedule = _read_rows(rows, start, book.day)
+    terms = terms if rate_ppm is None else replace(terms, rate_ppm=rate_ppm)
+    schedule = OldSchedule(terms, start, rows, book.day)
+    kept = schedule.list_rows()
     principal, interest = sum([row.principal for row in rows]), sum([row.interest for row in rows])
     if principal > granted:
         fail(OpeningError.ROW, "opening.principal", granted, loan)
@@ -127,39 +116,35 @@ def take_over(
         product,
         LoanStatus.CHARGED_OFF if is_charged_off else LoanStatus.ACTIVE,
         granted,
-        len(schedule),
+        len(kept),
         interest,
         income=0,
-        service=compute_service(schedule, book.day),
+        service=compute_service(kept, book.day),
         purpose="",
         applied=start,
         decided=start,
         start=start,
-        rate_ppm=terms.rate_ppm if rate_ppm is None else rate_ppm,
+        rate_ppm=terms.rate_ppm,
     )
     put_loan(view, loan, record)
-    for n, row in enumerate(schedule):
+    for n, row in enumerate(kept):
         put_instalment(view, loan, n, row)
     bind(view, member, ID)
     security.register(ctx, loan, member, terms.asset, terms.guarantors_max, terms.collateral)
     take_over_security(ctx, loan, guarantees, collateral, principal_out=principal, principal=granted)
     if is_charged_off:
-        _keep_claim(ctx, loan, record, schedule, penalties)
-    else:
-        old = State(principal, accrued=receivable * ACCRUAL_UNIT, penalty_booked=penalties, advance=advance)
-        _add_to_books(ctx, product, terms, old)
-        _go_on(ctx, loan, record, replace(terms, rate_ppm=record.rate_ppm), schedule, old)
+        _keep_claim(ctx, loan, record, kept, penalties)
+        return loan
+    old = State(
+        principal, receivable * ACCRUAL_UNIT, as_of=book.day, penalty_booked=penalties, advance=advance
+    )
+    _add_to_books(ctx, product, terms, old)
+    taken_from = max(schedule.first_day, 1)
+    SEQUELS.put(view, SEQUELS.key(loan), Sequel(taken_from=taken_from))
+    _go_on(
+        ctx, loan, Book2(terms, record, replace(old), kept.__getitem__, taken_from=taken_from), old, schedule
+    )
     return loan
-
-
-def _read_rows(rows: tuple[OldRow, ...], start: int, day: int) -> tuple[Instalment, ...]:
-    """Return the rows that ask for something; the last one when only penalties are owed."""
-    days = [start - 1, *[row.due_day for row in rows], day + DUE_DAYS_MAX + 1]
-    for before, due_day in pairwise(days):
-        if due_day <= before:
-            fail(OpeningError.ROW, "opening.due_days", before, due_day)
-    owed = [row for row in rows if row.principal or row.interest] or [rows[-1]]
-    return tuple([Instalment.agreed(row.due_day, row.principal, row.interest, deferred=0) for row in owed])
 
 
 def _keep_claim(ctx: Context, number: int, loan: Loan, rows: tuple[Instalment, ...], penalties: int) -> None:
@@ -202,57 +187,23 @@ def _add_to_books(ctx: Context, number: int, product: Product, old: State) -> No
     start_daily_job(ctx, number)
 
 
-def _go_on(
-    ctx: Context, number: int, loan: Loan, product: Product, rows: tuple[Instalment, ...], old: State
-) -> None:
+def _go_on(ctx: Context, number: int, book: Book2, old: State, schedule: OldSchedule) -> None:
     """Write how a loan stood at the cut-over, then let the days since then happen."""
-    view, day, today = ctx.view, get_open_book(ctx.view).day, ctx.environment.day
-    due = [row for row in rows if row.due_day <= day]
-    charged = sum([row.interest for row in due])
-    began = _find_period_start(product, loan.start, rows[0].due_day)
-    state = replace(
-        old,
-        as_of=day,
-        undue=max(_compute_undue(product, loan, rows, len(due), day), old.accrued - charged * ACCRUAL_UNIT),
-        due_n=len(due),
-        late_n=len([row for row in due if row.due_day + product.grace_days < day]),
-        penalty_exact=old.penalty_booked * PENALTY_UNIT,
-        penalty_charged=old.penalty_booked,
-        interest_charged=charged,
-    )
-    SEQUELS.put(view, SEQUELS.key(number), Sequel(taken_from=max(began, 1)))
-    book = Book2(product, loan, state, rows.__getitem__, taken_from=max(began, 1))
+    view, today, state = ctx.view, ctx.environment.day, book.state
+    due = [book.row(n) for n in range(schedule.due_n)]
+    state.due_n = len(due)
+    state.late_n = len([row for row in due if row.due_day + book.product.grace_days < state.as_of])
+    state.interest_charged = sum([row.interest for row in due])
+    state.undue = max(schedule.compute_undue(), old.accrued - state.interest_charged * ACCRUAL_UNIT)
+    state.penalty_charged, state.penalty_exact = old.penalty_booked, old.penalty_booked * PENALTY_UNIT
     book.begin()
     state.notices = len([days for days in NOTICE_DAYS if days <= book.days_late()])
-    put_origin(view, number, replace(state))
+    put_origin(view, number, state)
     book.settle(today)
     view.charge(FALL_GAS * (state.due_n - len(due)))
     if state.unpaid_n < state.due_n:
         state.next_day = today + 1  # the days on which its lateness asked for something may have passed
     save_book(ctx, number, book, replace(old, as_of=today, notices=state.notices))
-
-
-def _find_period_start(product: Product, start: int, due_day: int) -> int:
-    """Return the day on which the row before one fell due; the start for the first row."""
-    count = bisect_left(range(1, ROWS_MAX + 1), due_day, key=partial(find_due_day, product, start))
-    if not count or find_due_day(product, start, count + 1) == due_day:
-        return find_due_day(product, start, count)
-    return max(find_due_day(product, due_day, -1), start)
-
-
-def _compute_undue(product: Product, loan: Loan, rows: tuple[Instalment, ...], due_n: int, day: int) -> int:
-    """Compute exactly what had arisen by a day of the next interest that falls due, evenly over its time."""
-    if due_n == len(rows):
-        return 0
-    row = rows[due_n]
-    since = rows[due_n - 1].due_day if due_n else loan.start
-    last_held = find_due_day(product, loan.start, product.grace_interest + 1)
-    if product.method != Method.BULLET and row.due_day > last_held:
-        since = max(since, _find_period_start(product, loan.start, row.due_day))
-    convention = DayCount(product.day_count)
-    whole = count_parts(since, row.due_day, convention)
-    gone = count_parts(min(since, day), day, convention)
-    return row.interest * ACCRUAL_UNIT * gone // whole if whole else 0
 
 
 def take_over_provisions(ctx: Context, balance: int) -> None:

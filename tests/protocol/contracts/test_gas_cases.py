@@ -1,10 +1,11 @@
 """Every method has a calibration case, and every case succeeds, so `scripts/calibrate_gas` sees them all."""
 
-from protocol.builtins import BUILTINS
+from protocol.builtins import LATEST
 from protocol.errors import Code
 from tests.bench.coop_gas_cases import make_coop_cases, make_coop_world
 from tests.bench.gas_cases import Case, list_missing, make_cases, make_world, prepare, run_case
 from tests.bench.lending_gas_cases import make_later_cases
+from tests.bench.opening_gas_cases import make_opening_cases, make_opening_world
 from tests.protocol.ledger_world import World
 
 
@@ -18,12 +19,15 @@ def run_all(world: World, cases: dict[tuple[int, int], Case]) -> None:
 def test_every_method_has_a_case_that_succeeds() -> None:
     world, hall = make_world(), make_coop_world()
     cases, of_coop = make_cases(int(world.time)), make_coop_cases(hall) | make_later_cases(hall)
-    assert list_missing(cases | of_coop) == []
+    newcomer = make_opening_world()
+    of_opening = make_opening_cases(newcomer)
+    assert list_missing(cases | of_coop | of_opening) == []
     run_all(world, cases)
     run_all(hall, of_coop)
+    run_all(newcomer, of_opening)
 
 
 def test_a_method_without_a_case_is_seen() -> None:
-    every = {(int(c.id), m.id): Case(()) for c in BUILTINS for m in c.methods}
-    del every[16, 7]
+    every = dict.fromkeys(LATEST.methods, Case(()))
+    del every[16, 7], every[31, 20]
     assert list_missing(every) == ["assets.transfer", "lending.backdate"]

@@ -1,8 +1,10 @@
 """Old books of any size, with all that the reader can find in files."""
 
+import csv
 from collections import Counter
 from dataclasses import replace
 from datetime import date, timedelta
+from pathlib import Path
 
 from node.moving.old_books import (
     Given,
@@ -17,6 +19,14 @@ from node.moving.old_books import (
 
 CUT_OVER = date(2026, 11, 30)
 GIVEN = Given(CUT_OVER, "KES", 2, 50_000, ("Regular Savings",), ("Normal Loan",), ("Education",))
+NAMES = {
+    1010: "Cash at bank",
+    1110: "Loans to members",
+    1120: "Interest receivable on loans",
+    2020: "Members deposits",
+    3010: "Share capital",
+    3050: "Retained earnings",
+}
 
 
 def invent_member(number: int, **changes) -> OldMember:
@@ -70,7 +80,59 @@ def invent_books(count: int) -> OldBooks:
     """Return books in which every fourth member has a loan, for which the next one stands."""
     members = [invent_member(number) for number in range(1, count + 1)]
     loans = [
-        invent_loan(at, members[at].number, guarantees=(OldGuarantee(members[at + 1].number, 300_000),))
+        invent_loan(at, members[at].number, 12, guarantees=(OldGuarantee(members[at + 1].number, 300_000),))
         for at in range(0, count - 1, 4)
     ]
     return balance_books(members, loans)
+
+
+def write_files(books: OldBooks, folder: Path) -> None:
+    """Write what `invent_books` returns as the CSV files of a treasurer."""
+
+    def write(name, headings, rows):
+        with (folder / f"{name}.csv").open("w", newline="") as file:
+            csv.writer(file).writerows([[f"As at {CUT_OVER}"], headings.split(","), *rows])
+
+    def money(amount):
+        return f"{amount // 100}.{amount % 100:02}"
+
+    folder.mkdir()
+    write(
+        "members",
+        "Member No,Name,National ID,Date Joined,No of Shares,Regular Savings",
+        [
+            (m.number, m.name, m.national_number, m.joined, m.shares, money(m.deposits[0].balance))
+            for m in books.members
+        ],
+    )
+    write(
+        "loans",
+        "Loan No,Member No,Loan Type,Amount Granted,Date Granted,Interest % pa,Principal Balance,"
+        "Interest Due,Guarantor,Amount Guaranteed",
+        [
+            (
+                *(loan.number, loan.member, loan.product, money(loan.granted), loan.start, 12),
+                *(money(sum(row.principal for row in loan.rows)), money(loan.rows[0].interest)),
+                *(loan.guarantees[0].guarantor, money(loan.guarantees[0].amount)),
+            )
+            for loan in books.loans
+        ],
+    )
+    write(
+        "instalments",
+        "Loan No,Due Date,Principal,Interest",
+        [
+            (loan.number, row.due, money(row.principal), money(row.interest))
+            for loan in books.loans
+            for row in loan.rows
+        ],
+    )
+    write(
+        "trial balance",
+        "GL Code,Account Name,Debit,Credit",
+        [
+            (one.code, NAMES[one.ledger_class], money(max(one.balance, 0)), money(max(-one.balance, 0)))
+            for one in books.accounts
+            if one.balance
+        ],
+    )

@@ -251,6 +251,10 @@ class FoundedNode:
         return Place((load(self.home),), self.wallet)
 
     @property
+    def url(self) -> str:
+        return f"http://127.0.0.1:{load(self.home).gateway_port}"
+
+    @property
     def chain(self):
         return open_chain(self.place)
 
@@ -270,19 +274,20 @@ class FoundedNode:
             "node.cli.coop", "--home", str(self.wallet), "--yes", *map(str, words), check=check, typed=typed
         )
 
-    def start(self) -> None:
+    def start(self, *, waits=True) -> None:
         with (self.home / "run.log").open("ab") as log:
             command = [sys.executable, "-m", "node", "run", "--home", str(self.home)]
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        wait_until(self._is_ready, "the node is ready", 0.2)
+        if waits:
+            wait_until(self.is_ready, "the node is ready", 0.2)
 
-    def stop(self) -> None:
+    def stop(self, how=signal.SIGINT) -> None:
         if self.process is not None:
-            self.process.send_signal(signal.SIGINT)
+            self.process.send_signal(how)
             self.process.wait()
             self.process = None
 
-    def _is_ready(self) -> bool:
+    def is_ready(self) -> bool:
         assert self.process.poll() is None, (self.home / "run.log").read_text()
         try:
             return self.chain.call("node_getStatus")["ready"]

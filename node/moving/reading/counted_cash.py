@@ -61,6 +61,11 @@ def make_trial_balance(
     return accounts
 
 
+def name_amount(name: str) -> str:
+    """Say what one of the amounts is that are asked for."""
+    return name_class(_MONEY[name]) if name in _MONEY else name.removeprefix(_FUND)
+
+
 def _find_counted(inquiry: Inquiry, tables: Mapping[Table, SortedRows]) -> tuple[Place, Counter[str]]:
     """Return the cash, bank and funds that stand below the tables, and where."""
     classes, names = (

@@ -26,6 +26,11 @@ _NOT_INPUT: Final = re.compile(
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0"
 
 
+def is_input(name: str) -> bool:
+    """Return whether a file of this name is taken for a part of the old books."""
+    return not _NOT_INPUT.fullmatch(name)
+
+
 def list_input(folder: Path) -> list[Path]:
     """Return what people put into a folder, in order of name.
 
@@ -33,7 +38,7 @@ def list_input(folder: Path) -> list[Path]:
         BadInput: `books.folder`: it cannot be listed.
     """
     try:
-        return sorted(path for path in folder.iterdir() if not _NOT_INPUT.fullmatch(path.name))
+        return sorted(path for path in folder.iterdir() if is_input(path.name))
     except OSError as failure:
         raise BadInput(
             "books.folder",

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
-from typing import Final
+from typing import Final, NamedTuple
 from unicodedata import east_asian_width
 
 from node.messages.message import Bilingual, join_messages, verbatim
@@ -19,32 +19,59 @@ _SHOWN: Final = 20
 _CHOICES_SHOWN: Final = 8
 _BANDS: Final = (0, 30, 60, 90)
 """Last days of the bands in which late loans are summed."""
+TITLES: Final = {
+    "accounts": Bilingual("Accounts and their classes", "科目及其归类"),
+    "skipped": Bilingual("Skipped", "跳过的内容"),
+    "notes": Bilingual("Notes", "说明"),
+    "answered": Bilingual("Answered in answers.toml", "已在 answers.toml 中回答"),
+    "questions": Bilingual("Questions", "待回答的问题"),
+    "problems": Bilingual("Problems, to be corrected in the files", "需要在文件中更正的错误"),
+}
+TOTAL_HEADS: Final = (
+    Bilingual("rows", "各行之和"),
+    Bilingual("books", "账上"),
+    Bilingual("difference", "差额"),
+)
+
+
+class TotalLine(NamedTuple):
+    """What rows sum to, what the trial balance has if there is one, and the parts of the sum by label."""
+
+    label: Bilingual
+    rows: int
+    books: int | None
+    parts: Counter[str]
 
 
 def describe_reading(reading: Reading, language: str = "en", *, private: bool = False) -> str:
     """Return totals against the trial balance, then problems, questions and notes."""
-    given = reading.given
-    head = Bilingual(
-        "The books of {day}, in {asset}",
-        "截至 {day} 的账目（{asset}）",
-        day=given.cut_over,
-        asset=given.asset,
-    )
-    lines = [translate(head, language), *_line_up([*_list_totals(reading)], language, right=(1, 2, 3))]
+    lines = [translate(name_reading(reading), language)]
+    lines += _line_up([*_format_totals(reading)], language, right=(1, 2, 3))
     if reading.accounts:
-        lines += ["", translate(Bilingual("Accounts and their classes", "科目及其归类"), language)]
-        lines += _line_up([*_list_accounts(reading, private)], language, right=(1,))
-    for title, findings in (
-        (Bilingual("Skipped", "跳过的内容"), reading.skipped),
-        (Bilingual("Notes", "说明"), reading.notes),
-        (Bilingual("Answered in answers.toml", "已在 answers.toml 中回答"), reading.answered),
-        (Bilingual("Questions", "待回答的问题"), reading.questions),
-        (Bilingual("Problems, to be corrected in the files", "需要在文件中更正的错误"), reading.problems),
-    ):
+        lines += ["", translate(TITLES["accounts"], language)]
+        lines += _line_up([*list_accounts(reading, private=private)], language, right=(1,))
+    for kind, findings in group_findings(reading).items():
         if findings:
-            lines += ["", translate(title, language)]
+            lines += ["", translate(TITLES[kind], language)]
             lines += [f"  {translate(line, language)}" for line in _list_findings(findings, private)]
     return "\n".join([*lines, "", translate(describe_outcome(reading), language)])
+
+
+def name_reading(reading: Reading) -> Bilingual:
+    """Say of which day the books are, and in which currency."""
+    day, asset = reading.given.cut_over, reading.given.asset
+    return Bilingual("The books of {day}, in {asset}", "截至 {day} 的账目（{asset}）", day=day, asset=asset)
+
+
+def group_findings(reading: Reading) -> dict[str, Sequence[Finding]]:
+    """Return the findings by the keys of `TITLES`, the gravest last."""
+    return {
+        "skipped": reading.skipped,
+        "notes": reading.notes,
+        "answered": reading.answered,
+        "questions": reading.questions,
+        "problems": reading.problems,
+    }
 
 
 def describe_outcome(reading: Reading) -> Bilingual:
@@ -81,28 +108,38 @@ def describe_choice(choice: Choice, *, private: bool = False) -> Bilingual:
     )
 
 
-def _list_totals(reading: Reading) -> Iterator[Sequence[str]]:
+def count_rows(reading: Reading) -> list[tuple[Bilingual, str]]:
+    """Return how many members and loans were read."""
+    return [
+        (Bilingual("members", "社员"), f"{len(reading.members):,}"),
+        (Bilingual("loans", "借款笔数"), f"{len(reading.loans):,}"),
+    ]
+
+
+def list_totals(reading: Reading) -> list[TotalLine]:
+    """Return the control totals that are not zero on both sides."""
+    books = {control.of: control.books for control in reading.controls}
+    lines = [
+        TotalLine(total.label, reading.totals.get(of, 0), books.get(of), _split_total(reading, of))
+        for of, total in TOTALS.items()
+    ]
+    return [line for line in lines if line.rows or line.books]
+
+
+def _format_totals(reading: Reading) -> Iterator[Sequence[str]]:
     def money(amount: int) -> str:
         return format_amount(amount, reading.given.decimals)
 
-    books = {control.of: control.books for control in reading.controls}
-    yield Bilingual("members", "社员"), f"{len(reading.members):,}"
-    yield Bilingual("loans", "借款笔数"), f"{len(reading.loans):,}"
-    if books:
-        yield "", Bilingual("rows", "各行之和"), Bilingual("books", "账上"), Bilingual("difference", "差额")
-    for of, total in TOTALS.items():
-        rows = reading.totals.get(of, 0)
-        if of in books and (rows or books[of]):
-            yield (
-                total.label,
-                money(rows),
-                money(books[of]),
-                money(rows - books[of]) if rows != books[of] else "-",
-            )
-        elif rows:
-            yield total.label, money(rows)
-        for label, amount in _split_total(reading, of).items():
-            yield verbatim("  ") + label, money(amount)
+    yield from count_rows(reading)
+    if reading.controls:
+        yield "", *TOTAL_HEADS
+    for label, rows, books, parts in list_totals(reading):
+        if books is None:
+            yield label, money(rows)
+        else:
+            yield label, money(rows), money(books), money(rows - books) if rows != books else "-"
+        for name, amount in parts.items():
+            yield verbatim("  ") + name, money(amount)
 
 
 def _split_total(reading: Reading, of: str) -> Counter[str]:
@@ -132,7 +169,8 @@ def _name_band(band: int) -> Bilingual:
     )
 
 
-def _list_accounts(reading: Reading, private: bool) -> Iterator[Sequence[str]]:
+def list_accounts(reading: Reading, *, private: bool = False) -> Iterator[Sequence[str]]:
+    """Yield each account's name and balance, and the number and name of its class."""
     for account in reading.accounts:
         code = (
             account.code if account.code != account.name and (account.code.isdigit() or not private) else ""

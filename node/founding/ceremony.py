@@ -12,7 +12,7 @@ from typing import Final
 from node.errors import disk_errors
 from node.files import write_whole
 from node.founding.cards import FORM, OPERATOR, Card
-from node.founding.genesis import GENESIS_FILE, Founding, make_founding
+from node.founding.genesis import CARDS_FOLDER, FOUNDING_FILE, GENESIS_FILE, Founding, make_founding
 from node.founding.number import is_same_number
 from node.founding.problems import Fault, FoundingRefused
 from node.messages.message import Bilingual
@@ -93,6 +93,16 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
     with disk_errors("found.disk", Bilingual("write {name}", "写入 {name}", name=path.name)):
         write_whole(path, ("\n".join(lines) + "\n").encode())
     return path
+
+
+def keep_folder(folder: Path, founding: Founding, target: Path) -> None:
+    """Copy what a founding was made from, so that a node knows its people when old books come."""
+    names = [FOUNDING_FILE, *filter(None, [founding.plan.bylaws])]
+    with disk_errors("found.disk", Bilingual("write {name}", "写入 {name}", name=target)):
+        names += [f"{CARDS_FOLDER}/{path.name}" for path in (folder / CARDS_FOLDER).glob("*.toml")]
+        (target / CARDS_FOLDER).mkdir(mode=0o700, parents=True, exist_ok=True)
+        for name in names:
+            write_whole(target / name, (folder / name).read_bytes())
 
 
 def _list_named(founding: Founding) -> list[Card]:

@@ -23,6 +23,10 @@ _NOTES: Final = {
         "Members with the national number of an earlier one, who get no tag: {who}",
         "身份证号与前面的社员相同，不生成查重码：{who}",
     ),
+    Note.OWED: Template(
+        "Debts from savings below zero, which the chain has as one sum in class 1610: {who}",
+        "余额为负形成的欠款，账本上只记 1610 类的合计：{who}",
+    ),
     Note.OWN_RATE: Template(
         "Savings that earn their product's rate from now on, not their own: {who}",
         "今后按品种利率而非原利率计息：{who}",

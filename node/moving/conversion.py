@@ -59,6 +59,8 @@ LINE_NAME_BYTES_MAX: Final = 64
 COLLATERAL_FILE: Final = "collateral.txt"
 """What the vault calls the description of a pledged thing."""
 
+_SORTED_BY_ROWS: Final = ((SAVINGS, TERM_DEPOSIT), (SHARE_CAPITAL, ESCROW))
+"""Classes of which only the sum must agree: the rows say what has a term, and what is no whole share."""
 _STATUS: Final = {
     OldStanding.ACTIVE: MemberStatus.ACTIVE,
     OldStanding.DORMANT: MemberStatus.ACTIVE,
@@ -244,6 +246,8 @@ class Conversion:
         self._totals[SHARE_CAPITAL] -= old.shares * facts.share_par
         self._totals[ESCROW] -= old.share_instalment
         self._totals[MEMBER_FREE] -= old.free_balance
+        if old.owed:
+            self._notes[Note.OWED].append(old.number)
         if not is_kept(old.number, number):
             self._notes[Note.RENUMBERED].append(old.number)
         self._members[old.number] = MovedMember(
@@ -450,9 +454,9 @@ class Conversion:
         books: Counter[int] = Counter()
         for account in self._books.accounts:
             books[account.ledger_class] += account.balance
-        if books[SAVINGS] + books[TERM_DEPOSIT] == self._totals[SAVINGS] + self._totals[TERM_DEPOSIT]:
-            # The product says which of the two a deposit is.
-            books[SAVINGS], books[TERM_DEPOSIT] = self._totals[SAVINGS], self._totals[TERM_DEPOSIT]
+        for one, other in _SORTED_BY_ROWS:
+            books[one] += books[other] - self._totals[other]
+            books[other] = self._totals[other]
         decimals = self._facts.currency.decimals
         for ledger_class in sorted(books.keys() | self._totals.keys()):
             if books[ledger_class] != self._totals[ledger_class]:

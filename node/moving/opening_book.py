@@ -90,6 +90,7 @@ class Note(StrEnum):
     DORMANT = "dormant"
     CLOSED_WITH_BALANCE = "closed_with_balance"
     NUMBER_TWICE = "number_twice"
+    OWED = "owed"
     OWN_RATE = "own_rate"
     GUARANTEE_SHORT = "guarantee_short"
     NO_OFFICE = "no_office"

@@ -42,6 +42,7 @@ def measure(root, members, operators):
     write_files(invent_books(members), root / "books")
     with founded_by_several(root, operators, members) as coop:
         first, newcomer = coop.nodes[0], coop.newcomer
+        coop.answer_cards()
         with measured("read", coop.nodes):
             first.coopd("books", "read", first.folder)
         with measured("make, reading again", coop.nodes):

@@ -12,7 +12,14 @@ from node.config import CONFIG_FILE, NODE_KEY, Peer, load, render
 from node.founding.plan_writer import write_founding
 from node.wallet.keyring import Keyring
 from tests.cluster.real_cluster import coop, coopd, own_port, wait_until
-from tests.node.moving.moved_in import MORNING_AFTER, SAVINGS_RATE, FoundedNode, given_of, shifted_clock
+from tests.node.moving.moved_in import (
+    MORNING_AFTER,
+    SAVINGS_RATE,
+    FoundedNode,
+    given_of,
+    shifted_clock,
+    write_answers,
+)
 
 BOARD = ("wema", "omari")
 REGISTRAR, CASHIER = "salma", "till"
@@ -28,8 +35,12 @@ class Several:
 
     def books(self, command: str) -> list[str]:
         """Return the words of a command of `coopd books`, as the registrar types them."""
-        founding = ["--founding", str(self.root / "founding")] if command == "make" else []
-        return ["books", command, str(self.root / "books"), "--wallet", str(self.root / REGISTRAR), *founding]
+        return ["books", command, str(self.root / "books"), "--wallet", str(self.root / REGISTRAR)]
+
+    def answer_cards(self, **members: str) -> None:
+        """Say which members the holders of cards are; the others are none."""
+        cards = dict.fromkeys((*BOARD, REGISTRAR, CASHIER), "none") | members
+        write_answers(self.root / "books", {f"member.card {card}": who for card, who in cards.items()})
 
     def begin_by_the_board(self) -> None:
         """Ask `load` what must be decided, and decide it."""

@@ -55,7 +55,7 @@ def make(
         folder: Of the old books.
         given: What is known ahead of the files.
         registrar: Whose key seals register and codes.
-        founding: Folder with founding.toml and the cards, after a founding of several.
+        founding: Folder with founding.toml and the cards, on a node that took no part in the founding.
         again: Replace a book from which letters were printed, or that was proposed.
     """
     from node.cli.operator.target_node import find_place
@@ -143,7 +143,7 @@ def load(
 
 
 def find_founding(place: "Place") -> Path | None:
-    """Return the folder of the founding, if one person has founded the chain on this node."""
+    """Return the folder of the founding, if this node took part in it."""
     from node.cli.operator.found_alone import FOUNDING_FOLDER
 
     own = place.configs[0].home / FOUNDING_FOLDER

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
+from node.cli.operator.found_alone import FOUNDING_FOLDER
 from node.cli.operator.found_questions import Said, ask_co_op
 from node.cli.operator.target_node import own_secrets
 from node.cli.session import session
@@ -16,7 +17,7 @@ from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_l
 from node.errors import disk_errors
 from node.files import write_whole
 from node.founding.cards import OPERATOR, Card, is_host, is_name, write_card
-from node.founding.ceremony import SUMMARY_FILE, Checked
+from node.founding.ceremony import SUMMARY_FILE, Checked, keep_folder
 from node.founding.genesis import CARDS_FOLDER, FOUNDING_FILE, GENESIS_FILE, Founding, make_founding
 from node.founding.plan_writer import find_lost, write_founding
 from node.founding.problems import Fault, FoundingRefused
@@ -233,6 +234,7 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
             "found.exists",
         )
     slip = accept(terminal, folder, checked, number, lambda _: own_secrets(config)[NODE_KEY])
+    keep_folder(folder, checked.founding, config.home / FOUNDING_FOLDER)
     settings = render(_add_peers(config, checked))
     with disk_errors("found.disk", Bilingual("write the settings", "写入设置")):
         write_whole(config.home / CONFIG_FILE, settings.encode())

@@ -91,13 +91,20 @@ def given_of(sample=SACCO) -> Given:
 def copy_sample(target: Path, sample=SACCO) -> Path:
     """Copy the files of a sample, with the answers that its result names."""
     shutil.copytree(SAMPLES / sample, target)
-    if answers := read_expected(sample).get("answers"):
-        lines = [
-            f"{json.dumps(name, ensure_ascii=False)} = {json.dumps(said, ensure_ascii=False)}"
-            for name, said in answers.items()
-        ]
-        (target / "answers.toml").write_text("\n".join(lines))
+    write_answers(target, read_expected(sample).get("answers", {}))
     return target
+
+
+def write_answers(folder: Path, answers) -> None:
+    """Add answers to those of a folder, as a person would type them."""
+
+    def toml(value):
+        if isinstance(value, dict):
+            return "{ " + ", ".join(f"{toml(name)} = {toml(one)}" for name, one in value.items()) + " }"
+        return json.dumps(value, ensure_ascii=False)
+
+    with (folder / "answers.toml").open("a") as file:
+        file.writelines(f"{toml(name)} = {toml(said)}\n" for name, said in answers.items())
 
 
 # --- in this process
@@ -211,9 +218,9 @@ class LocalChain(SmallChain):
 
 
 @contextmanager
-def local_chain(folder: Path, given: Given, **terms) -> Iterator[LocalChain]:
-    """Found a co-op without members, on the morning after the cut-over."""
-    morning = MORNING_AFTER + (given.cut_over - date(2026, 11, 30))
+def local_chain(folder: Path, given: Given, *, days_after=1, **terms) -> Iterator[LocalChain]:
+    """Found a co-op without members, on a morning after the cut-over."""
+    morning = MORNING_AFTER + (given.cut_over + timedelta(days_after) - MORNING_AFTER.date())
     with shifted_clock(morning):
         chain = LocalChain(folder, given, **terms)
         try:
@@ -331,6 +338,7 @@ def moved_node(folder: Path, *options: str) -> Iterator[FoundedNode]:
     with founded_node(folder, *options) as node:
         for name in given_of().savings_products:
             node.coopd("books", "product", "savings", name, "--rate", SAVINGS_RATE)
+        write_answers(node.folder, {f"member.card {FOUNDER}": "none"})
         node.coopd("books", "make", node.folder)
         node.coopd("books", "load", node.folder)
         yield node

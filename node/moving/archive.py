@@ -10,7 +10,7 @@ from typing import Final
 from node.errors import OperationError, disk_errors
 from node.files import wipe, write_new
 from node.messages.message import Bilingual
-from node.moving.reading.answers import ANSWERS_FILE
+from node.moving.reading.files import list_input
 from node.moving.reading.findings import printable
 from node.wallet import paper_key
 from protocol.crypto import sha256
@@ -108,9 +108,7 @@ def read_files(folder: Path, paths: list[Path]) -> dict[str, bytes]:
 
 def list_open_copies(folder: Path) -> list[Path]:
     """List the files that people have put into a folder; the answers are not among them."""
-    with disk_errors("archive.disk", Bilingual("read the old books", "读取旧账")):
-        files = [one for one in sorted(folder.iterdir()) if one.is_file()]
-    return [one for one in files if one.name != ANSWERS_FILE and not one.name.startswith(".")]
+    return [path for path in list_input(folder) if path.is_file()]
 
 
 def save_archive(folder: Path, archive: bytes) -> Path:

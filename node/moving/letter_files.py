@@ -110,8 +110,8 @@ def erase_letters(out: Path) -> None:
 
 
 def _gets_letter(member: MovedMember) -> bool:
-    """The account of the dead waits for the estate, and who has a founding card has a key."""
-    return not member.card and member.standing is not OldStanding.DECEASED
+    """Who has a founding card has a key; the account of the dead waits for the estate."""
+    return not member.card and member.standing not in (OldStanding.DECEASED, OldStanding.CLOSED)
 
 
 def _name_file(out: Path, number: int) -> Path:

@@ -2,9 +2,12 @@
 
 from cyclopts import App
 
+from node.cli.operator.books_compare import compare
+from node.cli.operator.books_letters import letters
 from node.cli.operator.books_load import load, make
 from node.cli.operator.books_product import product
 from node.cli.operator.books_read import answer, read
+from node.cli.operator.books_seal import seal, unseal
 
 books_app = App(name="books", help="Bring in the books of today from spreadsheets and exports.")
 books_app.command(read)
@@ -12,3 +15,7 @@ books_app.command(answer)
 books_app.command(product)
 books_app.command(make)
 books_app.command(load)
+books_app.command(letters)
+books_app.command(seal)
+books_app.command(unseal)
+books_app.command(compare)

@@ -7,7 +7,8 @@ from datetime import date
 from enum import StrEnum
 from typing import Final, Generic, NamedTuple, TypeAlias, TypeVar
 
-from node.moving.old_books import Given, OldAccount, OldLoan, OldMember, OldStanding
+from node.moving.old_books import Given, OldAccount, OldBooks, OldLoan, OldMember, OldStanding
+from node.moving.opening_book import MovedMember, OpeningBook
 from protocol.contracts.ledger import books
 from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, account_key, get_account
 from protocol.contracts.lending import records as lending
@@ -15,10 +16,12 @@ from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members.records import MEMBERS, OPEN_STATUSES, MemberStatus
 from protocol.contracts.savings import records as savings
-from protocol.contracts.savings.interest import find_posting
+from protocol.contracts.savings.interest import compute_more, find_posting
 from protocol.contracts.savings.rates import get_rates
 from protocol.contracts.shares import records as shares
-from protocol.money import date_from_days, days_from_date
+from protocol.elections.decision import WHOLE_BP
+from protocol.finance.day_count import ACCRUAL_UNIT
+from protocol.money import Rounding, date_from_days, days_from_date, mul_div
 from protocol.vm.view import View
 
 Number = TypeVar("Number", str, int)
@@ -85,8 +88,7 @@ def collect_old(
         if member.standing is not OldStanding.CLOSED or any(amounts.values()):
             found.members.setdefault(member.number, Counter()).update(amounts)
     for loan in loans:
-        principal = sum(row.principal - row.principal_paid for row in loan.rows)
-        interest = sum(row.interest - row.interest_paid for row in loan.rows if row.due <= given.cut_over)
+        principal, interest = _split_owed(loan, given.cut_over)
         amounts = _list_owed(principal, interest, loan.penalties, loan.advance)
         if loan.is_charged_off:
             amounts = Counter({(Item.CHARGED_OFF, ""): principal + interest + loan.penalties})
@@ -119,6 +121,44 @@ def collect_chain(view: View, asset: int, day: date) -> Balances[int]:
     totals = books.list_balances(view, asset)
     cash = Counter({(item, ""): books.find_balance(totals, one) for one, item in _CASH_CLASSES.items()})
     return Balances(dict(members), _collect_loans(view, asset, day), cash)
+
+
+def add_early_interest(
+    view: View, asset: int, day: date, old: Balances[str], chain: Balances[int]
+) -> list[str]:
+    """Add tomorrow's interest to the chain's balances of the products that the old system has credited today.
+
+    The chain credits a period on the first day of the next, many systems on its last. That counts as done
+    when the old total of a product is nearer to the total with the interest than to the one without.
+    """
+    tomorrow, added = days_from_date(day.year, day.month, day.day) + 1, []
+    for number, product in _list_savings_products(view, asset).items():
+        if product.kind == savings.ProductKind.FOR_A_TERM or find_posting(product, tomorrow) != tomorrow:
+            continue
+        coming, key = Counter[int](), (Item.SAVINGS, product.name)
+        for _, account in savings.ACCOUNTS.scan_index(view, savings.BY_PRODUCT, number):
+            row = savings.get_savings(view, int(account))
+            more, _, _ = compute_more(
+                view, row, product, savings.find_balance(view, int(account), product), tomorrow
+            )
+            gross = mul_div(max(row.earned + more, 0), 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
+            coming[row.member] += gross - mul_div(gross, product.withholding_bp, WHOLE_BP, Rounding.HALF_EVEN)
+        lacking = sum(one[key] for one in old.members.values()) - sum(
+            one[key] for one in chain.members.values()
+        )
+        if 2 * lacking > coming.total() > 0:
+            added.append(product.name)
+            for member, interest in coming.items():
+                chain.members.setdefault(member, Counter())[key] += interest
+    return added
+
+
+def has_same_balances(book: OpeningBook, old: OldBooks) -> bool:
+    """Return whether old books give each member and each loan the balance that an opening book has."""
+    members = {one.number: _list_owned(one) for one in old.members}
+    moved = {one.old_number: _list_owned(one) for one in book.members}
+    loans = {one.number: _split_owed(one, book.cut_over)[0] for one in old.loans}
+    return members == moved and loans == {one.old_number: one.principal for one in book.loans}
 
 
 def find_crediting(view: View, asset: int) -> Crediting | None:
@@ -158,6 +198,21 @@ def _collect_loans(view: View, asset: int, day: date) -> dict[int, LoanBalances[
                 loan.member, date(*date_from_days(loan.start)), loan.principal, amounts
             )
     return found
+
+
+def _list_owned(member: OldMember | MovedMember) -> list[int]:
+    return [
+        member.shares,
+        member.share_instalment,
+        member.free_balance,
+        *[one.balance for one in member.deposits],
+    ]
+
+
+def _split_owed(loan: OldLoan, day: date) -> tuple[int, int]:
+    """Return the principal of a loan, and the interest that is due by a day."""
+    principal = sum(row.principal - row.principal_paid for row in loan.rows)
+    return principal, sum(row.interest - row.interest_paid for row in loan.rows if row.due <= day)
 
 
 def _list_owed(principal: int, interest: int, penalties: int, advance: int) -> Amounts:

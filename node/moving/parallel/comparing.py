@@ -7,7 +7,13 @@ from typing import NamedTuple
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.moving.opening_book import OpeningBook, find_opening_folder
-from node.moving.parallel.balances import Balances, collect_chain, collect_old, find_crediting
+from node.moving.parallel.balances import (
+    Balances,
+    add_early_interest,
+    collect_chain,
+    collect_old,
+    find_crediting,
+)
 from node.moving.parallel.day_end import NOT_COMPARED, find_today, open_day_end
 from node.moving.parallel.day_report import Report
 from node.moving.parallel.differences import Difference, Numbers, list_differences, sum_totals
@@ -56,6 +62,7 @@ def compare_day(
         if not _is_loaded(view, book):
             raise _not_loaded(reading)
         chain, crediting = collect_chain(view, book.asset, day), find_crediting(view, book.asset)
+        credited_early = add_early_interest(view, book.asset, day, old, chain)
     loaded = {one.old_number: one.number for one in book.members}
     same = _read_same(remarks.same, log.load_same_members(), loaded, old, chain)
     known = Numbers(loaded | same, {one.old_number: one.number for one in book.loans})
@@ -77,6 +84,7 @@ def compare_day(
         lines,
         faults,
         has_cash=bool(old.cash),
+        credited_early=credited_early,
         is_repeated=before is not None,
         is_over=day < find_today(store),
         skipped=list_skipped(days),

@@ -1,15 +1,18 @@
 """The report of a compared day, for people and as JSON."""
 
+import shlex
 from datetime import date
+from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
 from node.messages.message import Bilingual, join_messages, verbatim
+from node.messages.translation import translate
 from node.moving.parallel.balances import Item
 from node.moving.parallel.differences import Difference, Holder, Total
 from node.moving.parallel.verdict import CLEAN_DAYS_NEEDED, DAYS_NEEDED, DaySummary, Line, Verdict
-from node.moving.reading.findings import Finding, list_some, printable
+from node.moving.reading.findings import Finding, Question, list_some, printable
 from node.rpc.amounts import format_amount
 
 SHOWN_LINES_MAX: Final = 200
@@ -35,6 +38,7 @@ class Report(NamedTuple):
     Args:
         number: its place among the compared days, from 1.
         faults: problems and questions of the export.
+        credited_early: savings products that the old system has credited a day ahead of the chain.
         verdict: on all compared days, also later ones.
     """
 
@@ -43,6 +47,7 @@ class Report(NamedTuple):
     lines: list[Line]
     faults: list[Finding]
     has_cash: bool
+    credited_early: list[str]
     is_repeated: bool
     is_over: bool
     skipped: list[date]
@@ -51,7 +56,7 @@ class Report(NamedTuple):
     csv_file: str
 
 
-def write_json(report: Report) -> dict[str, Any]:
+def write_json(report: Report, language: str) -> dict[str, Any]:
     """Return the report as plain values; amounts are minor units."""
     summary, verdict = report.summary, report.verdict
     return {
@@ -72,7 +77,11 @@ def write_json(report: Report) -> dict[str, Any]:
         ],
         "totals": summary.totals,
         "cashCompared": report.has_cash,
-        "faults": [{"code": one.code, **one.place._asdict(), "text": one.text} for one in report.faults],
+        "creditedEarly": report.credited_early,
+        "faults": [
+            {"code": one.code, **one.place._asdict(), "text": translate(one.text, language)}
+            for one in report.faults
+        ],
         "skipped": report.skipped,
         "ready": verdict.is_ready,
         "missing": {
@@ -131,7 +140,7 @@ def describe_head(report: Report) -> Bilingual:
     return head
 
 
-def list_remarks(report: Report) -> list[Bilingual]:
+def list_remarks(report: Report, export: Path) -> list[Bilingual]:
     """List what follows the differences: totals, what was not compared, and the verdict."""
     said = []
     if (more := len(report.lines) - SHOWN_LINES_MAX) > 0:
@@ -167,6 +176,19 @@ def list_remarks(report: Report) -> list[Bilingual]:
             )
         )
         said += [verbatim("  ") + one.describe() for one in report.faults[:SHOWN_LINES_MAX]]
+    if any(isinstance(one, Question) for one in report.faults):
+        command = f"coopd books answer {shlex.quote(str(export))} --cut-over {report.summary.day}"
+        said.append(
+            Bilingual("Answer its questions: {command}", "请回答其中的问题：{command}", command=command)
+        )
+    if report.credited_early:
+        said.append(
+            Bilingual(
+                "Counted with the interest that the chain credits tomorrow: {products}",
+                "已计入新账明天才入账的利息：{products}",
+                products=list_some(report.credited_early),
+            )
+        )
     if report.is_repeated:
         said.append(
             Bilingual("This replaces the earlier comparison of the day.", "本次结果已替换这一天先前的结果。")

@@ -2,6 +2,7 @@
 
 import csv
 from datetime import date, timedelta
+from pathlib import Path
 
 import pytest
 
@@ -107,7 +108,7 @@ def test_a_long_report_shows_open_lines_first_and_says_what_it_leaves_out(count)
     ((summary, lines),) = follow_days(
         [ComparedDay(FIRST, differences, {}, acceptances=[Acceptance(differences[0], "a", "b")])]
     )
-    report = Report(1, summary, lines, [], True, False, True, [], compute_verdict([summary]), 2, "")
+    report = Report(1, summary, lines, [], True, [], False, True, [], compute_verdict([summary]), 2, "")
     assert len(list_rows(report)) == SHOWN_LINES_MAX and list_rows(report)[0][0] == "M 1"
-    assert ("and 1 more" in list_remarks(report)[0]) == (count > SHOWN_LINES_MAX)
-    assert len(write_json(report)["differences"]) == count
+    assert ("and 1 more" in list_remarks(report, Path())[0]) == (count > SHOWN_LINES_MAX)
+    assert len(write_json(report, "en")["differences"]) == count

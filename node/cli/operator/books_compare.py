@@ -1,0 +1,77 @@
+"""`coopd books compare`: a day's export of the old system against the chain at the end of that day."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+from cyclopts import Parameter
+
+from node.cli.session import session
+from node.cli.terminal import Exit
+
+if TYPE_CHECKING:
+    from node.moving.parallel.day_report import Report
+
+Words = Annotated[tuple[str, ...], Parameter(negative=())]
+
+
+def compare(
+    folder: Path,
+    /,
+    *,
+    export: Path | None = None,
+    day: str = "",
+    accept: Words = (),
+    accept_up_to: str = "",
+    by: str = "",
+    reason: str = "",
+    same: Words = (),
+) -> int:
+    """Compare tonight's export with the chain, and say when the old system can go. It moves no money.
+
+    Exit 0: the day is clean; 1: a difference is open, or the export has faults.
+
+    Args:
+        folder: That from which the books were loaded; it keeps the answers and the compared days.
+        export: Folder of tonight's files; without it they have replaced those in FOLDER.
+        day: Of the export; without it the day that its files name, else today.
+        accept: Number of a member or a loan, or cash or bank; `LN7:interest` is one line of it.
+        accept_up_to: Accept every difference of at most this amount.
+        by: Who accepts.
+        reason: Why it may stay. An acceptance ends when the difference grows.
+        same: Pair a new member whose numbers differ, as in M-0051=53; it is remembered.
+    """
+    from contextlib import closing
+    from dataclasses import replace
+
+    from node.cli.operator.books_given import GivenOptions, find_given
+    from node.cli.operator.target_node import find_place
+    from node.messages.vocabulary import choose_vocabulary
+    from node.moving.opening_book import read_book
+    from node.moving.parallel.comparing import Remarks, compare_day
+    from node.moving.parallel.day_end import find_today
+    from node.moving.parallel.day_report import write_json
+    from node.moving.parallel.export_folder import copy_answers, find_export_day
+    from node.moving.reading.folder import read_books
+    from node.store.store import Store
+
+    place, export = find_place(), export or folder
+    config, book = place.configs[0], read_book(folder, place.genesis)
+    choose_vocabulary(config.chinese_words)
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        of_day = find_export_day(export, day, find_today(store))
+        copy_answers(folder, export)
+        given = replace(find_given(export, GivenOptions(str(of_day), book.symbol)), cards=())
+        remarks = Remarks(accept, accept_up_to, by, reason, same)
+        report = compare_day(store, folder, book, read_books(export, given), remarks, config.home)
+    session.terminal.show(write_json(report, session.terminal.language), lambda: _describe(report, export))
+    return Exit.OK if report.summary.is_clean else Exit.REFUSED
+
+
+def _describe(report: "Report", export: Path) -> str:
+    from node.cli.columns import line_up
+    from node.moving.parallel.day_report import describe_head, list_remarks, list_rows
+
+    translate = session.terminal.translate
+    table = line_up([list(map(translate, row)) for row in list_rows(report)], right=(3, 5))
+    rows = [f"  {row}" for row in table.splitlines()]
+    return "\n".join([translate(describe_head(report)), *rows, *map(translate, list_remarks(report, export))])

@@ -1,0 +1,148 @@
+"""`coopd books letters`: a letter with balances and claim code for each member of the old books."""
+
+import shlex
+from pathlib import Path
+from typing import Annotated, Final, Literal
+
+from cyclopts import Parameter
+
+from node.cli.operator.books_access import RegistrarOptions, open_chain, open_registrar
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
+
+_NO_LETTERS: Final = Bilingual("No letters were made.", "没有生成开户信。")
+
+
+def letters(
+    folder: Path,
+    /,
+    *,
+    out: Path,
+    contact: str = "",
+    page: str = "",
+    order: Literal["village", "number"] = "village",
+    done: Annotated[bool, Parameter(negative=())] = False,
+    registrar: RegistrarOptions | None = None,
+) -> None:
+    """Write a letter for each member, 500 a file. A browser opens the files with the print key that is shown.
+
+    Args:
+        folder: That from which the opening book was made.
+        out: Folder for the files.
+        contact: Whom members call if a balance is wrong, as in "Salma, 0700 123 456".
+        page: Address of the members' page; the first of `gateway_names` without it.
+        order: Of the letters; within a village they go by number.
+        done: All are printed: erase the files and the codes. From then on only the paper has them.
+    """
+    from node.cli.operator.target_node import find_place
+    from node.messages.vocabulary import choose_vocabulary
+    from node.moving.claim_codes import has_codes, open_codes
+    from node.moving.letter_files import Sender, list_letters, write_letters
+    from node.moving.making import check_may_draw
+    from node.moving.opening_book import mark_printed, read_book
+    from node.wallet.paper_key import draw_paper_key
+    from node.wallet.printed_letter import complete_page
+
+    if done:
+        return _erase(folder, out)
+    place, terminal = find_place(), session.terminal
+    config, genesis = place.configs[0], place.genesis
+    choose_vocabulary(config.chinese_words)
+    book = read_book(folder, genesis)
+    if not has_codes(folder, genesis):
+        raise _codes_erased()
+    page = page or next(iter(config.gateway_names), "")
+    if not (page.strip() and contact.strip()):
+        raise _incomplete()
+    printer = open_registrar(place, registrar or RegistrarOptions())
+    check_may_draw(open_chain(place), printer)
+    sender = Sender(genesis, config.page_name or genesis.name, complete_page(page), contact)
+    listed = list_letters(
+        book, open_codes(folder, genesis, printer.vault), sender, by_village=order == "village"
+    )
+    key, files = draw_paper_key(), []
+    mark_printed(folder, genesis)
+    for path in write_letters(listed, out, key, terminal.language):
+        files.append(str(path))
+        terminal.note(str(path))
+    said = Bilingual(
+        "Letters: {count:,}, in {out}. Without a letter (deceased, left, or with a key): {others:,}.\n"
+        "Print key: {key}\n"
+        "It is kept nowhere. Open each file in a browser, type the key and print. Then:\n"
+        "coopd books letters {folder} --out {out} --done",
+        "已在 {out} 生成 {count:,} 封开户信。没有信的（已故、已退社或已有密钥）：{others:,} 位。\n"
+        "打印密码：{key}\n"
+        "密码不会保存。请用浏览器打开每个文件，输入密码后打印。打印完执行：\n"
+        "coopd books letters {folder} --out {out} --done",
+        count=len(listed),
+        others=len(book.members) - len(listed),
+        key=key,
+        folder=shlex.quote(str(folder)),
+        out=shlex.quote(str(out)),
+    )
+    shown = {
+        "letters": len(listed),
+        "withoutLetter": len(book.members) - len(listed),
+        "files": files,
+        "key": key,
+    }
+    terminal.show(shown, terminal.translate(said))
+
+
+def _erase(folder: Path, out: Path) -> None:
+    from node.cli.operator.target_node import find_place
+    from node.moving.claim_codes import erase_codes, has_codes
+    from node.moving.letter_files import erase_letters, find_last_file, find_letter_files
+    from node.moving.opening_book import read_book
+
+    genesis, terminal = find_place().genesis, session.terminal
+    last, files = find_last_file(read_book(folder, genesis), out), find_letter_files(out)
+    if has_codes(folder, genesis) and last is not None and last not in files:
+        raise Failure(
+            Bilingual("Nothing was erased.", "没有销毁。"),
+            Bilingual(
+                "{last} is missing: not all letters were written.",
+                "缺少 {last}：开户信还没有全部生成。",
+                last=last,
+            ),
+            Bilingual("check --out, or write the letters again", "请核对 --out，或重新生成开户信"),
+            "letters.unfinished",
+        )
+    terminal.confirm(
+        Bilingual(
+            "Are all letters printed? Then files and codes are erased for good.",
+            "开户信都打印好了吗？文件和开户码将永久销毁。",
+        )
+    )
+    erase_codes(folder, genesis)
+    erase_letters(out)
+    said = Bilingual(
+        "The codes are erased, and files: {count}.", "已销毁开户码和 {count} 个文件。", count=len(files)
+    )
+    terminal.show({"erased": len(files)}, terminal.translate(said))
+
+
+def _codes_erased() -> Failure:
+    return Failure(
+        _NO_LETTERS,
+        Bilingual("the codes were erased after printing.", "开户码已在打印后销毁。"),
+        Bilingual("replace a lost letter: coop desk reissue", "补发丢失的信：coop desk reissue"),
+        "letters.erased",
+    )
+
+
+def _incomplete() -> Failure:
+    return Failure(
+        _NO_LETTERS,
+        Bilingual(
+            "a letter must say where the members' page is, and whom to call about a wrong balance.",
+            "信上须写明社员页面的网址，以及余额不对时找谁。",
+        ),
+        Bilingual(
+            'add: --page pay.example --contact "Salma, 0700 123 456"',
+            '请加上：--page pay.example --contact "王会计 138 0000 0000"',
+        ),
+        "letters.incomplete",
+        Exit.USAGE,
+    )

@@ -1,0 +1,271 @@
+"""`coopd books seal` and `unseal`: keep what was brought in, so that an auditor can prove it years later."""
+
+import shlex
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from cyclopts import Parameter
+
+from node.cli.operator.books_access import RegistrarOptions, open_chain, open_registrar
+from node.cli.session import session
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
+
+if TYPE_CHECKING:
+    from node.cli.operator.target_node import Place
+
+DOCUMENT_KIND: Final = "old books"
+KEPT_SECONDS: Final = 3_653 * 86_400
+"""Ten years."""
+
+_NOT_SEALED: Final = Bilingual("Nothing was sealed.", "没有加密保存。")
+_KEY_QUESTION: Final = Bilingual("archive key", "请输入档案密码（不显示）")
+_ERASE_QUESTION: Final = Bilingual(
+    "To erase the open copies, type the archive key from your paper (Enter keeps them)",
+    "如要销毁未加密的副本，请照纸上输入档案密码（直接回车则保留）",
+)
+
+
+def seal(
+    folder: Path,
+    /,
+    *,
+    erase: Annotated[bool, Parameter(negative=())] = False,
+    registrar: RegistrarOptions | None = None,
+) -> None:
+    """Pack files, answers, report and opening book under a key for the safe, and put the digest on record.
+
+    Args:
+        folder: That from which the books were loaded.
+        erase: Erase the open copies of what is sealed already; asks for the archive key.
+    """
+    from node.cli.operator.target_node import find_place
+
+    place, terminal = find_place(), session.terminal
+    if erase:
+        return _erase(folder, place, _ask_key(_KEY_QUESTION))
+    _seal(folder, place, registrar or RegistrarOptions())
+    if sys.stdin.isatty() and not (terminal.yes or terminal.json) and (typed := _ask_key(_ERASE_QUESTION)):
+        _erase(folder, place, typed)
+
+
+def unseal(
+    archive: Path, /, *, out: Path | None = None, offline: Annotated[bool, Parameter(negative=())] = False
+) -> None:
+    """Check a sealed archive against the chain's record, and open it; for auditors.
+
+    Args:
+        archive: As `coopd books seal` has written it.
+        out: Folder for its files; asks for the archive key. Without it, only check.
+        offline: Ask no node; show the digest, to look it up elsewhere.
+    """
+    from datetime import datetime, timedelta, timezone
+
+    from node.cli.operator.target_node import find_place
+    from node.moving.archive import ARCHIVE_BYTES_MAX, unpack, write_files
+    from node.typed_input import read_file
+    from protocol.crypto import sha256
+
+    sealed = read_file(archive, 2 * ARCHIVE_BYTES_MAX)
+    digest, record, files = "0x" + sha256(sealed).hex(), None, {}
+    said = Bilingual(
+        "Not checked. Look it up: coop query docs find {digest}",
+        "没有核对。请查询：coop query docs find {digest}",
+        digest=digest,
+    )
+    if not offline:
+        place = find_place()
+        record = _find_record(place, archive, sealed)
+        zone = timezone(timedelta(seconds=place.genesis.utc_offset_seconds))
+        said = Bilingual(
+            "Unchanged since {time}, when {owner} put it on record as document {document}.",
+            "{owner} 于 {time} 把它登记为 {document} 号文件，此后没有改动。",
+            time=f"{datetime.fromtimestamp(int(record['registered']), zone):%Y-%m-%d %H:%M}",
+            owner=record["owner"],
+            document=record["document"],
+        )
+    if out is not None:
+        files = unpack(sealed, _check_key(_ask_key(_KEY_QUESTION)))
+        write_files(files, out)
+        said += Bilingual(
+            "\nFiles in {out}: {count}", "\n已在 {out} 写出 {count} 个文件", out=out, count=len(files)
+        )
+    session.terminal.show(
+        {"digest": digest, "record": record, "files": list(files)}, session.terminal.translate(said)
+    )
+
+
+def _seal(folder: Path, place: "Place", options: RegistrarOptions) -> None:
+    from node.cli.council import send_call
+    from node.cli.payments import sign_transaction
+    from node.moving.archive import pack, save_archive
+    from node.moving.opening_book import find_opening_folder
+    from node.wallet.paper_key import draw_paper_key
+    from protocol.contracts import documents
+    from protocol.crypto import sha256
+
+    genesis, chain, terminal = place.genesis, open_chain(place), session.terminal
+    files, keeper, key = _collect(folder, place), open_registrar(place, options), draw_paper_key()
+    sealed = pack(files, key)
+    terminal.confirm(
+        Bilingual(
+            "Files to seal: {count}. Put their digest on record?",
+            "将加密保存 {count} 个文件，并登记校验码。确认吗？",
+            count=len(files),
+        )
+    )
+    path, digest = save_archive(find_opening_folder(folder, genesis), sealed), sha256(sealed)
+    call = documents.register.instruction(
+        keeper.address, digest, DOCUMENT_KIND, chain.read_clock() + KEPT_SECONDS
+    )
+    try:
+        receipt = send_call(
+            chain.find_client(),
+            genesis,
+            keeper.address,
+            call,
+            lambda tx: sign_transaction(genesis, tx, keeper.secret),
+        )
+    except BaseException:
+        path.unlink()  # Nobody has seen its key.
+        raise
+    shown = {
+        "archive": str(path),
+        "digest": "0x" + digest.hex(),
+        "document": int(receipt["results"][0]),
+        "key": key,
+    }
+    said = Bilingual(
+        "Sealed in {archive}, and on record as document {document}: {digest}\n"
+        "Archive key: {key}\n"
+        "It is kept nowhere: write it on paper for the safe, and copy the archive to a second place.\n"
+        "The open copies hold names. Erase them: coopd books seal {folder} --erase",
+        "已加密保存到 {archive}，登记为 {document} 号文件：{digest}\n"
+        "档案密码：{key}\n"
+        "密码不会保存。请抄在纸上放进保险柜，并把档案另存一处。\n"
+        "未加密的副本含有姓名，请销毁：coopd books seal {folder} --erase",
+        folder=shlex.quote(str(folder)),
+        **shown,
+    )
+    terminal.show(shown | {"files": list(files)}, terminal.translate(said))
+
+
+def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
+    """Read what goes into the archive, unless the files are no longer those that were loaded."""
+    from dataclasses import replace
+
+    import msgspec
+
+    from node.cli.operator.books_given import GivenOptions, find_given
+    from node.moving.archive import list_open_copies, read_files
+    from node.moving.loading import Stage, find_state
+    from node.moving.opening_book import BOOK_FILE, find_opening_folder, read_book
+    from node.moving.parallel.balances import has_same_balances
+    from node.moving.parallel.export_folder import ANSWER_FILES
+    from node.moving.parallel.run_log import CSV_FILE
+    from node.moving.reading.answers import list_answered_cards
+    from node.moving.reading.folder import read_books
+    from node.moving.reading.json_form import to_json
+    from node.moving.reading.summary import describe_reading
+
+    book, language = read_book(folder, place.genesis), session.terminal.language
+    if find_state(open_chain(place), book).stage is not Stage.FINISHED:
+        why = Bilingual("these books are not on the chain yet.", "这些旧账还没有导入完。")
+        raise Failure(
+            _NOT_SEALED,
+            why,
+            Bilingual("first: coopd books load", "请先执行：coopd books load"),
+            "archive.not_loaded",
+        )
+    given = find_given(folder, GivenOptions(str(book.cut_over), book.symbol))
+    reading = read_books(folder, replace(given, cards=list_answered_cards(folder)))
+    if reading.books is None or not has_same_balances(book, reading.books):
+        raise Failure(
+            _NOT_SEALED,
+            Bilingual(
+                "the files no longer give the balances that were loaded for {day}.",
+                "这些文件已得不出 {day} 导入时的余额。",
+                day=book.cut_over,
+            ),
+            Bilingual("put the files of that day back", "请把那一天的文件放回"),
+            "archive.other_files",
+        )
+    opening = find_opening_folder(folder, place.genesis)
+    own = [
+        one
+        for one in (*[folder / name for name in ANSWER_FILES], opening / BOOK_FILE, opening / CSV_FILE)
+        if one.exists()
+    ]
+    return read_files(folder, [*list_open_copies(folder), *own]) | {
+        f"{opening.name}/report.txt": describe_reading(reading, language).encode(),
+        f"{opening.name}/report.json": msgspec.json.encode(to_json(reading, language), enc_hook=str),
+    }
+
+
+def _erase(folder: Path, place: "Place", typed: str) -> None:
+    from node.moving.archive import erase_archived, find_archive, list_open_copies
+    from node.moving.opening_book import find_opening_folder
+    from node.moving.reading.findings import list_some, printable
+
+    path, sealed, files = find_archive(find_opening_folder(folder, place.genesis), _check_key(typed))
+    _find_record(place, path, sealed)
+    copies = list_open_copies(folder)
+    erased = list(erase_archived(copies, files))
+    kept = [one.name for one in copies if one not in erased]
+    said = Bilingual(
+        "Files erased: {count}. The answers stay, for coopd books compare.",
+        "已销毁 {count} 个文件。回答仍然保留，供对账使用。",
+        count=len(erased),
+    )
+    if kept:
+        said += Bilingual(
+            "\nKept, since the archive does not have them: {kept}",
+            "\n档案中没有，所以保留：{kept}",
+            kept=list_some(kept),
+        )
+    session.terminal.show(
+        {"erased": [printable(one.name) for one in erased], "kept": list(map(printable, kept))},
+        session.terminal.translate(said),
+    )
+
+
+def _find_record(place: "Place", path: Path, sealed: bytes) -> dict[str, Any]:
+    from protocol.crypto import sha256
+
+    digest = "0x" + sha256(sealed).hex()
+    record: dict[str, Any] | None = open_chain(place).call("docs_find", commitment=digest)["value"]
+    if record is None:
+        raise Failure(
+            Bilingual("{path} is not on record.", "{path} 没有登记。", path=path),
+            Bilingual(
+                "{chain} has no document {digest}: the file was changed, or is of another co-op.",
+                "{chain} 没有校验码为 {digest} 的文件：它被改动过，或属于别的合作社。",
+                chain=place.genesis.name,
+                digest=digest,
+            ),
+            Bilingual("look for another copy", "请找另一份副本"),
+            "archive.not_on_record",
+        )
+    return record
+
+
+def _ask_key(question: Bilingual) -> str:
+    return session.terminal.secret(question) if sys.stdin.isatty() else sys.stdin.readline().strip()
+
+
+def _check_key(typed: str) -> str:
+    from node.wallet.paper_key import read_paper_key
+
+    if (key := read_paper_key(typed)) is None:
+        raise Failure(
+            Bilingual("This key has a typing error.", "密码输入有误。"),
+            Bilingual(
+                "it has 24 signs, of which the last four check the others.",
+                "密码共 24 位，最后四位用来核对前面的。",
+            ),
+            Bilingual("compare it with the paper, sign by sign", "请对照纸上的密码逐位检查"),
+            "archive.typing",
+            Exit.USAGE,
+        )
+    return key

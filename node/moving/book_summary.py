@@ -35,6 +35,13 @@ _NOTES: Final = {
         "Guarantees that the guarantor's largest savings account covers only in part: {who}",
         "担保人余额最多的账户不足以冻结全部担保额：{who}",
     ),
+    Note.COLLECTED: Template(
+        "Loans so late that the chain takes the borrower's savings and the security, or charges them off, "
+        "a day after the loading, unless enforced_after and written_off_after of the product are raised "
+        "first: {who}",
+        "逾期过久的贷款，导入次日就会扣划借款人的存款和担保物，或被核销；如不希望这样，请先调高品种的 "
+        "enforced_after 和 written_off_after：{who}",
+    ),
     Note.NO_OFFICE: Template(
         "Offices that are not given, since the holder of the card is no active member: {who}",
         "持卡人不是正常社员，未授予职务：{who}",

@@ -22,11 +22,12 @@ class SavingsProduct(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class ChainFacts:
+class CoopFacts:
     """What there is in one currency; products and funds by name.
 
     Args:
         share_class: number of the class of member shares; 0: there is none.
+        collection_days: by loan product, the days late from which the chain collects or charges off.
         newest: the highest numbers that were given.
     """
 
@@ -35,6 +36,7 @@ class ChainFacts:
     share_par: int
     savings: dict[str, SavingsProduct]
     loans: dict[str, int]
+    collection_days: dict[str, int]
     funds: dict[str, int]
     custodians: tuple[Address, ...]
     cashiers: tuple[Address, ...]
@@ -45,7 +47,7 @@ class ChainFacts:
         return Coop(KINDS[1], (self.currency,), self.share_par, self.funds)
 
 
-def ask_facts(chain: Chain, symbol: str | None = None) -> ChainFacts:
+def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
     """Ask a chain about a currency; without a symbol, about its first one.
 
     Raises:
@@ -75,12 +77,13 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> ChainFacts:
     loans = sorted(own(chain.call("lending_products")["value"]), key=lambda row: row["isOpen"])
     custodians = [row["custodian"] for row in chain.call("assets_custodians", asset=currency.number)["value"]]
     cashiers = chain.call("assets_getCashiers", asset=currency.number)["items"]
-    return ChainFacts(
+    return CoopFacts(
         currency,
         int(classes[0]["class"]) if classes else 0,
         int(classes[0]["par"]) if classes else 0,
         {row["name"]: _read_savings(row) for row in own(chain.call("savings_products")["value"])},
         {row["name"]: int(row["product"]) for row in loans},  # An open one hides a closed one of its name.
+        {row["name"]: min(filter(None, (row["enforceDays"], row["chargeOffDays"]))) for row in loans},
         {row["name"]: int(row["fund"]) for row in own(_ask_pages(chain, "treasury_funds", "fund"))},
         tuple([parse_address(one)[1] for one in custodians]),
         tuple([parse_address(one)[1] for one in cashiers]),

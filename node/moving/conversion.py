@@ -8,7 +8,7 @@ from typing import Final, NamedTuple, TypeVar
 
 from node.errors import OperationError
 from node.messages.message import Bilingual, Template, join_messages
-from node.moving.chain_facts import ChainFacts
+from node.moving.chain_facts import CoopFacts
 from node.moving.claim_codes import Addressee
 from node.moving.numbering import is_kept, keep_numbers
 from node.moving.old_books import OldAccount, OldBooks, OldDeposit, OldLoan, OldMember, OldStanding
@@ -148,7 +148,7 @@ class Conversion:
         self,
         books: OldBooks,
         chain: str,
-        facts: ChainFacts,
+        facts: CoopFacts,
         founders: Founders,
         addressees: Mapping[str, Addressee],
         vault: Vault,
@@ -338,6 +338,8 @@ class Conversion:
             self._totals[loans.INTEREST_RECEIVABLE] += receivable
             self._totals[loans.PENALTY_RECEIVABLE] += old.penalties
             self._totals[loans.ADVANCES] -= old.advance
+            if old.count_days_late(self._day) >= self._facts.collection_days.get(old.product, 0):
+                self._notes[Note.COLLECTED].append(old.number)
         self._loans.append(
             MovedLoan(
                 old.number,

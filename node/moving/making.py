@@ -10,7 +10,7 @@ from node.founding.genesis import FOUNDING_FILE, Founding, make_founding
 from node.founding.problems import FoundingRefused
 from node.messages.message import Bilingual
 from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress
-from node.moving.chain_facts import ChainFacts, ask_facts, refuse_chain
+from node.moving.chain_facts import CoopFacts, ask_facts, refuse_chain
 from node.moving.claim_codes import draw_addressee, has_codes, open_codes, seal_codes
 from node.moving.conversion import Conversion, Founders, Office, refuse_books
 from node.moving.loading import Stage, check_cut_over, find_state
@@ -155,7 +155,7 @@ def _read_founding(chain: Chain, folder: Path) -> Founding:
     return founding
 
 
-def _check_given(given: Given, facts: ChainFacts) -> None:
+def _check_given(given: Given, facts: CoopFacts) -> None:
     decimals = facts.currency.decimals
     if (given.decimals, given.share_par) != (decimals, facts.share_par):
         why = Bilingual(

@@ -93,6 +93,7 @@ class Note(StrEnum):
     OWED = "owed"
     OWN_RATE = "own_rate"
     GUARANTEE_SHORT = "guarantee_short"
+    COLLECTED = "collected"
     NO_OFFICE = "no_office"
     CASH_HOLDER = "cash_holder"
     BANK_HOLDER = "bank_holder"

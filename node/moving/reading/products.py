@@ -40,7 +40,10 @@ def choose_product(
         return text
     name = match_name(text, names) or (names[0] if is_alone and len(names) == 1 else None)
     if name is None:
-        question = Bilingual("which product or fund of the co-op is this?", "这是本社的哪种产品或专项资金？")
+        question = Bilingual(
+            "which product or fund of the co-op is this? (a new product: coopd books product)",
+            "这是本社的哪种产品或专项资金？（新增产品：coopd books product）",
+        )
         finding = Finding("product.which", place, question, text, {"value": text})
         answer = inquiry.ask(finding, [*map(Choice, names), *extra], (fold(text), sorted(names)))
         return None if answer is None else str(answer)

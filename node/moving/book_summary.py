@@ -14,6 +14,10 @@ _NOTES: Final = {
         "Members who get a new number, since theirs is not free: {who}",
         "原编号不能沿用、改用新编号的社员：{who}",
     ),
+    Note.EARLY: Template(
+        "Members of before 1970, who count as joined in that year: {who}",
+        "1970 年以前入社，按 1970 年入社计：{who}",
+    ),
     Note.DORMANT: Template("Dormant members, who come in as active: {who}", "休眠社员按正常社员导入：{who}"),
     Note.CLOSED_WITH_BALANCE: Template(
         "Closed members who still own or owe something, and come in as leaving: {who}",

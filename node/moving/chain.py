@@ -6,6 +6,7 @@ from enum import StrEnum
 from typing import Any, Protocol, TypeAlias
 
 from node.wallet.vault import Vault
+from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.genesis import Genesis
 from protocol.crypto import SecretKey
 from protocol.types import Address, Height
@@ -31,6 +32,11 @@ class Chain(Protocol):
 
     def copy_state(self) -> tuple[Height, MemoryState]:
         """Return the newest height, and a copy of the state after it."""
+
+
+def name_address(chain: Chain, address: Address) -> str:
+    """Write an address as the methods of a chain take it."""
+    return format_address(address, HRP_TEST if chain.genesis.is_dev else HRP_MAIN)
 
 
 @dataclass(frozen=True, slots=True)

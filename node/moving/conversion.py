@@ -3,7 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import date, timedelta
 from typing import Final, NamedTuple, TypeVar
 
 from node.errors import OperationError
@@ -37,12 +37,14 @@ from protocol.contracts.opening import NUMBERS_AHEAD_MAX
 from protocol.contracts.policies import compute_address
 from protocol.contracts.savings import take_over as savings
 from protocol.contracts.savings.records import INTEREST_PAYABLE, SAVINGS, TERM_DEPOSIT
+from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.shares import take_over as shares
 from protocol.contracts.shares.records import ESCROW, SHARE_CAPITAL
 from protocol.contracts.treasury import take_over as treasury
 from protocol.contracts.treasury.general import GENERAL_CLASSES, GeneralClass
 from protocol.contracts.treasury.records import FUND_RESERVE
+from protocol.finance.schedule import ROWS_MAX
 from protocol.params import UINT32_MAX
 from protocol.types import Address
 
@@ -54,6 +56,8 @@ LOAN_GAS: Final = 30_000
 ROW_GAS: Final = 1_000
 SECURITY_GAS: Final = 6_000
 """Estimates, about twice of what is usual; a loan's for each row, and for each guarantee and pledge."""
+FIRST_DAY: Final = date(1970, 1, 2)
+"""The earliest day of joining that the chain knows."""
 MISFITS_SHOWN_MAX: Final = 20
 LINE_NAME_BYTES_MAX: Final = 64
 COLLATERAL_FILE: Final = "collateral.txt"
@@ -91,6 +95,15 @@ _NO_END: Final = Template(
 _NO_TERM: Final = Template(
     "{member}: this deposit has an end, and {product} has no term",
     "{member}：这笔有到期日，但 {product} 不是定期",
+)
+_MANY_ROWS: Final = Template(
+    "{loan}: {count} open instalments, the limit is {most}", "{loan}：未还 {count} 期，上限 {most} 期"
+)
+_MANY_GUARANTORS: Final = Template(
+    "{loan}: {count} guarantors, the limit is {most}", "{loan}：担保人 {count} 位，上限 {most} 位"
+)
+_MANY_PLEDGES: Final = Template(
+    "{loan}: {count} pieces of collateral, the limit is {most}", "{loan}：抵押物 {count} 件，上限 {most} 件"
 )
 _OVERDRAWN: Final = Template(
     "class {ledger_class} is below zero; an overdraft belongs to 2120, a deficit to 3050",
@@ -216,7 +229,10 @@ class Conversion:
     # --- members
 
     def _convert_member(self, old: OldMember, number: int, *, is_bound: bool) -> Iterator[TakeOver]:
-        addressee, facts, joined = self._addressees[old.number], self._facts, count_days(old.joined)
+        if old.joined < FIRST_DAY:
+            self._notes[Note.EARLY].append(old.number)
+        addressee, facts = self._addressees[old.number], self._facts
+        joined = count_days(max(old.joined, FIRST_DAY))
         if old.card:
             address = self._find(self._founders.accounts, old.card, _NO_CARD) or Address(bytes(20))
         else:
@@ -300,7 +316,7 @@ class Conversion:
             product,
             old.balance,
             old.interest,
-            count_days(opened),
+            count_days(max(opened, FIRST_DAY)),
             count_days(matures) if matures else 0,
             old.rate_ppm if term_days else None,
         )
@@ -340,6 +356,13 @@ class Conversion:
             self._totals[loans.ADVANCES] -= old.advance
             if old.count_days_late(self._day) >= self._facts.collection_days.get(old.product, 0):
                 self._notes[Note.COLLECTED].append(old.number)
+        for count, most, too_many in (
+            (len(rows), ROWS_MAX, _MANY_ROWS),
+            (len({one.guarantor for one in old.guarantees}), GUARANTEES_MAX, _MANY_GUARANTORS),
+            (len(old.collateral), COLLATERAL_MAX, _MANY_PLEDGES),
+        ):
+            if count > most:
+                self._refuse(too_many(loan=old.number, count=count, most=most))
         self._loans.append(
             MovedLoan(
                 old.number,

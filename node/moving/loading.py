@@ -16,11 +16,11 @@ import msgspec
 from node.catalog import fill
 from node.errors import OperationError
 from node.messages.message import Bilingual, verbatim
-from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress
+from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress, name_address
 from node.moving.opening_book import OpeningBook, count_days
 from node.rpc.failure import failure_of_receipt
 from node.rpc.values import from_hex, kind_json, to_hex
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import HRP_MAIN
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import Transaction, assemble, compute_tx_id, make_signature
@@ -194,7 +194,7 @@ class _Sender:
     def __init__(
         self, chain: Chain, registrar: Registrar, steps: list[tuple[Value, ...]], progress: Progress
     ) -> None:
-        self.address = format_address(registrar.address, HRP_TEST if chain.genesis.is_dev else HRP_MAIN)
+        self.address = name_address(chain, registrar.address)
         self.moved_at = time.monotonic()
         self._chain, self._registrar, self._steps, self._progress = chain, registrar, steps, progress
         self._genesis_hash = chain.genesis.compute_hash()

@@ -9,7 +9,7 @@ from node.founding.cards import OPERATOR
 from node.founding.genesis import FOUNDING_FILE, Founding, make_founding
 from node.founding.problems import FoundingRefused
 from node.messages.message import Bilingual
-from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress
+from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress, name_address
 from node.moving.chain_facts import CoopFacts, ask_facts, refuse_chain
 from node.moving.claim_codes import draw_addressee, has_codes, open_codes, seal_codes
 from node.moving.conversion import Conversion, Founders, Office, refuse_books
@@ -28,6 +28,7 @@ from node.rpc.amounts import format_amount
 from node.rpc.values import to_hex
 from node.wallet.letters import derive_letter_key, draw_code
 from protocol.addresses import parse_address
+from protocol.contracts.auth import REGISTRAR
 
 T = TypeVar("T")
 
@@ -62,6 +63,7 @@ def make_book(
     founders, facts = _read_founders(chain, founding), ask_facts(chain, books.given.asset)
     _check_given(books.given, facts)
     check_cut_over(chain, books.given.cut_over)
+    _check_office(chain, registrar)
     check_may_draw(chain, registrar)
     earlier = open_codes(folder, genesis, vault) if has_codes(folder, genesis) else {}
     addressees = {
@@ -104,6 +106,25 @@ def check_may_draw(chain: Chain, registrar: Registrar) -> None:
             Bilingual(
                 "ask a colleague without that office: --wallet DIR --as NAME",
                 "请交给不担任这个职务的同事：--wallet 文件夹 --as 密钥名",
+            ),
+        )
+
+
+def _check_office(chain: Chain, registrar: Registrar) -> None:
+    """Check that the register goes to a registrar: later tags must be made with the same secret."""
+    address = name_address(chain, registrar.address)
+    if REGISTRAR not in chain.call("auth_roles", address=address)["value"]:
+        raise OperationError(
+            "books.registrar",
+            _NOT_MADE,
+            Bilingual(
+                "names and papers go to a registrar, and {address} is none.",
+                "姓名和证件须交登记员保管，而 {address} 不是登记员。",
+                address=address,
+            ),
+            Bilingual(
+                "name a registrar's key: --wallet DIR --as NAME",
+                "请指定登记员的密钥：--wallet 文件夹 --as 密钥名",
             ),
         )
 

@@ -87,6 +87,7 @@ class Note(StrEnum):
     """Where the chain has something otherwise than the old books."""
 
     RENUMBERED = "renumbered"
+    EARLY = "early"
     DORMANT = "dormant"
     CLOSED_WITH_BALANCE = "closed_with_balance"
     NUMBER_TWICE = "number_twice"

@@ -21,7 +21,7 @@ from node.moving.opening_book import OpeningBook
 from protocol import codec
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt
-from protocol.contracts import opening
+from protocol.contracts import auth, opening
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.members import take_over as members
@@ -29,7 +29,7 @@ from protocol.contracts.open_book import OPENING
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings import take_over as savings
 from protocol.contracts.shares import take_over as shares
-from protocol.errors import Code
+from protocol.errors import Code, Reason
 from protocol.money import compute_day
 from protocol.params import TX_GAS_MAX
 from protocol.types import Address, Gas, Height, Seconds, TxId
@@ -66,6 +66,11 @@ def try_book(chain: Chain, book: OpeningBook, sender: Address, progress: Progres
     if state.stage is Stage.NOT_BEGUN:
         check_cut_over(chain, book.cut_over)
     copy = _Copy(chain)
+    if not auth.is_open(copy.view, sender):
+        missing = Outcome(Code.NO_ACCOUNT, (), None, Reason("auth.account", None, sender))
+        raise refuse_step(
+            Bilingual("the key that would send the book", "用来发送期初账的密钥"), _as_receipt(missing)
+        )
     if state.stage in (Stage.NOT_BEGUN, Stage.STOPPED):
         outcome = copy.run(
             codec.encode(((), (acted_by(NO_ACTOR, make_begin(chain, book)),))), system=GOV.name

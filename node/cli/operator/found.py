@@ -45,7 +45,7 @@ def found_alone(
         plain: Keep your keys unsealed: whoever reads the files can sign. For tests only.
         trial: A chain of development, whose clock can be moved; never for real money.
         again: Put the folder of an earlier founding aside, and begin with new keys.
-        rehearsal: A chain to rehearse moving in; with --again, on the terms of the earlier one.
+        rehearsal: A chain to rehearse moving in; with --again and no answers, on the terms of the last.
     """
     from node.cli.operator.found_alone import Keys, found
     from node.cli.operator.found_questions import Said

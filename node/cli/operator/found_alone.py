@@ -58,8 +58,9 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
     """
     terminal = session.terminal
     _check_free(config, again=again)
+    is_repeated = rehearsal and not any(said._replace(chain=None))
     try:
-        earlier = read_earlier(config.home / FOUNDING_FOLDER) if rehearsal else None
+        earlier = read_earlier(config.home / FOUNDING_FOLDER) if is_repeated else None
     except FoundingRefused as refused:
         raise failure_of_founding(refused) from None
     if earlier is None:

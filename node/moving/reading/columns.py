@@ -211,6 +211,11 @@ class _Candidates:
             ": "
         )
         text = Bilingual("what does this column hold?", "这一列是什么？")
+        if column.heading and self.holds_amounts(at):
+            text += Bilingual(
+                " (savings of a product that the co-op lacks: first coopd books product savings NAME)",
+                "（如果是本社还没有的存款品种，请先执行：coopd books product savings 名称）",
+            )
         finding = Finding(
             "column.meaning",
             self._place(at),

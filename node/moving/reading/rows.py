@@ -68,7 +68,7 @@ def compare_totals(table: Table, rows: SortedRows, parents: Sequence[int] = ()) 
     ageing, principal = list_ageing(table), table.find("loan.principal")
     if ageing and principal:
         _compare_across(table, principal, [ageing])
-    for total in table.list_columns("total"):
+    for total in () if table.list_columns(OPEN) else table.list_columns("total"):
         parts = [
             one for one in table.columns if one.field in MONEY - {"total", "loan.granted", "loan.ageing"}
         ]

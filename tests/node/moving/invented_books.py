@@ -58,7 +58,7 @@ def balance_books(members, loans=(), accounts=(), given=GIVEN) -> OldBooks:
     totals = Counter()
     for member in members:
         totals[3010] -= member.shares * given.share_par
-        totals[2040] -= member.share_instalment
+        totals[3010] -= member.share_instalment
         totals[2010] -= member.free_balance
         totals[2020] -= sum(deposit.balance for deposit in member.deposits)
         totals[2060] -= sum(deposit.interest for deposit in member.deposits)

@@ -53,6 +53,7 @@ def test_a_trial_sends_nothing_and_foretells_the_books(chain, tmp_path):
     book, height = chain.make(tmp_path / "books", THREE_PARTS), chain.executor.head.height
     trial = try_book(chain, book, chain.registrar.address)
     assert trial.is_first and chain.executor.head.height == height
+    refusal("books.refused", try_book, chain, book, bytes(20))
     refusal("books.stalled", load_book, chain, book, chain.registrar)
     chain.begin(book)
     seen = []

@@ -36,6 +36,8 @@ from protocol.addresses import HRP_MAIN, format_address, parse_address
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.roles import grant_role
 from protocol.contracts.policies import address_of_key
+from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
+from protocol.finance.schedule import ROWS_MAX
 from protocol.params import PROGRAM_STORED_BYTES_MAX
 from tests.node.moving.invented_books import (
     CUT_OVER,
@@ -153,13 +155,13 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
         invent_member(1, card=FOUNDER, free_balance=5_000, share_instalment=100, deposits=(fixed,)),
         invent_member(2, standing=OldStanding.DORMANT, national_number="990000001"),
         invent_member(3, standing=OldStanding.CLOSED, shares=0, deposits=()),
-        invent_member(4, standing=OldStanding.CLOSED),
+        invent_member(4, standing=OldStanding.CLOSED, joined=date(1965, 1, 1), owed=7),
         replace(invent_member(5, deposits=(OldDeposit("Regular Savings", 900, rate_ppm=1),)), number="none"),
     ]
     guarantees = (OldGuarantee("none", 600), OldGuarantee("none", 400), OldGuarantee("M-0004", None))
     pledge = (OldCollateral("Plot of Zawadi", 5_000_000),)
     loans = [
-        invent_loan(1, "M-0002", 480, penalties=50, guarantees=guarantees, collateral=pledge),
+        invent_loan(1, "M-0002", penalties=50, guarantees=guarantees, collateral=pledge),
         invent_loan(2, "M-0002", is_charged_off=True),
     ]
     accounts = [
@@ -176,11 +178,13 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
         Note.DORMANT: ["M-0002"],
         Note.NUMBER_TWICE: ["M-0002"],
         Note.CLOSED_WITH_BALANCE: ["M-0004"],
+        Note.EARLY: ["M-0004"],
+        Note.OWED: ["M-0004"],
         Note.OWN_RATE: ["none"],
         Note.RENUMBERED: ["none"],
         Note.GUARANTEE_SHORT: ["LN/1 (none)"],
     }
-    assert all(line.zh != line for line in describe_book(book)) and len(describe_book(book)) == 5 + 6
+    assert all(line.zh != line for line in describe_book(book)) and len(describe_book(book)) == 5 + 8
     assert summarize(book)["accounts"][1] == {"code": "1590", "class": 1510, "sub": 1590, "balance": -400}
     rows = chain.call("members_members", after=0)["value"]
     active, exited, exiting = MemberStatus.ACTIVE, MemberStatus.EXITED, MemberStatus.EXITING
@@ -232,6 +236,24 @@ def test_who_holds_the_desk_draws_no_codes_once_another_does(chain, folder):
     other = address_of_key(chain.sitting.board.public_key)
     assert chain.do(grant_role.instruction(other, "desk", 0), key=chain.sitting.board).is_ok
     refusal("desk.draws_code", chain.make, folder, invent_books(2))
+
+
+def test_the_register_goes_to_a_registrar_alone(chain, folder):
+    chain.registrar = replace(chain.registrar, address=address_of_key(chain.sitting.board.public_key))
+    refusal("books.registrar", chain.make, folder, invent_books(2))
+
+
+@pytest.mark.parametrize("more", [0, 1])
+def test_a_loan_has_its_limits(chain, folder, more):
+    members = [invent_member(number) for number in range(1, GUARANTEES_MAX + 3)]
+    guarantees = tuple(OldGuarantee(one.number, 100) for one in members[1 : 1 + GUARANTEES_MAX + more])
+    pledges = (OldCollateral("cow", 100),) * (COLLATERAL_MAX + more)
+    loan = invent_loan(1, "M-0001", ROWS_MAX + more, guarantees=guarantees, collateral=pledges)
+    books = balance_books(members, [loan])
+    if more:
+        assert refusal("books.misfit", chain.make, folder, books).why.count("the limit is") == 3
+    else:
+        chain.move_in(folder, books)
 
 
 def test_offices_for_members_only_begin_when_their_holders_are_in(tmp_path, folder):

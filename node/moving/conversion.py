@@ -29,6 +29,7 @@ from node.wallet.vault import Papers, Vault, plain_number, shape_name
 from protocol import crypto
 from protocol.contracts.assets import take_over as assets
 from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE
+from protocol.contracts.lending import old_schedule
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.members import take_over as members
@@ -340,7 +341,7 @@ class Conversion:
         member, day = self._members[old.member].number, count_days(self._day)
         rows = tuple(
             [
-                lending.OldRow(
+                old_schedule.OldRow(
                     count_days(row.due), row.principal - row.principal_paid, row.interest - row.interest_paid
                 )
                 for row in old.rows

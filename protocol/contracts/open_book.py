@@ -12,6 +12,7 @@ from typing import Annotated, Concatenate, Final, ParamSpec, TypeAlias, TypeVar
 
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.legs import post
+from protocol.errors import Code
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import System, compute_contract_address
@@ -144,6 +145,12 @@ def check_reserved(span: Span, number: int, *, is_taken: bool = False) -> None:
     """Check that a number is of the book, and free if it is to be given: NUMBER."""
     if is_taken or number not in span:
         fail(OpeningError.NUMBER, "opening.number", None, number)
+
+
+def check_asset(book: OpenBook, asset: int) -> None:
+    """Check that a product, a class of shares or a fund is in the currency of the book: ASSET."""
+    if asset != book.asset:
+        fail(Code.ASSET, "opening.asset", book.asset, asset)
 
 
 def check_past(book: OpenBook, day: int) -> None:

@@ -98,12 +98,12 @@ class Book(Record):
     day: Annotated[Day, "of the cut-over"]
     totals: Totals
     reserved: Reserved
-    is_first: Annotated[bool, "begun before there was a member, so the council may stop and resume it"]
+    is_first: Annotated[bool, "begun while nobody was a member, so the council may stop and resume it"]
     state: Annotated[Uint8, BookState] = BookState.OPEN
     done: Annotated[Uint32, "parts that are in; the number of the next one"] = 0
     until: Until = 0
     job: Annotated[Uint48, "that stops it"] = 0
-    fee: Annotated[auth.Fee | None, "of gas before it was opened"] = None
+    fee: Annotated[auth.Fee | None, "of gas, which comes back at its end"] = None
 
 
 class Counter(Record):

@@ -113,6 +113,7 @@ class Village:
         self.wait_for(self.now() + SECONDS_PER_DAY)
         self.do("ada", "assets.transfer", demo_address("bo"), 1, 1, None)
         assert tuple((one["contract"], one["version"]) for one in self.ask("registry_versions")) == NEWEST
+        assert self.ask("opening_state") is None, "a contract that the chain was not founded with answers"
 
     def go_on(self) -> None:
         """A rate is cut by a program that pins version 1; the deposit from before keeps its own."""

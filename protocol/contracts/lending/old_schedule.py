@@ -49,7 +49,7 @@ class OldSchedule:
         self._product, self._start, self._day = product, start, day
         self._rows = list(dropwhile(lambda row: not (row.principal or row.interest), rows)) or [rows[-1]]
         self.due_n = len([row for row in self._rows if row.due_day <= day])
-        self.first_day = self._find_period_start(0)
+        self.first_day = max(self._find_period_start(0), 1)  # 0 stands for rows that were made here
         self._next = next((n for n, row in enumerate(self._rows) if row.interest and n >= self.due_n), None)
 
     def list_rows(self) -> tuple[Instalment, ...]:

@@ -51,8 +51,10 @@ from protocol.contracts.members.status import bind
 from protocol.contracts.members.take_over import get_old_member
 from protocol.contracts.open_book import (
     Day,
+    OpenBook,
     OpeningError,
     bring_in,
+    check_asset,
     check_past,
     check_reserved,
     get_open_book,
@@ -62,13 +64,13 @@ from protocol.contracts.security import api as security
 from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.security.take_over import take_over as take_over_security
-from protocol.errors import Code
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.finance.schedule import ROWS_MAX
 from protocol.money import check_amount
 from protocol.vm.context import Context, fail
 from protocol.vm.records import AtMost, replace
 from protocol.vm.values import Amount, Positive
+from protocol.vm.view import View
 
 
 @take_over_method(ID, 21, gas=2_000)
@@ -92,16 +94,10 @@ def take_over(
 ) -> LoanId:
     """Bring in a loan with what stands for it, whatever its product would lend; returns its number."""
     view = ctx.view
-    book, terms = get_open_book(view), get_product(view, product)
-    get_old_member(view, member)
-    check_reserved(book.reserved.loans, loan, is_taken=LOANS.get(view, LOANS.key(loan)) is not None)
-    check_past(book, start)
-    if terms.asset != book.asset:
-        fail(Code.ASSET, "opening.asset", book.asset, terms.asset)
-    count = sum([1 for _ in LOANS.scan_index(view, BY_MEMBER, member)])
-    if count >= LOANS_OPEN_MAX:
-        fail(OpeningError.ROW, "lending.open", LOANS_OPEN_MAX, count + 1)
+    book = get_open_book(view)
+    terms = _check_new(view, book, loan, member, product)
     terms = terms if rate_ppm is None else replace(terms, rate_ppm=rate_ppm)
+    check_past(book, start)
     schedule = OldSchedule(terms, start, rows, book.day)
     kept = schedule.list_rows()
     principal, interest = sum([row.principal for row in rows]), sum([row.interest for row in rows])
@@ -111,21 +107,12 @@ def take_over(
         fail(OpeningError.ROW, "opening.nothing_owed", None, loan)
     if receivable > (0 if is_charged_off else interest) or (is_charged_off and advance):
         fail(OpeningError.ROW, "opening.receivable", None, loan)
+    status = LoanStatus.CHARGED_OFF if is_charged_off else LoanStatus.ACTIVE
+    service = compute_service(kept, book.day)
     record = Loan(
-        member,
-        product,
-        LoanStatus.CHARGED_OFF if is_charged_off else LoanStatus.ACTIVE,
-        granted,
-        len(kept),
-        interest,
-        income=0,
-        service=compute_service(kept, book.day),
-        purpose="",
-        applied=start,
-        decided=start,
-        start=start,
-        rate_ppm=terms.rate_ppm,
+        member, product, status, granted, len(kept), interest, 0, service, purpose="", applied=start
     )
+    record = replace(record, decided=start, start=start, rate_ppm=terms.rate_ppm)
     put_loan(view, loan, record)
     for n, row in enumerate(kept):
         put_instalment(view, loan, n, row)
@@ -135,16 +122,25 @@ def take_over(
     if is_charged_off:
         _keep_claim(ctx, loan, record, kept, penalties)
         return loan
-    old = State(
-        principal, receivable * ACCRUAL_UNIT, as_of=book.day, penalty_booked=penalties, advance=advance
-    )
+    accrued = receivable * ACCRUAL_UNIT
+    old = State(principal, accrued, as_of=book.day, penalty_booked=penalties, advance=advance)
     _add_to_books(ctx, product, terms, old)
-    taken_from = max(schedule.first_day, 1)
-    SEQUELS.put(view, SEQUELS.key(loan), Sequel(taken_from=taken_from))
-    _go_on(
-        ctx, loan, Book2(terms, record, replace(old), kept.__getitem__, taken_from=taken_from), old, schedule
-    )
+    SEQUELS.put(view, SEQUELS.key(loan), Sequel(taken_from=schedule.first_day))
+    running = Book2(terms, record, replace(old), kept.__getitem__, taken_from=schedule.first_day)
+    _go_on(ctx, loan, running, old, schedule)
     return loan
+
+
+def _check_new(view: View, book: OpenBook, loan: int, member: int, product: int) -> Product:
+    """Check that a book can give a member a loan of this number and product; returns the product."""
+    terms = get_product(view, product)
+    get_old_member(view, member)
+    check_reserved(book.reserved.loans, loan, is_taken=LOANS.get(view, LOANS.key(loan)) is not None)
+    check_asset(book, terms.asset)
+    count = sum([1 for _ in LOANS.scan_index(view, BY_MEMBER, member)])
+    if count >= LOANS_OPEN_MAX:
+        fail(OpeningError.ROW, "lending.open", LOANS_OPEN_MAX, count + 1)
+    return terms
 
 
 def _keep_claim(ctx: Context, number: int, loan: Loan, rows: tuple[Instalment, ...], penalties: int) -> None:

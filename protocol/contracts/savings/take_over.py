@@ -14,6 +14,7 @@ from protocol.contracts.open_book import (
     Day,
     OpeningError,
     bring_in,
+    check_asset,
     check_past,
     check_reserved,
     get_open_book,
@@ -39,7 +40,6 @@ from protocol.contracts.savings.records import (
     ledger_key,
     put_savings,
 )
-from protocol.errors import Code
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.vm.context import Context, fail
 from protocol.vm.values import Amount
@@ -62,8 +62,7 @@ def take_over(
     book, terms = get_open_book(view), get_product(view, product)
     get_old_member(view, member)
     check_past(book, opened)
-    if terms.asset != book.asset:
-        fail(Code.ASSET, "opening.asset", book.asset, terms.asset)
+    check_asset(book, terms.asset)
     is_term = terms.kind == ProductKind.FOR_A_TERM
     if is_term != (matures > opened) or (not is_term and (matures or rate_ppm is not None)):
         fail(OpeningError.ROW, "opening.term", None, account)

@@ -9,6 +9,7 @@ from protocol.contracts.open_book import (
     Day,
     OpeningError,
     bring_in,
+    check_asset,
     check_past,
     get_open_book,
     take_over_method,
@@ -25,7 +26,6 @@ from protocol.contracts.shares.records import (
     get_holding,
     put_holding,
 )
-from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
@@ -45,8 +45,7 @@ def take_over(
     view = ctx.view
     book, record, row = get_open_book(view), get_old_member(view, member), get_class(view, class_)
     check_past(book, since)
-    if row.asset != book.asset:
-        fail(Code.ASSET, "opening.asset", book.asset, row.asset)
+    check_asset(book, row.asset)
     if instalment >= row.par:
         fail(OpeningError.ROW, "opening.instalment", row.par - 1, instalment)
     if get_holding(view, member, class_) != Holding():

@@ -5,7 +5,13 @@ from typing import Annotated
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.members.records import RoleName
-from protocol.contracts.open_book import CODE_BROUGHT_IN, bring_in, get_open_book, take_over_method
+from protocol.contracts.open_book import (
+    CODE_BROUGHT_IN,
+    bring_in,
+    check_asset,
+    get_open_book,
+    take_over_method,
+)
 from protocol.contracts.treasury.general import general_key, open_general
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
@@ -24,9 +30,8 @@ from protocol.contracts.treasury.records import (
     get_fund,
     reserve_key,
 )
-from protocol.errors import Code
 from protocol.money import check_amount
-from protocol.vm.context import Context, fail
+from protocol.vm.context import Context
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, Balance, Positive, Uint16, Uint32
 from protocol.vm.view import View
@@ -82,7 +87,6 @@ def take_over_line(
 
 
 def _get_fund(view: View, number: int) -> Fund:
-    fund, asset = get_fund(view, number), get_open_book(view).asset
-    if fund.asset != asset:
-        fail(Code.ASSET, "opening.asset", asset, fund.asset)
+    fund = get_fund(view, number)
+    check_asset(get_open_book(view), fund.asset)
     return fund

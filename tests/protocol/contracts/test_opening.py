@@ -5,11 +5,13 @@ from dataclasses import replace
 import pytest
 
 from protocol.builtins import LATER_VERSIONS, LATEST
+from protocol.codec import Value
 from protocol.contracts import auth as auth_contract
 from protocol.contracts import opening
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.take_over import take_over_balance, take_over_cash
 from protocol.contracts.ledger.accounts import ACCOUNT
+from protocol.contracts.lending.old_schedule import DUE_DAYS_MAX
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.take_over import take_office
@@ -22,6 +24,7 @@ from protocol.contracts.shares.take_over import take_over as take_over_shares
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.take_over import take_over_account, take_over_fund, take_over_line
 from protocol.errors import Code, Rejected
+from protocol.merkle.proof import list_root, prove_item
 from protocol.money import days_from_date
 from protocol.types import PublicKey
 from protocol.vm.view import View
@@ -270,6 +273,30 @@ def test_a_book_is_open_for_a_limited_time_and_reserves_a_limited_range(world: N
         assert world.code(COUNCIL, OldBook(*PARTS, totals={}, reserved=wide).begin(CUT_OVER, latest)) == code
 
 
+def test_a_book_has_a_limited_number_of_parts_and_totals(world: Newcomer) -> None:
+    def begin(parts: int, classes: int) -> Value:
+        totals = tuple(opening.ClassTotal(1_000 + n, 0) for n in range(classes))
+        return opening.begin.instruction(root, parts, COOP, CUT_OVER, totals, RESERVED, world.time + DAY)
+
+    leaves = BOOK.parts[:1] * opening.PARTS_MAX
+    root, proof = list_root(leaves), prove_item(leaves, 0).path
+    assert len(proof) == opening.PROOF_HASHES_MAX
+    for call in (
+        begin(opening.PARTS_MAX + 1, 0),
+        begin(1, opening.TOTALS_MAX + 1),
+        opening.put.instruction(1, 0, leaves[0], (*proof, HASH)),
+    ):
+        with pytest.raises(Rejected, match="TYPE"):
+            world.do(COUNCIL, call)
+    world.do(COUNCIL, begin(opening.PARTS_MAX, opening.TOTALS_MAX))
+    assert world.do(SENDER, opening.put.instruction(1, 0, leaves[0], proof)) == (1,)
+
+
+def test_a_book_has_one_currency(world: Newcomer) -> None:
+    world.gov(assets.create("EUR", "", 2, 2, 1), treasury.create_fund("Other", "", asset=2, restricted=False))
+    assert fail_part(world, take_over_fund.instruction(2, 5)) == (Code.ASSET, "opening.asset")
+
+
 def test_a_chain_needs_all_second_versions_first() -> None:
     for left_out in ("members", "assets", "treasury", "shares", "savings", "lending", "security"):
         world = Coop()
@@ -315,7 +342,7 @@ ROW = [(CUT_OVER, 10, 1)]
         ((ONE, loan(1, 1, ROW, receivable=2)), OpeningError.ROW),
         ((ONE, loan(1, 1, ROW * 2)), OpeningError.ROW),
         ((ONE, loan(1, 1, [(CUT_OVER, 0, 0)])), OpeningError.ROW),
-        ((ONE, loan(1, 1, [((1 << 32) - 1, 1, 0)], start=0)), OpeningError.ROW),
+        ((ONE, loan(1, 1, [(CUT_OVER + DUE_DAYS_MAX + 1, 1, 0)], start=0)), OpeningError.ROW),
         ((ONE, loan(1, 1, ROW, guarantees=(OldGuarantee(1, None, 0),))), OpeningError.ROW),
         ((take_over_account.instruction(1110, 0, 5),), TreasuryError.CLASS),
         ((take_over_cash.instruction(TILL2.address, True, 5),), AssetsError.NO_CUSTODIAN),
@@ -324,6 +351,12 @@ ROW = [(CUT_OVER, 10, 1)]
 )
 def test_a_wrong_row_leaves_nothing_of_its_part(world: Newcomer, calls: tuple, code: int) -> None:
     assert fail_part(world, *calls)[0] == code
+
+
+def test_the_longest_loan_comes_in(world: Newcomer) -> None:
+    rows = [(CUT_OVER + DUE_DAYS_MAX - 70 * n, 100, 1) for n in reversed(range(480))]
+    world.load(balance_with_cash(ONE, loan(1, 1, rows, start=0), totals={1110: 48_000}))
+    assert len(world.rows_of(1)) == 480
 
 
 def test_a_member_may_have_as_many_accounts_and_loans_as_one_who_joined_here(world: Newcomer) -> None:

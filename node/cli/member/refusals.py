@@ -1,14 +1,49 @@
 """The error message for a failed receipt: rule, limit and actual value as people read them."""
 
-from typing import Any
+from typing import Any, Final
 
 from node.cli.member.arguments import Words
 from node.cli.member.member_session import known_contracts, say, session
-from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes
+from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes, show_choice
 from node.cli.terminal import Failure, failure_of_entry
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.contracts.ledger.accounts import HoldState
+from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.members.status import STEPS
+from protocol.contracts.multisig.records import PendingState
+from protocol.contracts.opening import BookState
+from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.records import ProductKind
+from protocol.contracts.sched import JobState
+from protocol.contracts.security.records import CollateralState, GuaranteeState
+from protocol.contracts.treasury.records import PaymentState
+from protocol.contracts.voting.records import ProposalState
+from protocol.money import date_from_days
 from protocol.types import Address
+from protocol.vm.kinds import Choice
+
+_RULES_OF_STATES: Final = {
+    BookState: "opening.state",
+    CollateralState: "security.for_sale security.pledged",
+    GuaranteeState: "security.offered security.substitute",
+    HoldState: "ledger.hold_resolved",
+    JobState: "sched.quarantined",
+    LoanStatus: "lending.status",
+    MemberStatus: "lending.standing members.attest_kyc members.estate_open members.open_estate "
+    "members.pay_fee savings.deposit savings.open savings.owner security.guarantor shares.buy shares.refund "
+    "shares.request voting.candidate voting.delegate voting.proposer voting.sponsor "
+    + " ".join(f"members.{step}" for step in STEPS),
+    PaymentState: "treasury.approve treasury.pay treasury.reject",
+    PendingState: "multisig.open",
+    ProposalState: "voting.candidacy voting.close voting.draft voting.leave voting.open voting.opening "
+    "voting.veto voting.withdraw",
+}
+STATE_RULES: Final = {rule: states for states, rules in _RULES_OF_STATES.items() for rule in rules.split()}
+"""Rules whose limit and actual value are named numbers."""
+_OF_PRODUCT: Final = ("savings.notice", "savings.term")
+_KIND_NAMES: Final[dict[type[Choice], str]] = {LoanStatus: "loan status", MemberStatus: "status"}
 
 
 def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
@@ -19,8 +54,17 @@ def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
     if reason is not None:
         shown = {"limit": show_bound(reason.rule, room_left(reason.limit), words)}
         shown["actual"] = shown["asked"] = show_bound(reason.rule, reason.actual, words)
+        if decoded.code == SavingsError.KIND and isinstance(reason.limit, int) and reason.rule in _OF_PRODUCT:
+            limit, actual = (_show_kind_or_day(value) for value in (reason.limit, reason.actual))
+            shown = {"limit": limit, "actual": actual}
         params.update(shown)
     return failure_of_entry(failure.entry, session.terminal.language, params)
+
+
+def _show_kind_or_day(value: Any) -> str:
+    """Write what does not fit a savings product: its kind, or a day before the end of its term."""
+    word = ProductKind.words().get(value)
+    return show_choice("", word) if word else "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
 
 
 def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
@@ -29,6 +73,8 @@ def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
         return name_of(Address(value))
     if isinstance(value, bytes):
         return show_bytes(value)
+    if (states := STATE_RULES.get(rule)) and isinstance(value, int) and value in states.words():
+        return show_choice(_KIND_NAMES.get(states, ""), states.words()[value])
     if said := say_bound(rule, value, words.show_amount):
         return said.replace(" %", say(" %", "%"))
     if isinstance(value, int) and value > SPAN_SECONDS_MAX:

@@ -112,6 +112,12 @@ def show_day(day: int) -> str:
     return say("{y}-{m:02}-{d:02}", "{y}年{m}月{d}日", y=year, m=month, d=of_month)
 
 
+def show_choice(name: str, word: str) -> str:
+    """Write the word for a named number of a kind."""
+    table = load_table("contracts")["words"] if is_chinese() else {}
+    return reword(table.get(f"{name}: {word}") or table.get(word, word))
+
+
 def show_role(role: str) -> str:
     """Write an office; one that the co-op has made up keeps its name."""
     return load_table("contracts")["roles"].get(role, quote(role)) if is_chinese() else show_line(role)

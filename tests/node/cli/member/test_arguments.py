@@ -1,6 +1,7 @@
 """What people type becomes the value of the argument's kind, or is refused with what was expected."""
 
 import hashlib
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, cast
@@ -8,10 +9,12 @@ from typing import Any, cast
 import msgspec
 import pytest
 
+import protocol
+from node.cli.chinese.sentences import load_table
 from node.cli.member.arguments import Words, find_method, pin_program, read_digest
 from node.cli.member.member_home import MemberHome
 from node.cli.member.member_session import session
-from node.cli.member.refusals import show_bound
+from node.cli.member.refusals import STATE_RULES, show_bound
 from node.cli.member.value_words import show_field
 from node.cli.terminal import Exit, Failure
 from node.localnet.demo_genesis import demo_address, make_genesis, make_operators
@@ -231,3 +234,11 @@ def test_a_plugin_names_its_numbers_in_the_text_of_a_field(
 ) -> None:
     monkeypatch.setattr(session, "has_plugins", True)
     assert words.read(Field("turn", U8, "1 by lot, 2 by bid"), "by bid", {}) == 2
+
+
+def test_every_rule_that_names_a_state_is_shown_in_words() -> None:
+    source = "".join(path.read_text() for path in Path(protocol.__file__).parent.rglob("*.py"))
+    rules = set(re.findall(r'fail\([\w.]+, "([\w.]+)", [^()]+, \w+\.(?:status|state)\)', source))
+    assert len(rules) > 30 and rules <= STATE_RULES.keys()
+    words = {word for states in STATE_RULES.values() for word in states.words().values()}
+    assert words <= load_table("contracts")["words"].keys()

@@ -93,6 +93,7 @@ def test_one_set_of_words(typed: Village) -> None:
         ("balance", "me"),
         ("key list", "key show"),
         ("shares show", "shares list"),
+        ("credit show", "credit me"),
         ("savings ls", "savings show"),
         ("help pay", "pay --help"),
         ("key help", "key --help"),
@@ -102,3 +103,23 @@ def test_one_set_of_words(typed: Village) -> None:
 
 def test_a_key_is_shown_with_its_public_key(typed: Village) -> None:
     assert demo_key("ada").public_key.hex() in typed.ok("key show ada")
+
+
+@pytest.mark.parametrize(
+    ("line", "english", "chinese"),
+    [
+        ("loan repay 1 5", "the limit is active, here it is approved", "规定为 还款中，本次为 已批准"),
+        ("vote 1 yes", "the limit is open, here it is draft", "本次为 征集联名中"),
+        ("join", "here it is active", "本次为 正式"),
+        ("savings withdraw 1 5", "the limit is 2041-07-19, here it is 2040-07-19", "规定为 2041-07-19"),
+        ("savings notice 1 5", "the limit is with notice, here it is for a term", "本次为 定期"),
+    ],
+)
+def test_a_refusal_has_words_and_days_for_numbers(
+    typed_at_node: Village, line: str, english: str, chinese: str
+) -> None:
+    typed_at_node.advance(200 * 86_400)
+    for before in ("savings open 3 1000", "loan apply 1 600 12 480000 shed", "petition start Roof"):
+        typed_at_node.ok(f"--as ada -y {before}")
+    assert english in typed_at_node(f"--as ada -y {line}").text
+    assert chinese in typed_at_node(f"--as ada -y --lang zh {line}").text

@@ -9,16 +9,24 @@ import gc
 import hashlib
 import os
 import sys
-from itertools import pairwise
 from pathlib import Path
 from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
-from node.cli.chinese.help_page import ChineseHelp
+from node.cli.chinese.help_page import choose_help
 from node.cli.member.language import recall_vocabulary
 from node.cli.member.summaries import read_summary
-from node.cli.terminal import QUIET, Exit, Failure, Terminal, default_language, run_command
+from node.cli.terminal import (
+    QUIET,
+    Exit,
+    Failure,
+    Terminal,
+    check_utf8,
+    default_language,
+    peek_options,
+    run_command,
+)
 from node.config import VERSION
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import CHECK_THE_FILE, SENTENCE
@@ -77,7 +85,7 @@ COMMANDS = {
 }
 """Where each command stands below `member/`; it is loaded when it is typed."""
 
-SAME_WORDS = (("list", "ls", "show"), ("remove", "rm"), ("help", "--help"))
+SAME_WORDS = (("list", "ls", "show", "me"), ("remove", "rm"), ("help", "--help"))
 """A group of commands that lacks one of these words takes the first of the others that it has."""
 
 _terminal = Terminal()
@@ -174,11 +182,10 @@ def _run(tokens: tuple[str, ...]) -> Any:
 
 def choose_language(words: list[str]) -> None:
     """Take the language from a command line before it is read: help and its refusals need it, too."""
-    options = dict(pairwise([part for word in words for part in word.split("=", 1)]))
+    options = peek_options(words)
     global _terminal
     _terminal = Terminal(language=options.get("--lang") or default_language())
-    is_chinese = _terminal.language == "zh"
-    app.help_formatter = app.meta.help_formatter = ChineseHelp() if is_chinese else None
+    app.help_formatter = app.meta.help_formatter = choose_help(_terminal.language)
     recall_vocabulary(Path(options["--home"]) if "--home" in options else find_wallet())
 
 
@@ -221,11 +228,5 @@ def _compute_digest(tokens: tuple[str, ...]) -> str:
     Raises:
         Failure: the terminal does not write UTF-8.
     """
-    try:
-        return hashlib.sha256("\0".join(tokens).encode()).hexdigest()
-    except UnicodeEncodeError:
-        why = Bilingual("it has bytes that are not UTF-8.", "其中有不是 UTF-8 的字符。")
-        do = Bilingual("set your terminal to UTF-8", "请把终端的编码设为 UTF-8")
-        raise Failure(
-            Bilingual("The command cannot be read.", "无法识别这个命令。"), why, do, "cli.usage", Exit.USAGE
-        ) from None
+    check_utf8(tokens)
+    return hashlib.sha256("\0".join(tokens).encode()).hexdigest()

@@ -14,7 +14,7 @@ import msgspec
 
 from node.cli.payments import build_transaction, read_clock, send, sign_transaction
 from node.cli.rpc_client import RpcClient
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure, failure_of_entry
 from node.messages.message import Bilingual
 from node.rpc.failure import failure_of_receipt
@@ -86,7 +86,7 @@ def load_council(home: Path) -> Council:
             ),
             Bilingual(
                 "rule: {threshold} of {size} keys decide; none of them is in {path}.",
-                "{size} 个密钥中须 规则：{threshold} 个；{path} 中一个也没有。",
+                "规则：{size} 把密钥中须 {threshold} 把；{path} 中一把也没有。",
                 threshold=council.threshold,
                 size=council.size,
                 path=home / "keys",
@@ -98,7 +98,14 @@ def load_council(home: Path) -> Council:
             Exit.MORE_SIGNATURES,
         )
     council = replace(council, names=council.names[: council.threshold])
-    session.terminal.note(f"With the keys {', '.join(council.names)} of the council, in {home / 'keys'}:")
+    session.terminal.note(
+        say(
+            "With the keys {names} of the council, in {folder}:",
+            "将使用理事会的密钥 {names}，位于 {folder}：",
+            names=", ".join(council.names),
+            folder=home / "keys",
+        )
+    )
     return council
 
 
@@ -188,9 +195,19 @@ def _propose_to_others(
     others = council.threshold - 1
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "pending": pending, "approvalsMissing": others},
-        f"Proposed as program {pending} with the key {name}: {others} more of the {council.size} keys "
-        f"decide, within {APPROVAL_SECONDS // 86_400} days.\n"
-        f"Each of them types: coop multisig approve {pending}",
+        say(
+            "Proposed as program {pending} with the key {name}: {others} more of the {size} keys "
+            "decide, within {days} days.\n"
+            "Each of them types: coop multisig approve {pending}",
+            "已用密钥 {name} 提出 {pending} 号待签事项：{size} 把密钥中还须 {others} 把在 {days} 天内"
+            "同意。\n"
+            "请他们各自输入：coop multisig approve {pending}",
+            pending=pending,
+            name=name,
+            others=others,
+            size=council.size,
+            days=APPROVAL_SECONDS // 86400,
+        ),
     )
     raise SystemExit(Exit.MORE_SIGNATURES)
 
@@ -205,7 +222,7 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: Council) -> str
         Bilingual(
             "rule: {threshold} of {size} keys decide; none of the {count} that are here has an account to "
             "propose it from.",
-            "{size} 个密钥中须 规则：{threshold} 个；这里有 {count} 个，但都没有可用来提议的账户。",
+            "规则：{size} 把密钥中须 {threshold} 把；这里有 {count} 把，但都没有可用来提议的账户。",
             threshold=council.threshold,
             size=council.size,
             count=len(council.names),

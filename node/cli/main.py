@@ -8,6 +8,7 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.cli.chinese.help_page import choose_help
 from node.cli.operator.backup import backup_app
 from node.cli.operator.books import books_app
 from node.cli.operator.check import check
@@ -30,8 +31,8 @@ from node.cli.operator.status import health, status
 from node.cli.operator.systemd_unit import service
 from node.cli.operator.top import top
 from node.cli.operator.validator import validator_app
-from node.cli.session import session
-from node.cli.terminal import QUIET, Exit, Terminal, default_language, run_command
+from node.cli.session import say, session
+from node.cli.terminal import QUIET, Exit, Terminal, check_utf8, default_language, peek_options, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render
 from node.messages.message import Bilingual
 from node.messages.vocabulary import choose_vocabulary
@@ -144,7 +145,7 @@ def _serve(config: Config) -> None:
 def keys_token() -> None:
     """Make a new token for the gateway; the one before is void after the gateway has restarted."""
     path = make_token(load(session.home))
-    session.terminal.show({"file": str(path)}, f"The token is in {path}")
+    session.terminal.show({"file": str(path)}, say("The token is in {path}", "令牌在 {path}", path=path))
 
 
 @keys_app.command(name="adopt")
@@ -165,7 +166,10 @@ def keys_adopt(*, after: int) -> None:
         )
     )
     Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key, after)
-    session.terminal.show({"after": after}, f"This node signs above height {after:,} only")
+    session.terminal.show(
+        {"after": after},
+        say("This node signs above height {after:,} only", "本节点只在高度 {after:,} 之上签名", after=after),
+    )
 
 
 @db_app.command(name="check")
@@ -196,14 +200,37 @@ def db_check(*, books: bool = False) -> None:
         },
         lambda: "\n".join(
             [
-                f"height {report.height:,}   {report.transactions:,} transactions   "
-                f"{report.state_keys:,} keys of the state   epochs {report.epochs}",
-                *([f"begins with a snapshot of height {report.base:,}"] if report.base else []),
+                say(
+                    "height {height:,}   {transactions:,} transactions   {keys:,} keys of the state   epochs "
+                    "{epochs}",
+                    "高度 {height:,}   {transactions:,} 笔交易   状态中有 {keys:,} 个键   共 {epochs} 届",
+                    height=report.height,
+                    transactions=report.transactions,
+                    keys=report.state_keys,
+                    epochs=report.epochs,
+                ),
+                *(
+                    [
+                        say(
+                            "begins with a snapshot of height {height:,}",
+                            "从高度 {height:,} 的快照开始",
+                            height=report.base,
+                        )
+                    ]
+                    if report.base
+                    else []
+                ),
                 *(f"height {f['height']:,}: {f['what']}" for f in findings),
-                "Everything is as it was committed, and no money was made or lost."
-                + (" The journal adds up to the books." if books else "")
+                say(
+                    "Everything is as it was committed, and no money was made or lost.",
+                    "一切与写入时相同，钱没有多出，也没有少。",
+                )
+                + (say(" The journal adds up to the books.", "明细相加与账簿相符。") if books else "")
                 if report.is_sound
-                else "Something is wrong. Check the disk, then: coopd rejoin, or coopd backup restore",
+                else say(
+                    "Something is wrong. Check the disk, then: coopd rejoin, or coopd backup restore",
+                    "数据库有问题。请检查磁盘，然后运行 coopd rejoin 或 coopd backup restore",
+                ),
             ]
         ),
     )
@@ -263,11 +290,19 @@ def launch(
     """
     session.terminal = Terminal(json=json, quiet=quiet, yes=yes, language=lang or default_language())
     session.home = home
+    check_utf8((*tokens, str(home)))
     return app(tokens, **QUIET)
+
+
+def choose_language(words: list[str]) -> None:
+    """Take the language from a command line before it is read: help and its refusals need it, too."""
+    session.terminal = Terminal(language=peek_options(words).get("--lang") or default_language())
+    app.help_formatter = app.meta.help_formatter = choose_help(session.terminal.language)
 
 
 def main() -> None:
     """Run `coopd`."""
     # What it starts by `python -m node` shall not take a folder `node` of the place where it was typed.
     os.environ.setdefault("PYTHONSAFEPATH", "1")
+    choose_language(sys.argv[1:])
     run_command(lambda: session.terminal, lambda: app.meta(**QUIET))

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from node.cli.terminal import Terminal, default_language
+from node.messages.message import Bilingual
 
 
 class Session:
@@ -14,3 +15,8 @@ class Session:
 
 
 session = Session()
+
+
+def say(english: str, chinese: str, /, **values: object) -> str:
+    """Return a sentence in the operator's language; values that are no messages stay as they are."""
+    return session.terminal.translate(Bilingual(english, chinese, **values))

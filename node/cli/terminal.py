@@ -4,18 +4,20 @@ Results go to standard output, progress and warnings to standard error; colours 
 with NO_COLOR.
 """
 
+import errno
 import os
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from enum import IntEnum
+from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NoReturn
+from typing import TYPE_CHECKING, Any, Final, NoReturn, TextIO
 
 import msgspec
 
 from node.errors import OperationError
 from node.messages.message import Bilingual, verbatim
-from node.messages.stock_phrases import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE_ABOUT
+from node.messages.stock_phrases import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT
 from node.messages.translation import as_message, translate
 from node.typed_input import BadInput, straighten
 from protocol.errors import Rejected
@@ -45,6 +47,10 @@ class Exit(IntEnum):
 
 DEBUG: Final = "COOPD_DEBUG"
 """With this in the environment, a fault of the program shows its traceback."""
+
+UNREADABLE_COMMAND: Final = Bilingual("The command cannot be read.", "无法识别这个命令。")
+BAD_PATH: Final = frozenset({errno.EACCES, errno.EISDIR, errno.ENAMETOOLONG, errno.ENOTDIR, errno.EROFS})
+"""What the system says of a path that was chosen badly; no fault of the program."""
 
 UNREACHABLE_SLUGS: Final = frozenset({"rpc.unreachable", "ipc.unreachable", "node.not_ready"})
 
@@ -95,10 +101,9 @@ class Terminal:
     def show(self, value: Any, text: str | Callable[[], str]) -> None:
         """Print a result: the value as one line of JSON, or the text for people."""
         if self.json:
-            sys.stdout.write(msgspec.json.encode(value, enc_hook=_encode_message).decode() + "\n")
+            _write(sys.stdout, msgspec.json.encode(value, enc_hook=_encode_message).decode() + "\n")
         else:
-            sys.stdout.write((text if isinstance(text, str) else text()).rstrip("\n") + "\n")
-        sys.stdout.flush()
+            _write(sys.stdout, (text if isinstance(text, str) else text()).rstrip("\n") + "\n")
 
     def note(self, text: str) -> None:
         """Print progress or a warning, for people only."""
@@ -107,8 +112,7 @@ class Terminal:
 
     def warn(self, text: str) -> None:
         """Print what the log of a script must have, too."""
-        sys.stderr.write(text + "\n")
-        sys.stderr.flush()
+        _write(sys.stderr, text + "\n")
 
     def translate(self, text: str) -> str:
         """Return a message in the language of the terminal."""
@@ -192,12 +196,25 @@ class Terminal:
                     "outcome": "unknown" if failure.is_applied_unknown else "not_applied",
                 }
             }
-            sys.stdout.write(msgspec.json.encode(value, enc_hook=_encode_message).decode() + "\n")
-            sys.stdout.flush()
+            self.show(value, "")
         else:
-            sys.stderr.write(render_failure(failure, self.language, is_coloured=_is_coloured(sys.stderr)))
-            sys.stderr.flush()
+            _write(sys.stderr, render_failure(failure, self.language, is_coloured=_is_coloured(sys.stderr)))
         return int(failure.code)
+
+
+def _write(stream: TextIO, text: str) -> None:
+    """Write, or drop the text if the reader has gone: a payment must not end halfway, with exit code 0."""
+    try:
+        stream.write(text)
+        stream.flush()
+    except BrokenPipeError:
+        _silence(stream)
+
+
+def _silence(stream: TextIO) -> None:
+    """Let all that is still written go nowhere, also at the exit."""
+    with open(os.devnull, "wb") as nowhere:
+        os.dup2(nowhere.fileno(), stream.fileno())
 
 
 def in_language(failure: Failure, language: str) -> tuple[str, str, str]:
@@ -293,13 +310,14 @@ def run_command(terminal: Callable[[], Terminal], command: Callable[[], Any]) ->
     except Rejected as rejected:
         sys.exit(terminal().fail(failure_of_rejection(rejected, terminal().language)))
     except BrokenPipeError:
-        # Whoever read us has gone; say nothing more, also not at exit.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        _silence(sys.stdout)
         sys.exit(Exit.OK)
     except KeyboardInterrupt:
         sys.stderr.write("\n")
         sys.exit(130)
     except Exception as bug:
+        if isinstance(bug, OSError) and bug.filename and bug.errno in BAD_PATH:
+            sys.exit(terminal().fail(_failure_of_path(bug)))
         if os.environ.get(DEBUG):
             raise
         sys.exit(terminal().fail(_failure_of_bug(bug)))
@@ -311,12 +329,36 @@ def _failure_of_typing(error: "CycloptsError") -> Failure:
     error.verbose = False  # Else it names functions of ours.
     words = (Path(sys.argv[0]).name, *(error.command_chain or ()))
     return Failure(
-        Bilingual("The command cannot be read.", "无法识别这个命令。"),
+        UNREADABLE_COMMAND,
         as_message(error),
         Bilingual("see: {names} --help", "请看：{names} --help", names=" ".join(words)),
         "cli.usage",
         Exit.USAGE,
     )
+
+
+def _failure_of_path(error: OSError) -> Failure:
+    return Failure(
+        Bilingual("{path} cannot be used.", "无法使用 {path}。", path=error.filename),
+        SENTENCE(text=as_message(error.strerror)),
+        Bilingual("check the name, and who may use it", "请核对名称和访问权限"),
+        "cli.bad_file",
+        Exit.USAGE,
+    )
+
+
+def check_utf8(words: Iterable[str]) -> None:
+    """Refuse words that a terminal wrote in another encoding.
+
+    Raises:
+        Failure: cli.usage.
+    """
+    try:
+        "".join(words).encode()
+    except UnicodeEncodeError:
+        why = Bilingual("it has bytes that are not UTF-8.", "其中有不是 UTF-8 的字符。")
+        do = Bilingual("set your terminal to UTF-8", "请把终端的编码设为 UTF-8")
+        raise Failure(UNREADABLE_COMMAND, why, do, "cli.usage", Exit.USAGE) from None
 
 
 def _failure_of_bug(bug: Exception) -> Failure:
@@ -331,6 +373,11 @@ def _failure_of_bug(bug: Exception) -> Failure:
         "cli.bug",
         is_applied_unknown=True,
     )
+
+
+def peek_options(words: list[str]) -> dict[str, str]:
+    """Return what follows each word of a command line, for options that count before it is read."""
+    return dict(pairwise([part for word in words for part in word.split("=", 1)]))
 
 
 def default_language() -> str:

@@ -56,3 +56,8 @@ class ChineseHelp:
         table = load_table("help")
         self.used.update(paragraphs)
         return "\n\n".join(reword(table.get(part, part)) for part in paragraphs)
+
+
+def choose_help(language: str) -> ChineseHelp | None:
+    """Return the formatter of help pages for a language; None is the English one."""
+    return ChineseHelp() if language == "zh" else None

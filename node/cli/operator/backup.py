@@ -9,7 +9,7 @@ from cyclopts import App
 
 from node.cli.operator.rejoin import find_own
 from node.cli.operator.target_node import read_passphrase
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
 from node.messages.message import Bilingual
@@ -46,7 +46,7 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     passphrase = None if keys_passphrase is None else read_passphrase_file(keys_passphrase)
     store = Store.open(config.store_path, readonly=True)
     try:
-        written = write_backup(store, backup, _progress("written"))
+        written = write_backup(store, backup, _progress(say("written", "已写入")))
     finally:
         store.close()
     settings = config.home / CONFIG_FILE
@@ -57,10 +57,22 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         save_keys(backup, config, read_passphrase(config), passphrase)
     save_last_backup(config, LastBackup(time.time_ns() // 1_000_000, written.last, str(backup.path)))
     if backup.path.stat().st_dev == config.home.stat().st_dev:
-        session.terminal.note("This folder is on the same disk as the node: copy it to another place.")
+        session.terminal.note(
+            say(
+                "This folder is on the same disk as the node: copy it to another place.",
+                "这个文件夹与节点在同一块磁盘上，请再复制到别处。",
+            )
+        )
     session.terminal.show(
         {"first": written.first, "last": written.last, "added": written.added, "folder": str(backup.path)},
-        f"{written.added:,} blocks added; it has {written.first:,} to {written.last:,}\n  {backup.path}",
+        say(
+            "{added:,} blocks added; it has {first:,} to {last:,}\n  {folder}",
+            "已添加 {added:,} 个区块；现有区块 {first:,} 至 {last:,}\n  {folder}",
+            added=written.added,
+            first=written.first,
+            last=written.last,
+            folder=backup.path,
+        ),
     )
 
 
@@ -84,9 +96,11 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     if books:
         install_plugins(config.plugins)
         with TemporaryDirectory(prefix="coopd-verify-") as place:
-            height = make_store(backup, genesis, start, Path(place) / "store", _progress("executed"))
+            height = make_store(
+                backup, genesis, start, Path(place) / "store", _progress(say("executed", "已执行"))
+            )
     else:
-        note = _progress("checked")
+        note = _progress(say("checked", "已核对"))
         for proved in walk_blocks(backup, start):
             height = proved.block.height
             note(height)
@@ -96,8 +110,19 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     founding = genesis.compute_hash().hex()
     session.terminal.show(
         {"first": start.height + 1, "last": height, "genesis": founding, "books": books},
-        f"Everything holds: blocks {start.height + 1:,} to {height:,} of {genesis.name}\n"
-        f"  founded as {founding}" + ("\n  The books are those that the operators signed." if books else ""),
+        say(
+            "Everything holds: blocks {first:,} to {last:,} of {name}\n  founded as {founding}",
+            "核对无误：{name} 的区块 {first:,} 至 {last:,}\n  创立文件的哈希值 {founding}",
+            first=start.height + 1,
+            last=height,
+            name=genesis.name,
+            founding=founding,
+        )
+        + (
+            say("\n  The books are those that the operators signed.", "\n  账目与运营方签名确认的一致。")
+            if books
+            else ""
+        ),
     )
 
 
@@ -146,18 +171,32 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         restore_keys(backup, config, passphrase, read_kept_passphrase(config))
     install_plugins(config.plugins)
     draft = config.store_path.with_name("store.restored")
-    height = make_store(backup, genesis, start, draft, _progress("executed"))
+    height = make_store(backup, genesis, start, draft, _progress(say("executed", "已执行")))
     with locked(config.store_path):
         replace_store(config.store_path, draft, Former(max(own.height, height), wants_all_blocks=True))
-    following = "Next: coopd run; newer blocks come from the peers."
+    following = say(
+        "Next: coopd run; newer blocks come from the peers.", "较新的区块会从其他节点获取。下一步：coopd run"
+    )
     if not config.guard_path.exists():
-        following += (
-            "\nIts key has no signing record here: the node follows and does not sign. Give the validator a\n"
+        following += say(
+            "\n"
+            "Its key has no signing record here: the node follows and does not sign. Give the "
+            "validator a\n"
             "new key (coopd validator rotate), or, if no other copy of the key runs anywhere:\n"
-            "coopd keys adopt --after HEIGHT, with the last height that the network ever had."
+            "coopd keys adopt --after HEIGHT, with the last height that the network ever had.",
+            "\n"
+            "这里没有这把密钥的签名记录：节点只跟随，不签名。请换新密钥：coopd validator rotate\n"
+            "如果这把密钥没有在别处使用，也可以填入全网有过的最高高度：coopd keys adopt --after "
+            "HEIGHT",
         )
     session.terminal.show(
-        {"height": height, "home": str(config.home)}, f"Restored up to block {height:,}\n{following}"
+        {"height": height, "home": str(config.home)},
+        say(
+            "Restored up to block {height:,}\n{following}",
+            "已恢复到区块 {height:,}\n{following}",
+            height=height,
+            following=following,
+        ),
     )
 
 
@@ -201,7 +240,9 @@ def _progress(what: str) -> "OnHeight":
         nonlocal told
         if time.monotonic() - told >= NOTE_SECONDS:
             told = time.monotonic()
-            session.terminal.note(f"{what} up to block {height:,}")
+            session.terminal.note(
+                say("{what} up to block {height:,}", "{what}到区块 {height:,}", what=what, height=height)
+            )
 
     return note
 

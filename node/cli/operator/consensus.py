@@ -20,7 +20,7 @@ from node.cli.operator.next_epoch import (
     list_taken_over,
     say_left,
 )
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SIGN_AS_COUNCIL
@@ -90,12 +90,28 @@ def migrate_propose(
         answer["epoch"]["protocol"].upper(),
         ", ".join(shown["validators"]),
     )
-    when = f", or the first one from {format_time(waits)} on," if waits else ""
+    when = (
+        say(", or the first one from {time} on,", "（最早为 {time} 之后的第一个）", time=format_time(waits))
+        if waits
+        else ""
+    )
     session.terminal.show(
         shown,
-        f"Decided in block {shown['height']:,}: block {shown['sealHeight']:,}{when} is the last one "
-        f"under {was}, the next one the first under {engine.upper()}, certified by {names}.\n"
-        "See it: coopd consensus status. Until the seal: coopd consensus migrate cancel",
+        say(
+            "Decided in block {height:,}: block {seal:,}{when} is the last one under {was}, the next "
+            "one the first under {engine}, certified by {names}.\n"
+            "See it: coopd consensus status. Until the seal: coopd consensus migrate cancel",
+            "已在区块 {height:,} 决定：区块 {seal:,}{when}是 {was} 的最后一个，此后改用 {engine}，由 "
+            "{names} 签名确认。\n"
+            "查看：coopd consensus status\n"
+            "交接前可以取消：coopd consensus migrate cancel",
+            height=shown["height"],
+            seal=shown["sealHeight"],
+            when=when,
+            was=was,
+            engine=engine.upper(),
+            names=names,
+        ),
     )
 
 
@@ -119,12 +135,31 @@ def decide(
 
     council = load_council(board or place.board)
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
-    session.terminal.note(f"Change the epoch: from {was} to {engine.upper()}, certified by {names}")
+    session.terminal.note(
+        say(
+            "Change the epoch: from {was} to {engine}, certified by {names}",
+            "将换届：从 {was} 改为 {engine}，由 {names} 签名确认",
+            was=was,
+            engine=engine.upper(),
+            names=names,
+        )
+    )
     for one in chosen:
-        session.terminal.note(f"  {one['operator']:<10} consensus key {one['consensusKey'][2:]}")
+        session.terminal.note(
+            say(
+                "  {operator:<10} consensus key {key}",
+                "  {operator:<10} 共识密钥 {key}",
+                operator=one["operator"],
+                key=one["consensusKey"][2:],
+            )
+        )
     if _is_return(answer, engine):
         session.terminal.note(
-            "Raft bears no liar. Programs of members refuse what it certifies until their owners accept it."
+            say(
+                "Raft bears no liar. Programs of members refuse what it certifies until their owners "
+                "accept it.",
+                "Raft 防不住作假的运营方。社员本人接受之前，他们的程序不承认 Raft 确认的区块。",
+            )
         )
     session.terminal.confirm(SIGN_AS_COUNCIL)
     keys = tuple(sorted(PublicKey(bytes.fromhex(one["consensusKey"][2:])) for one in chosen))
@@ -203,15 +238,24 @@ def migrate_cancel(*, board: Path | None = None) -> None:
         )
     council = load_council(board or place.board)
     session.terminal.note(
-        f"Cancel the change to {pending['protocol'].upper()} at the seal {pending['sealHeight']:,}, "
-        f"{say_left(pending)}"
+        say(
+            "Cancel the change to {engine} at the seal {seal:,}, {left}",
+            "将取消改用 {engine} 的决定；原定在区块 {seal:,} 交接，{left}",
+            engine=pending["protocol"].upper(),
+            seal=pending["sealHeight"],
+            left=say_left(pending),
+        )
     )
     session.terminal.confirm(SIGN_AS_COUNCIL)
     method = epochs.cancel_return if _is_return(answer, pending["protocol"]) else epochs.cancel
     receipt = send_as_council(client, place.genesis, council, method.instruction())
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
-        f"Cancelled in block {receipt['height']:,}: the epoch goes on.",
+        say(
+            "Cancelled in block {height:,}: the epoch goes on.",
+            "已在区块 {height:,} 取消：本届继续。",
+            height=receipt["height"],
+        ),
     )
 
 
@@ -243,17 +287,47 @@ def migrate_dry_run(
     seal = answer["height"] + 1 + answer["delayBlocks"]
     waits = answer["returnSeconds"] if _is_return(answer, engine) else 0
     lines = [
-        f"{one['operator']:<10} {one.get('software', '-'):<14} "
-        f"engines {' '.join(one.get('engines', ['-'])):<8}   "
-        f"synced to {one.get('height', 0):,} of {answer['height']:,}"
+        say(
+            "{operator:<10} {software:<14} engines {engines:<8}   synced to {synced:,} of {height:,}",
+            "{operator:<10} {software:<14} 支持 {engines:<8}   已同步到 {synced:,}，最新为 {height:,}",
+            operator=one["operator"],
+            software=one.get("software", "-"),
+            engines=" ".join(one.get("engines", ["-"])),
+            synced=one.get("height", 0),
+            height=answer["height"],
+        )
         for one in rows
     ]
-    days = f", {waits // 86_400} days from now" if waits else ""
-    lines.append(f"seal        block {seal:,} at the soonest{days}")
+    days = say(", {days} days from now", "，{days} 天后", days=waits // 86400) if waits else ""
+    lines.append(
+        say(
+            "seal        block {seal:,} at the soonest{days}",
+            "交接        最早在区块 {seal:,}{days}",
+            seal=seal,
+            days=days,
+        )
+    )
     if len({one.get("software") for one in rows}) > 1:
-        lines.append("note        their software differs; that refuses nothing")
-    lines += [f"refused     {one.why}\n            {one.do}" for one in obstacles]
-    lines.append("It would be refused now." if obstacles else "It would be decided now. Nothing was sent.")
+        lines.append(
+            say(
+                "note        their software differs; that refuses nothing",
+                "提示        各家的软件版本不同；这不妨碍换届",
+            )
+        )
+    lines += [
+        say(
+            "refused     {why}\n            {do}",
+            "不符        {why}\n            {do}",
+            why=one.why,
+            do=one.do,
+        )
+        for one in obstacles
+    ]
+    lines.append(
+        say("It would be refused now.", "现在还不能决定。")
+        if obstacles
+        else say("It would be decided now. Nothing was sent.", "现在可以决定。没有提交任何内容。")
+    )
     shown = {
         "passes": not obstacles,
         "engine": engine,
@@ -297,24 +371,58 @@ def _epoch_lines(answer: dict[str, Any]) -> list[str]:
     epoch = answer["epoch"]
     names = " ".join(sorted(one["operator"] for one in epoch["validators"]))
     lines = [
-        f"{epoch['protocol'].upper()} since block {epoch['sinceHeight']:,}, epoch {epoch['number']}   "
-        f"height {answer['height']:,}",
-        f"validators  {names}   {epoch['quorum']} of {len(epoch['validators'])} certify",
+        say(
+            "{engine} since block {since:,}, epoch {epoch}   height {height:,}",
+            "从区块 {since:,} 起使用 {engine}，第 {epoch} 届   高度 {height:,}",
+            engine=epoch["protocol"].upper(),
+            since=epoch["sinceHeight"],
+            epoch=epoch["number"],
+            height=answer["height"],
+        ),
+        say(
+            "validators  {names}   {quorum} of {count} certify",
+            "验证者      {names}   {count} 家中须 {quorum} 家签名确认",
+            names=names,
+            quorum=epoch["quorum"],
+            count=len(epoch["validators"]),
+        ),
     ]
     for item in answer["epochs"]:
-        end = "" if item["seal"] is None else f" to {item['seal']['height']:,}"
-        seal = "" if item["seal"] is None else f"   seal {item['seal']['id'][2:18]}"
+        end = (
+            ""
+            if item["seal"] is None
+            else say(" to {height:,}", " 至 {height:,}", height=item["seal"]["height"])
+        )
+        seal = (
+            ""
+            if item["seal"] is None
+            else say("   seal {block}", "   交接 {block}", block=item["seal"]["id"][2:18])
+        )
         lines.append(
-            f"epoch {item['number']:<5} {item['protocol'].upper():<5} from {item['sinceHeight']:,}{end}   "
-            f"{' '.join(sorted(item['operators']))}{seal}"
+            say(
+                "epoch {number:<5} {engine:<5} from {since:,}{end}   {names}{seal}",
+                "届次 {number:<5}  {engine:<5} 区块 {since:,}{end}   {names}{seal}",
+                number=item["number"],
+                engine=item["protocol"].upper(),
+                since=item["sinceHeight"],
+                end=end,
+                names=" ".join(sorted(item["operators"])),
+                seal=seal,
+            )
         )
     return [*lines, *_restart_lines(answer)]
 
 
 def _restart_lines(answer: dict[str, Any]) -> list[str]:
     return [
-        f"restart     people restarted the chain above block {item['sinceHeight'] - 1:,}, epoch "
-        f"{item['number']}: no quorum handed it over"
+        say(
+            "restart     people restarted the chain above block {height:,}, epoch {epoch}: no quorum "
+            "handed it over",
+            "重启        账本在区块 {height:,} 之后由人工重新启动（第 {epoch} 届）：没有足够多的运营"
+            "方签名交接",
+            height=item["sinceHeight"] - 1,
+            epoch=item["number"],
+        )
         for item in answer["epochs"]
         if item["isRestart"]
     ]
@@ -323,18 +431,43 @@ def _restart_lines(answer: dict[str, Any]) -> list[str]:
 def _change_lines(answer: dict[str, Any]) -> list[str]:
     pending = answer["pending"]
     if pending is None:
-        lines = ["change      none is decided"]
+        lines = [say("change      none is decided", "换届        还没有决定")]
     else:
         names = " ".join(sorted(one["operator"] for one in pending["validators"]))
         lines = [
-            f"change      to {pending['protocol'].upper()} after block {pending['sealHeight']:,}, "
-            f"{say_left(pending)}: {names}",
-            f"            decided by {pending['decidedBy']}",
+            say(
+                "change      to {engine} after block {seal:,}, {left}: {names}",
+                "换届        区块 {seal:,} 之后改用 {engine}，{left}：{names}",
+                engine=pending["protocol"].upper(),
+                seal=pending["sealHeight"],
+                left=say_left(pending),
+                names=names,
+            ),
+            say("            decided by {who}", "            决定人 {who}", who=pending["decidedBy"]),
         ]
     for one in sorted(answer["ready"], key=lambda one: (one["operator"], one["height"])):
-        place = "validator" if one["isValidator"] else "observer"
+        place = say("validator", "验证者") if one["isValidator"] else say("observer", "观察者")
         lines.append(
-            f"ready       {one['operator']:<10} {place:<10} said at {one['height']:,}, counts for "
-            f"{one['blocksLeft']:,} blocks more   {one['software']}"
+            say(
+                "ready       {operator:<10} {place:<10} said at {height:,}, counts for {left:,} blocks "
+                "more   {software}",
+                "就绪        {operator:<10} {place:<10} 在区块 {height:,} 声明，还有 {left:,} 个区块有效 "
+                "  {software}",
+                operator=one["operator"],
+                place=place,
+                height=one["height"],
+                left=one["blocksLeft"],
+                software=one["software"],
+            )
         )
-    return lines if answer["ready"] else [*lines, "ready       nobody; on each node: coopd validator ready"]
+    return (
+        lines
+        if answer["ready"]
+        else [
+            *lines,
+            say(
+                "ready       nobody; on each node: coopd validator ready",
+                "就绪        还没有。请在每个节点上运行：coopd validator ready",
+            ),
+        ]
+    )

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 from protocol.types import Hash32
@@ -63,7 +63,14 @@ def contract_ls(*, builtin: bool = False) -> None:
         f"{r['contract']:>5} {r['name']:<16} version {r['version']:<4} {r['package']:<24} {r['fingerprint']}"
         for r in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or "no plugins: name them in the settings, plugins = [...]")
+    session.terminal.show(
+        rows,
+        "\n".join(lines)
+        or say(
+            "no plugins: name them in the settings, plugins = [...]",
+            "没有插件。请在设置中写明：plugins = [...]",
+        ),
+    )
 
 
 @contract_app.command(name="newer")
@@ -108,8 +115,16 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     first = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "firstHeight": first},
-        f"Decided in block {receipt['height']:,}: contract {number} in version {version} from block {first:,}"
-        " on, when enough validators have it.",
+        say(
+            "Decided in block {height:,}: contract {number} in version {version} from block {first:,}"
+            " on, when enough validators have it.",
+            "已在区块 {height:,} 决定：足够多的验证者装好后，合约 {number} 从区块 {first:,} 起改用第 "
+            "{version} 版。",
+            height=receipt["height"],
+            number=number,
+            version=version,
+            first=first,
+        ),
     )
 
 
@@ -139,7 +154,12 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     receipt = send_as_council(client, genesis, council, call)
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
-        f"Cancelled in block {receipt['height']:,}: contract {number} stays as it is.",
+        say(
+            "Cancelled in block {height:,}: contract {number} stays as it is.",
+            "已在区块 {height:,} 取消：合约 {number} 保持不变。",
+            height=receipt["height"],
+            number=number,
+        ),
     )
 
 
@@ -174,7 +194,10 @@ def contract_installed(number: int, version: int, /) -> None:
             if {"contract": number, "version": version} not in receipt["value"]:
                 raise
         said.append({"operator": config.operator, "height": receipt["height"]})
-    session.terminal.show(said, "\n".join(f"{one['operator']} has it" for one in said))
+    session.terminal.show(
+        said,
+        "\n".join(say("{operator} has it", "{operator} 已装好", operator=one["operator"]) for one in said),
+    )
 
 
 def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:

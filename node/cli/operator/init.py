@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Failure
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
 from node.messages.message import Bilingual
@@ -37,16 +37,25 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
     if document is not None:
         config.genesis_path.write_bytes(document)
     following = (
-        "Next: coopd run"
+        say("Next: coopd run", "下一步：coopd run")
         if genesis is not None
-        else "Next: found a co-operative: coopd found\n"
-        "      or take part in the founding of one: coopd found card\n"
-        f"      or join one: put its genesis.bin and the peers into {config.home}, then: coopd run"
+        else say(
+            "Next: found a co-operative: coopd found\n"
+            "      or take part in the founding of one: coopd found card\n"
+            "      or join one: put its genesis.bin and the peers into {home}, then: coopd run",
+            "下一步：创立合作社：coopd found\n"
+            "        或参加创立：coopd found card\n"
+            "        或加入现有的：把它的 genesis.bin 和其他节点写入 {home}，然后：coopd run",
+            home=config.home,
+        )
     )
     session.terminal.show(
         {"home": str(config.home), "keys": keys},
-        f"Made {config.home}\n"
-        + "".join(f"  {label:<10} key {key}\n" for label, key in keys.items())
+        say("Made {home}\n", "已建立 {home}\n", home=config.home)
+        + "".join(
+            say("  {label:<10} key {key}\n", "  {label:<10} 公钥 {key}\n", label=label, key=key)
+            for label, key in keys.items()
+        )
         + following,
     )
 

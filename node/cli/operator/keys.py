@@ -7,7 +7,7 @@ form and some in the old one, and the same command, given again, brings them all
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.config import CONFIG_FILE, NODE_KEY, Config, load
 from node.errors import OperationError
 from node.messages.message import Bilingual
@@ -26,14 +26,18 @@ def keys_show() -> None:
     ring = Keyring(config.keys_path)
     entries = [ring.entry(name) for name in ring.names()]
     shown = {entry.name: entry.public_key.hex() for entry in entries}
-    lines = [f"{e.name:<10} {e.public_key.hex()}{'' if e.encrypted else '   unsealed'}" for e in entries]
+    unsealed = say("   unsealed", "   未加密")
+    lines = [f"{e.name:<10} {e.public_key.hex()}{'' if e.encrypted else unsealed}" for e in entries]
     if NODE_KEY in shown:
         shown["address"] = _address_of(config, ring.entry(NODE_KEY).public_key)
         lines += [
             f"{'address':<10} {shown['address']}",
-            "The account of that address pays for `coopd validator ready`.",
+            say(
+                "The account of that address pays for `coopd validator ready`.",
+                "这个地址的账户为此付费：coopd validator ready",
+            ),
         ]
-    session.terminal.show(shown, "\n".join(lines) or "no keys yet: coopd init")
+    session.terminal.show(shown, "\n".join(lines) or say("no keys yet: coopd init", "还没有密钥：coopd init"))
 
 
 def keys_seal(*, new_passphrase: Path | None = None) -> None:
@@ -55,15 +59,27 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
     else:
         new = kept if old is None and kept is not None else session.terminal.new_passphrase()
     names = _rewrite(config, (new, old), new)
-    session.terminal.show({"sealed": names}, f"Sealed: {', '.join(names)}")
+    session.terminal.show(
+        {"sealed": names}, say("Sealed: {names}", "已加密：{names}", names=", ".join(names))
+    )
     if kept is None:
         session.terminal.note(
-            "The node needs the passphrase when it starts. Write it into a file of mode 0600, and name that\n"
-            f'in {config.home / CONFIG_FILE}: passphrase_file = "FILE"'
+            say(
+                "The node needs the passphrase when it starts. Write it into a file of mode 0600, and "
+                "name that\n"
+                'in {path}: passphrase_file = "FILE"',
+                "节点启动时需要口令。请把它写入权限为 0600 的文件，\n"
+                '并在 {path} 中写明：passphrase_file = "FILE"',
+                path=config.home / CONFIG_FILE,
+            )
         )
     elif kept != new:
         session.terminal.note(
-            f"Write the new passphrase into {config.passphrase_file}: the next start reads it there."
+            say(
+                "Write the new passphrase into {path}: the next start reads it there.",
+                "请把新口令写入 {path}：下次启动时从那里读取。",
+                path=config.passphrase_file,
+            )
         )
 
 
@@ -80,7 +96,9 @@ def keys_unseal() -> None:
         )
     )
     names = _rewrite(config, (old,), None)
-    session.terminal.show({"unsealed": names}, f"Unsealed: {', '.join(names)}")
+    session.terminal.show(
+        {"unsealed": names}, say("Unsealed: {names}", "已取消加密：{names}", names=", ".join(names))
+    )
 
 
 def _rewrite(config: Config, known: tuple[str | None, ...], passphrase: str | None) -> list[str]:

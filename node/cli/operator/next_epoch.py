@@ -7,7 +7,7 @@ refusal names operators and numbers before anything is signed. The chain checks 
 from typing import Any, Final
 
 from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, Template, join_messages
 from node.messages.stock_phrases import NOBODY
 from protocol.params import BFT_VALIDATORS_MIN
 
@@ -16,7 +16,10 @@ DOORS: Final = (2, 10)
 """The methods of the registry that decide an epoch: any, and the way back to Raft."""
 KEY_DIGITS_MIN: Final = 8
 """So many hexadecimal digits of a consensus key name it."""
-LEFT: Final = (("blocksLeft", "blocks"), ("secondsLeft", "seconds"))
+LEFT: Final = {
+    "blocksLeft": Template("{count:,} blocks", "{count:,} 个区块"),
+    "secondsLeft": Template("{count:,} seconds", "{count:,} 秒"),
+}
 
 
 def choose_validators(
@@ -160,10 +163,14 @@ def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:
     ]
 
 
-def say_left(pending: dict[str, Any]) -> str:
+def say_left(pending: dict[str, Any]) -> Bilingual:
     """Say how far the seal of a decided change is."""
-    parts = [f"{pending[name]:,} {unit}" for name, unit in LEFT if pending[name]] or ["0 blocks"]
-    return f"in {' and '.join(parts)}"
+    parts = [unit(count=pending[name]) for name, unit in LEFT.items() if pending[name]]
+    return Bilingual(
+        "in {parts}",
+        "还有 {parts}",
+        parts=join_messages(parts or [LEFT["blocksLeft"](count=0)], " and ", "和 "),
+    )
 
 
 def _find_ready(answer: dict[str, Any], name: str) -> dict[str, Any]:

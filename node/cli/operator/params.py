@@ -8,7 +8,7 @@ from typing import Any
 
 from cyclopts import App
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual, join_messages
 from node.messages.stock_phrases import NAME_ONE, SIGN_AS_COUNCIL
@@ -52,14 +52,31 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     client = place.client()
     row = find_row(_ask(), name)
     council = load_council(board or place.board)
-    session.terminal.note(f"Change {name} from {row['value']} to {value} {row['unit']}")
+    session.terminal.note(
+        say(
+            "Change {name} from {old} to {value} {unit}",
+            "将把 {name} 从 {old} 改为 {value}（单位：{unit}）",
+            name=name,
+            old=row["value"],
+            value=value,
+            unit=row["unit"],
+        )
+    )
     session.terminal.confirm(SIGN_AS_COUNCIL)
     call = values.set_parameter.instruction(name, value, from_height)
     receipt = send_as_council(client, place.genesis, council, call)
     first = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "name": name, "value": value, "fromHeight": first},
-        f"Decided in block {receipt['height']:,}: {name} is {value:,} {row['unit']} from block {first:,} on.",
+        say(
+            "Decided in block {height:,}: {name} is {value:,} {unit} from block {first:,} on.",
+            "已在区块 {height:,} 决定：从区块 {first:,} 起，{name} 为 {value:,}（单位：{unit}）。",
+            height=receipt["height"],
+            name=name,
+            value=value,
+            unit=row["unit"],
+            first=first,
+        ),
     )
 
 
@@ -91,7 +108,20 @@ def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
 
 def format_row(row: dict[str, Any]) -> str:
     """Write a parameter on one line."""
-    bounds = "fixed since the founding" if row["isFounding"] else f"{row['low']} to {row['high']}"
+    bounds = (
+        say("fixed since the founding", "创立时已固定")
+        if row["isFounding"]
+        else say("{low} to {high}", "{low} 至 {high}", low=row["low"], high=row["high"])
+    )
     following = row["next"]
-    coming = "" if following is None else f"   {following['value']} from block {following['fromHeight']}"
+    coming = (
+        ""
+        if following is None
+        else say(
+            "   {value} from block {first}",
+            "   从区块 {first} 起为 {value}",
+            value=following["value"],
+            first=following["fromHeight"],
+        )
+    )
     return f"{row['name']:<22} {row['value']:>14} {row['unit']:<8} {bounds}{coming}"

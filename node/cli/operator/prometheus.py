@@ -6,7 +6,7 @@ from typing import Final
 
 from cyclopts import App
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.config import CONFIG_FILE, Config, load
 
 prometheus_app = App(name="prometheus", help="Watch this node with Prometheus and Grafana.")
@@ -35,8 +35,12 @@ def scrape() -> None:
     session.terminal.show({"scrape": text}, text)
     if not config.metrics_port:
         session.terminal.note(
-            f"This port is closed. Write metrics_port = {USUAL_PORT} into {config.home / CONFIG_FILE},\n"
-            "then: systemctl reload coopd"
+            say(
+                "This port is closed. Write metrics_port = {port} into {path},\nthen: systemctl reload coopd",
+                "这个端口没有开。请把 metrics_port = {port} 写入 {path}，\n然后：systemctl reload coopd",
+                port=USUAL_PORT,
+                path=config.home / CONFIG_FILE,
+            )
         )
 
 

@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 from typing import Final, Literal
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import CONFIG_FILE, Config, load
 from node.messages.message import Bilingual
@@ -189,5 +189,19 @@ def _missing_settings(config: Config, host: str) -> str:
     if not config.gateway_open:
         missing.append("  gateway_open = true")
     if not missing:
-        return f"{config.home / CONFIG_FILE} lets members in under {host}."
-    return "\n".join([f"Set in {config.home / CONFIG_FILE}, then restart or reload the node:", *missing])
+        return say(
+            "{path} lets members in under {host}.",
+            "{path} 已允许社员通过 {host} 访问。",
+            path=config.home / CONFIG_FILE,
+            host=host,
+        )
+    return "\n".join(
+        [
+            say(
+                "Set in {path}, then restart or reload the node:",
+                "请在 {path} 中写入以下设置，然后重启节点或让它重新读取：",
+                path=config.home / CONFIG_FILE,
+            ),
+            *missing,
+        ]
+    )

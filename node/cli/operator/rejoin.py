@@ -10,11 +10,11 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
 from node.cli.operator.target_node import read_passphrase
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Failure
 from node.config import NODE_KEY, Config, load
 from node.errors import OperationError
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, join_messages
 from node.messages.stock_phrases import NOBODY
 from protocol.errors import Rejected
 from protocol.types import Height
@@ -60,7 +60,11 @@ def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
     lowest = find_first_block(own, answers, from_snapshot=from_snapshot, accept_loss=accept_loss)
     if lowest > 1:
         session.terminal.note(
-            f"No peer has blocks below {lowest:,}: statements of this node will begin there."
+            say(
+                "No peer has blocks below {lowest:,}: statements of this node will begin there.",
+                "其他节点都没有 {lowest:,} 之前的区块：本节点的明细将从那里开始。",
+                lowest=lowest,
+            )
         )
     _begin_anew(config, own, wants_all_blocks=lowest <= 1 and not from_snapshot)
 
@@ -124,7 +128,13 @@ def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
 
     node_key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
     if config.peers:
-        session.terminal.note(f"Asking {len(config.peers)} peers how far they are ...")
+        session.terminal.note(
+            say(
+                "Asking {count} peers how far they are ...",
+                "正在询问 {count} 个节点的高度……",
+                count=len(config.peers),
+            )
+        )
     return trio.run(ask_peers, config, node_key)
 
 
@@ -147,9 +157,15 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
         set_aside(config.store_path, Former(own.height, wants_all_blocks))
     if not config.guard_path.exists():
         session.terminal.note(
-            "This key has no signing record here: the node follows and does not sign.\n"
-            "  Do:  give the validator a new key and let it be ready (coopd validator ready), or, if no\n"
-            "       other copy of the key runs anywhere: coopd keys adopt --after HEIGHT"
+            say(
+                "This key has no signing record here: the node follows and does not sign.\n"
+                "  Do:  give the validator a new key and let it be ready (coopd validator ready), or, if "
+                "no\n"
+                "       other copy of the key runs anywhere: coopd keys adopt --after HEIGHT",
+                "这里没有这把密钥的签名记录：节点只跟随，不签名。\n"
+                "  办法：请换新密钥并声明就绪：coopd validator ready\n"
+                "        如果这把密钥没有在别处使用：coopd keys adopt --after HEIGHT",
+            )
         )
     # In the place of this process: a node forks its gateway before it loads the network.
     os.execv(sys.executable, [sys.executable, "-m", "node", "run", "--home", str(config.home)])
@@ -157,14 +173,28 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
 
 def _line(answer: "PeerAnswer") -> str:
     if answer.height is None:
-        return f"  {answer.operator:<12} no answer"
-    blocks = f"blocks from {answer.lowest:,} on" if answer.lowest != 1 else "all blocks"
-    return f"  {answer.operator:<12} height {answer.height:,}, {blocks}"
+        return say("  {operator:<12} no answer", "  {operator:<12} 没有应答", operator=answer.operator)
+    blocks = (
+        say("blocks from {lowest:,} on", "有 {lowest:,} 起的区块", lowest=answer.lowest)
+        if answer.lowest != 1
+        else say("all blocks", "有全部区块")
+    )
+    return say(
+        "  {operator:<12} height {height:,}, {blocks}",
+        "  {operator:<12} 高度 {height:,}，{blocks}",
+        operator=answer.operator,
+        height=answer.height,
+        blocks=blocks,
+    )
 
 
 def _nobody_is_as_far(own: Own, answers: "tuple[PeerAnswer, ...]") -> Failure:
-    said = ", ".join(
-        f"{answer.operator} {'no answer' if answer.height is None else f'height {answer.height:,}'}"
+    said = join_messages(
+        Bilingual("{name} no answer", "{name} 没有应答", name=answer.operator)
+        if answer.height is None
+        else Bilingual(
+            "{name} height {height:,}", "{name} 高度 {height:,}", name=answer.operator, height=answer.height
+        )
         for answer in answers
     )
     return Failure(

@@ -9,11 +9,12 @@ A node that comes to that block later crosses by itself once its operator accept
 
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Literal
+from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.session import session
+from node.cli.columns import pad
+from node.cli.session import say, session
 from node.errors import OperationError
 from node.files import write_whole
 from node.messages.message import Bilingual
@@ -26,6 +27,13 @@ if TYPE_CHECKING:
     from protocol.chain.restart import Restart
 
 restart_app = App(name="restart", help="When a quorum is lost for good: go on with those that are left.")
+
+LABELS: Final = {
+    "hash": "哈希值", "height": "高度", "block": "区块", "stateRoot": "状态根", "epoch": "届次",
+    "protocol": "共识方式", "validators": "验证者", "threshold": "所需签名",
+    "signed": "已签名", "missing": "未签名", "unsound": "无效签名", "ratified": "已批准",
+}  # fmt: skip
+"""The Chinese of what a restart says."""
 
 
 @restart_app.command
@@ -73,11 +81,16 @@ def propose(
     finally:
         store.close()
     for promise in promises:
-        session.terminal.note(f"Warning: {promise}")
+        session.terminal.note(say("Warning: {promise}", "注意：{promise}", promise=promise))
     restart = Restart(header, certificate, record, council.address, council.policy)
     file.write_bytes(restart.encode())
     _show(
-        restart, f"Written to {file}. Compare the block on every node that is left: the highest one counts."
+        restart,
+        say(
+            "Written to {file}. Compare the block on every node that is left: the highest one counts.",
+            "已写入 {file}。请在剩下的每个节点上比对区块，以最高的为准。",
+            file=file,
+        ),
     )
 
 
@@ -129,7 +142,13 @@ def sign(file: Path, /, *, board: Path) -> None:
         signed[secret.public_key] = crypto.sign(secret, restart.compute_digest())
     restart = replace(restart, signatures=tuple(sorted(signed.items())))
     write_whole(file, restart.encode())
-    _show(restart, "Signed. Once it is ratified, publish file and hash to all members and operators.")
+    _show(
+        restart,
+        say(
+            "Signed. Once it is ratified, publish file and hash to all members and operators.",
+            "已签名。批准后，请向全体社员和运营方公布文件和哈希值。",
+        ),
+    )
 
 
 @restart_app.command
@@ -162,7 +181,13 @@ def apply(file: Path, /, *, accept: str) -> None:
         store.close()
     record = restart.record
     get_logger("restart").critical("chain.restarted", height=record.first_height - 1, hash=accept)
-    _show(restart, "The chain goes on here by social recovery: coopd run")
+    _show(
+        restart,
+        say(
+            "The chain goes on here by social recovery: coopd run",
+            "账本经人工重新启动，在这里继续：coopd run",
+        ),
+    )
 
 
 def check_fits(restart: "Restart", store: "Store") -> None:
@@ -230,27 +255,55 @@ def find_promises(config: "Config", store: "Store") -> list[str]:
                 data, lambda raw: decode_block(raw, lambda one: decode_signed(one, genesis_hash))
             )
     except Rejected as refusal:
-        found.append(f"what this node promised cannot be read ({refusal.detail}).")
+        found.append(
+            say(
+                "what this node promised cannot be read ({detail}).",
+                "无法读取本节点作过的表态（{detail}）。",
+                detail=refusal.detail,
+            )
+        )
     if safety is not None and (safety.epoch, safety.height) > (head.epoch, head.height):
         block = safety.accepted if isinstance(safety, RaftSafety) else safety.block
         if block is not None:
             found.append(
-                f"this node accepted block {block.height:,} 0x{block.id.hex()} and has no certificate of it."
+                say(
+                    "this node accepted block {height:,} 0x{block} and has no certificate of it.",
+                    "本节点接受过区块 {height:,} 0x{block}，但没有它的区块签名。",
+                    height=block.height,
+                    block=block.id.hex(),
+                )
             )
     votes = SignKind.ACK, SignKind.PREVOTE, SignKind.PRECOMMIT
     for key in OwnKeys(config, lambda: None).list():
         try:
             _, height = load_newest_height(key.guard, *votes)
         except OperationError as failure:
-            found.append(f"what key {key.name} signed is unknown: {failure.why}")
+            found.append(
+                say(
+                    "what key {name} signed is unknown: {why}",
+                    "不知道密钥 {name} 签过什么：{why}",
+                    name=key.name,
+                    why=failure.why,
+                )
+            )
             continue
         if height > head.height:
             found.append(
-                f"key {key.name} voted at height {height:,}; the newest certified block is {head.height:,}."
+                say(
+                    "key {name} voted at height {height:,}; the newest certified block is {newest:,}.",
+                    "密钥 {name} 在高度 {height:,} 投过票；最新的已确认区块是 {newest:,}。",
+                    name=key.name,
+                    height=height,
+                    newest=head.height,
+                )
             )
     if found:
         found.append(
-            "a block above may be final and acknowledged: look for it on every other node and disk first."
+            say(
+                "a block above may be final and acknowledged: look for it on every other node and disk "
+                "first.",
+                "更高的区块可能已经确定并告知付款人：请先在其他每个节点和磁盘上查找。",
+            )
         )
     return found
 
@@ -321,5 +374,6 @@ def _describe(restart: "Restart") -> dict[str, Any]:
 
 def _lines(shown: dict[str, Any]) -> list[str]:
     return [
-        f"{name:<11} {' '.join(value) if isinstance(value, list) else value}" for name, value in shown.items()
+        f"{pad(say(name, LABELS[name]), 11)} {' '.join(value) if isinstance(value, list) else value}"
+        for name, value in shown.items()
     ]

@@ -15,7 +15,7 @@ from cyclopts import Parameter
 from node.cli.operator.consensus import decide
 from node.cli.operator.next_epoch import list_chosen, list_obstacles, list_suspended
 from node.cli.operator.validator import say_ready
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 
@@ -89,15 +89,34 @@ def validator_rotate(
     obstacles += list_suspended(client.call("chain_getEvidence"), future)
     words = " ".join([f"--remove {name} --add {digits}" for name, digits in zip(removed, added, strict=True)])
     shown: dict[str, Any] = {"keys": said, "decided": None, "reasons": [one.why for one in obstacles]}
-    lines = [f"{one['operator']} is ready under the key {one['consensusKey'][2:]}" for one in said]
+    lines = [
+        say(
+            "{operator} is ready under the key {key}",
+            "{operator} 已用密钥 {key} 声明就绪",
+            operator=one["operator"],
+            key=one["consensusKey"][2:],
+        )
+        for one in said
+    ]
     if obstacles or not ((board or place.board) / "account.json").exists():
-        lines += [f"{one.why}\n  {one.do}" for one in obstacles]
-        lines.append(f"Then the council decides: coopd consensus migrate propose --engine {engine} {words}")
+        lines += [session.terminal.translate(one.why + "\n  " + one.do) for one in obstacles]
+        lines.append(
+            say(
+                "Then the council decides: coopd consensus migrate propose --engine {engine} {words}",
+                "然后由理事会决定：coopd consensus migrate propose --engine {engine} {words}",
+                engine=engine,
+                words=words,
+            )
+        )
     else:
         shown["decided"] = decided = decide(place, client, answer, engine, future, board)
         lines.append(
-            f"Decided in block {decided['height']:,}: from block {decided['firstHeight']:,} on it signs. "
-            "See it: coopd validator ls"
+            say(
+                "Decided in block {height:,}: from block {first:,} on it signs. See it: coopd validator ls",
+                "已在区块 {height:,} 决定：新密钥从区块 {first:,} 起签名。查看：coopd validator ls",
+                height=decided["height"],
+                first=decided["firstHeight"],
+            )
         )
     session.terminal.show(shown, "\n".join(lines))
 
@@ -115,15 +134,35 @@ def validator_ls() -> None:
     for config in place.configs:
         for key in own_keys(config).list():
             name = "0x" + key.public_key.hex()
-            state = "signs" if name in running else "waits for an epoch" if key.is_fresh else "old"
-            state = "signs after the seal" if name in coming and name not in running else state
-            state += "" if key.may_sign else ", without a signing record: it signs nothing"
+            state = _say_state(key, is_running=name in running, is_coming=name in coming)
             own.append({"operator": config.operator, "consensusKey": name, "state": state})
     shown = {"epoch": answer["epoch"], "pending": pending, "own": own}
-    lines = [f"epoch {answer['epoch']['number']}, {answer['epoch']['protocol'].upper()}"]
+    lines = [
+        say(
+            "epoch {number}, {engine}",
+            "第 {number} 届，{engine}",
+            number=answer["epoch"]["number"],
+            engine=answer["epoch"]["protocol"].upper(),
+        )
+    ]
     lines += [f"  {operator:<10} {key[2:]}" for key, operator in sorted(running.items(), key=lambda x: x[1])]
-    lines += [f"{one['operator']:<10} {one['consensusKey'][2:]}   {one['state']}" for one in own]
+    lines += [
+        f"{one['operator']:<10} {one['consensusKey'][2:]}   {session.terminal.translate(one['state'])}"
+        for one in own
+    ]
     session.terminal.show(shown, "\n".join(lines))
+
+
+def _say_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bilingual:
+    if is_running:
+        state = Bilingual("signs", "正在签名")
+    elif is_coming:
+        state = Bilingual("signs after the seal", "交接后签名")
+    else:
+        state = Bilingual("waits for an epoch", "等待换届") if key.is_fresh else Bilingual("old", "已停用")
+    if key.may_sign:
+        return state
+    return state + Bilingual(", without a signing record: it signs nothing", "，但没有签名记录：不会签名")
 
 
 def _take_fresh(config: "Config", answer: dict[str, Any]) -> "OwnKey":

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from cyclopts import App
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.config import load
 from node.errors import OperationError
 from node.messages.message import Bilingual
@@ -38,7 +38,7 @@ def create(*, height: int | None = None) -> None:
         manifest = create_snapshot(store, folder, height)
     finally:
         store.close()
-    _show(manifest, folder.place(manifest.height), "Made")
+    _show(manifest, folder.place(manifest.height), say("Made", "已生成"))
 
 
 @snapshot_app.command(name="ls")
@@ -50,7 +50,8 @@ def list_() -> None:
     manifests = [folder.load_manifest(height) for height in folder.heights()]
     session.terminal.show(
         [_form(manifest, folder.place(manifest.height)) for manifest in manifests],
-        "\n".join(_line(manifest) for manifest in manifests) or "no snapshots yet: coopd snapshot create",
+        "\n".join(_line(manifest) for manifest in manifests)
+        or say("no snapshots yet: coopd snapshot create", "还没有快照：coopd snapshot create"),
     )
 
 
@@ -66,8 +67,8 @@ def verify(height: int | None = None, /, *, source: Path | None = None, block: s
     from node.sync.snapshots import check_rows
 
     folder, verified = _open(height, source, block)
-    check_rows(verified, folder, _progress("checked"))
-    _show(verified.manifest, folder.place(verified.manifest.height), "Everything holds:")
+    check_rows(verified, folder, _progress(say("checked", "已核对")))
+    _show(verified.manifest, folder.place(verified.manifest.height), say("Everything holds:", "核对无误："))
 
 
 @snapshot_app.command
@@ -83,8 +84,13 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
 
     config = load(session.home)
     folder, verified = _open(height, source, block)
-    restore_store(verified, folder, config.store_path, _progress("restored"))
-    _show(verified.manifest, config.store_path, "Restored", "Blocks above it come from peers: coopd run")
+    restore_store(verified, folder, config.store_path, _progress(say("restored", "已恢复")))
+    _show(
+        verified.manifest,
+        config.store_path,
+        say("Restored", "已恢复"),
+        say("Blocks above it come from peers: coopd run", "此后的区块会从其他节点获取：coopd run"),
+    )
 
 
 def _open(height: int | None, source: Path | None, block: str) -> "tuple[SnapshotFolder, Verified]":
@@ -115,8 +121,15 @@ def _open(height: int | None, source: Path | None, block: str) -> "tuple[Snapsho
         )
     if not block:
         session.terminal.note(
-            "Nothing here shows that the other operators have the same chain. Ask one of them for the id\n"
-            f"of block {verified.manifest.height:,}: it must be 0x{block_id}. --block ID compares it."
+            say(
+                "Nothing here shows that the other operators have the same chain. Ask one of them for "
+                "the id\n"
+                "of block {height:,}: it must be 0x{block}. --block ID compares it.",
+                "这还不能说明其他运营方的账本与此相同。请向其中一家询问区块 {height:,} 的哈希值，\n"
+                "应为 0x{block}。比对：--block ID",
+                height=verified.manifest.height,
+                block=block_id,
+            )
         )
     return folder, verified
 
@@ -124,7 +137,15 @@ def _open(height: int | None, source: Path | None, block: str) -> "tuple[Snapsho
 def _progress(what: str) -> "Progress":
     def note(done: int, total: int) -> None:
         if done == total or done % 64 == 0:
-            session.terminal.note(f"{what} {done:,} of {total:,} chunks")
+            session.terminal.note(
+                say(
+                    "{what} {done:,} of {total:,} chunks",
+                    "{what} {done:,} 块，共 {total:,} 块",
+                    what=what,
+                    done=done,
+                    total=total,
+                )
+            )
 
     return note
 
@@ -147,7 +168,14 @@ def _form(manifest: "Manifest", place: Path) -> dict[str, Any]:
 
 
 def _line(manifest: "Manifest") -> str:
-    return (
-        f"height {manifest.height:,}   {manifest.rows:,} rows   {len(manifest.chunks):,} chunks   "
-        f"{manifest.size_bytes:,} bytes   epoch {manifest.epoch}   state {manifest.state_root.hex()[:16]}..."
+    return say(
+        "height {height:,}   {rows:,} rows   {chunks:,} chunks   {size:,} bytes   epoch {epoch}  "
+        " state {root}...",
+        "高度 {height:,}   {rows:,} 行   {chunks:,} 块   {size:,} 字节   第 {epoch} 届   状态 {root}……",
+        height=manifest.height,
+        rows=manifest.rows,
+        chunks=len(manifest.chunks),
+        size=manifest.size_bytes,
+        epoch=manifest.epoch,
+        root=manifest.state_root.hex()[:16],
     )

@@ -1,9 +1,9 @@
 """`coopd status` and `coopd health`: the state of the node on this machine."""
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import load
 from node.errors import OperationError
@@ -13,6 +13,16 @@ from protocol.errors import Rejected
 
 if TYPE_CHECKING:
     from node.ipc.messages import Network, NodeState, Status
+
+ROLES: Final = {
+    "leader": "领导者",
+    "follower": "跟随者",
+    "candidate": "候选者",
+    "proposer": "提议者",
+    "validator": "验证者",
+    "observer": "观察者",
+}
+"""The Chinese of what a node can be."""
 
 
 def status() -> None:
@@ -34,8 +44,7 @@ def health() -> None:
     A validator is ready when it signs blocks and sees a quorum; any other node when it follows the chain.
     """
     answer = ask_status()
-    is_chinese = session.terminal.language == "zh"
-    ready, not_ready = ("就绪", "未就绪：") if is_chinese else ("ready", "not ready: ")
+    ready, not_ready = say("ready", "就绪"), say("not ready: ", "未就绪：")
     session.terminal.show(
         {"ready": answer.ready, "warnings": list(answer.warnings)},
         ready if answer.ready else not_ready + "; ".join(list_warnings(answer, session.terminal.language)),
@@ -109,9 +118,9 @@ def node_json(node: "NodeState") -> dict[str, Any]:
 
 def _write_programs(nodes: "Sequence[NodeState]") -> str:
     """Write which program each other node runs; one of the first release does not tell."""
-    return "nodes: " + ", ".join(
+    return say("nodes: ", "其他节点：") + ", ".join(
         f"{node.operator or node.node_key.hex()[:12]} "
-        + (node.program or "older release" if node.is_connected else "away")
+        + (node.program or say("older release", "旧版本") if node.is_connected else say("away", "未连接"))
         for node in nodes
         if not node.is_self
     )
@@ -151,19 +160,51 @@ def status_json(status: "Status") -> dict[str, Any]:
 
 def status_text(status: "Status") -> str:
     """Write how a node is on one screen."""
-    synced = "synced" if status.target_height <= status.height else f"catching up to {status.target_height:,}"
+    synced = (
+        say("synced", "已同步")
+        if status.target_height <= status.height
+        else say("catching up to {height:,}", "正在追赶到 {height:,}", height=status.target_height)
+    )
     is_bft = status.protocol == "bft"
     place = (
-        f"round {status.view}, proposer {status.leader or 'unknown'}"
+        say(
+            "round {view}, proposer {leader}",
+            "第 {view} 轮，提议者 {leader}",
+            view=status.view,
+            leader=status.leader or say("unknown", "未知"),
+        )
         if is_bft
-        else f"term {status.view}, leader {status.leader or 'unknown'}"
+        else say(
+            "term {view}, leader {leader}",
+            "任期 {view}，领导者 {leader}",
+            view=status.view,
+            leader=status.leader or say("unknown", "未知"),
+        )
     )
     lines = [
-        f"{status.operator or 'node'}   {status.role} under {status.protocol.upper()}, "
-        f"epoch {status.epoch}, {place}",
-        f"height {status.height:,}   {synced}   peers {status.peers}/{status.peers_known}"
-        f"   mempool {status.mempool_txs:,}   last commit {status.last_commit_ms} ms",
+        say(
+            "{operator}   {role} under {engine}, epoch {epoch}, {place}",
+            "{operator}   {engine} {role}，第 {epoch} 届，{place}",
+            operator=status.operator or "node",
+            role=say(status.role, ROLES.get(status.role, status.role)),
+            engine=status.protocol.upper(),
+            epoch=status.epoch,
+            place=place,
+        ),
+        say(
+            "height {height:,}   {synced}   peers {peers}/{known}   mempool {waiting:,}   last "
+            "commit {ms} ms",
+            "高度 {height:,}   {synced}   连接 {peers}/{known}   待处理 {waiting:,}   上次写入 {ms} 毫秒",
+            height=status.height,
+            synced=synced,
+            peers=status.peers,
+            known=status.peers_known,
+            waiting=status.mempool_txs,
+            ms=status.last_commit_ms,
+        ),
     ]
     if status.warnings:
-        lines.append("warnings: " + "; ".join(list_warnings(status, session.terminal.language)))
+        lines.append(
+            say("warnings: ", "警告：") + "; ".join(list_warnings(status, session.terminal.language))
+        )
     return "\n".join(lines)

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
-from node.cli.session import session
+from node.cli.session import say, session
 from node.config import Config, load
 
 HOMES: Final = (Path("/home"), Path("/root"), Path("/run/user"))
@@ -90,14 +90,27 @@ def service(*, user: str = "") -> None:
     session.terminal.show({"unit": text}, text)
     shell_words = shlex.join([*command, "--home", str(config.home), "service"])
     session.terminal.note(
-        f"Next, as root:\n  {shell_words} > /etc/systemd/system/coopd.service\n"
-        "  systemctl daemon-reload && systemctl enable --now coopd"
+        say(
+            "Next, as root:\n"
+            "  {command} > /etc/systemd/system/coopd.service\n"
+            "  systemctl daemon-reload && systemctl enable --now coopd",
+            "下一步，以 root 身份运行：\n"
+            "  {command} > /etc/systemd/system/coopd.service\n"
+            "  systemctl daemon-reload && systemctl enable --now coopd",
+            command=shell_words,
+        )
     )
     if "\nUser=root\n" in text:
         session.terminal.note(
-            "It would run as root. Better give the folder to a user of its own first:\n"
-            "  useradd --system --shell /usr/sbin/nologin coopd\n"
-            f"  chown -R coopd: {shlex.quote(str(config.home))}"
+            say(
+                "It would run as root. Better give the folder to a user of its own first:\n"
+                "  useradd --system --shell /usr/sbin/nologin coopd\n"
+                "  chown -R coopd: {home}",
+                "节点将以 root 身份运行。最好先把文件夹交给一个专门的用户：\n"
+                "  useradd --system --shell /usr/sbin/nologin coopd\n"
+                "  chown -R coopd: {home}",
+                home=shlex.quote(str(config.home)),
+            )
         )
 
 

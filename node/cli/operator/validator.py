@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.operator.next_epoch import ENGINES
-from node.cli.session import session
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
 from node.messages.message import Bilingual
@@ -59,7 +59,15 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
     if said:
         session.terminal.show(
             said,
-            lambda: "\n".join(f"{one['operator']} is ready, since block {one['height']:,}" for one in said),
+            lambda: "\n".join(
+                say(
+                    "{operator} is ready, since block {height:,}",
+                    "{operator} 已就绪，从区块 {height:,} 起",
+                    operator=one["operator"],
+                    height=one["height"],
+                )
+                for one in said
+            ),
         )
     if refused:
         first = refused[0][1]
@@ -123,19 +131,41 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     receipt = send_as_council(client, place.genesis, council, conduct.lift.instruction(operator))
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "operator": operator},
-        f"Lifted in block {receipt['height']:,}: {operator} may be in the next epochs. "
-        "What it does wrong after this block counts again.",
+        say(
+            "Lifted in block {height:,}: {operator} may be in the next epochs. What it does wrong "
+            "after this block counts again.",
+            "已在区块 {height:,} 解除：{operator} 可以参加以后各届。此后再违规，仍会记录。",
+            height=receipt["height"],
+            operator=operator,
+        ),
     )
 
 
 def evidence_lines(answer: dict[str, Any]) -> list[str]:
     """Write convictions as a table."""
     if not answer["items"]:
-        return [f"No validator is convicted of anything, up to block {answer['height']:,}."]
-    lines = [f"{'operator':<12} {'deed':<20} {'epoch':>5} {'height':>10} {'round':>6} {'block':>10}   state"]
+        return [
+            say(
+                "No validator is convicted of anything, up to block {height:,}.",
+                "到区块 {height:,} 为止，没有验证者被认定违规。",
+                height=answer["height"],
+            )
+        ]
+    lines = [
+        say(
+            "operator     deed                 epoch     height  round      block   state",
+            "运营方       违规                  届次       高度   轮次   记录区块   状态",
+        )
+    ]
     for item in answer["items"]:
-        state = "suspended" if item["lifted"] is None else f"lifted at {item['lifted']:,}"
-        state += ", still validates" if item["isValidator"] and item["lifted"] is None else ""
+        state = (
+            say("suspended", "已停权")
+            if item["lifted"] is None
+            else say("lifted at {height:,}", "已在区块 {height:,} 解除", height=item["lifted"])
+        )
+        state += (
+            say(", still validates", "，仍在本届") if item["isValidator"] and item["lifted"] is None else ""
+        )
         deed = item["kind"].replace("_", " ")
         lines.append(
             f"{item['operator']:<12} {deed:<20} {item['epoch']:>5} {item['height']:>10,} "
@@ -143,7 +173,13 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
         )
     names = ", ".join(answer["suspended"])
     if names:
-        lines.append(f"Kept out of the next epochs, until the council lifts it: {names}")
+        lines.append(
+            say(
+                "Kept out of the next epochs, until the council lifts it: {names}",
+                "理事会解除之前，不能参加以后各届：{names}",
+                names=names,
+            )
+        )
     return lines
 
 

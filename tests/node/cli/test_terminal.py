@@ -2,7 +2,9 @@
 
 import io
 import json
+import os
 import sys
+from contextlib import ExitStack
 from typing import Any
 
 import pytest
@@ -168,3 +170,19 @@ def test_what_cannot_be_read_as_a_command_is_said_as_every_refusal_is(
         said = capsys.readouterr().err
         assert ended.value.code == Exit.USAGE and said.startswith(what) and why in said
         assert "--help" in said and said.rstrip().endswith("cli.usage") and "node/" not in said
+
+
+def test_a_command_ends_its_work_although_nobody_reads_any_more(monkeypatch: pytest.MonkeyPatch) -> None:
+    def pay() -> int:
+        terminal.note("Pay 5.00 CNY to bo")
+        terminal.show({}, "sent")
+        return Exit.UNKNOWN
+
+    terminal = Terminal()
+    with ExitStack() as stack, pytest.raises(SystemExit) as ended:
+        for name in ("stdout", "stderr"):
+            reading, writing = os.pipe()
+            os.close(reading)
+            monkeypatch.setattr(sys, name, stack.enter_context(open(writing, "w")))
+        run_command(lambda: terminal, pay)
+    assert ended.value.code == Exit.UNKNOWN

@@ -1,4 +1,4 @@
-"""Every help page of `coop` is Chinese."""
+"""Every help page of `coop` and `coopd` is Chinese."""
 
 import json
 from collections.abc import Iterator
@@ -7,9 +7,9 @@ import pytest
 from cyclopts import App
 from rich.console import Console
 
+from node.cli import coop, main
 from node.cli.chinese.help_page import ChineseHelp
 from node.cli.chinese.sentences import load_table
-from node.cli.coop import app
 
 
 def list_pages(group: App, *path: str) -> Iterator[tuple[str, ...]]:
@@ -21,12 +21,13 @@ def list_pages(group: App, *path: str) -> Iterator[tuple[str, ...]]:
 
 def test_every_paragraph_has_its_chinese_and_none_is_left_over(monkeypatch: pytest.MonkeyPatch) -> None:
     chinese, table = ChineseHelp(), load_table("help")
-    for one in (app, app.meta):
-        monkeypatch.setattr(one, "help_formatter", chinese)
     console = Console()
     monkeypatch.setattr(console, "print", lambda *_, **__: None)  # Drawing takes most of the time.
-    for page in list(list_pages(app)):
-        app.meta.help_print(page, console=console)
+    for app in (coop.app, main.app):
+        for one in (app, app.meta):
+            monkeypatch.setattr(one, "help_formatter", chinese)
+        for page in list(list_pages(app)):
+            app.meta.help_print(page, console=console)
     lines = [f'add:    {json.dumps(text)} = ""' for text in sorted(chinese.used - table.keys())]
     lines += [f"remove: {json.dumps(text)}" for text in sorted(table.keys() - chinese.used)]
     assert not lines, "\n".join(["in node/cli/chinese/help.toml", *lines])

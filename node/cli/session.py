@@ -4,6 +4,7 @@ from pathlib import Path
 
 from node.cli.terminal import Terminal, default_language
 from node.messages.message import Bilingual
+from node.messages.translation import speak
 
 
 class Session:
@@ -19,4 +20,8 @@ session = Session()
 
 def say(english: str, chinese: str, /, **values: object) -> str:
     """Return a sentence in the operator's language; values that are no messages stay as they are."""
-    return session.terminal.translate(Bilingual(english, chinese, **values))
+    terminal = session.terminal
+    said = {
+        gap: terminal.translate(one) if isinstance(one, Bilingual) else one for gap, one in values.items()
+    }
+    return speak(terminal.language)(english, chinese, **said)

@@ -15,7 +15,10 @@ from tests.cluster.real_cluster import coopd, own_port
 from tests.node.cli.operator.test_backup import make_node
 
 LONG = "x" * 300
-NAMES = r"coopd [ -~]*|[!-~]*[/\d_][!-~]*|\b(node|address|block|consensus|bft|raft|gas|blocks|genesis.bin)\b"
+NAMES = (
+    r"coopd [ -~]*|[!-~]*[/\d_][!-~]*"
+    r"|\b(riverbend-demo|genesis.bin|node|consensus|address|bft|raft|gas|blocks?)\b"
+)
 
 
 @pytest.fixture

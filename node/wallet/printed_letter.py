@@ -43,7 +43,7 @@ _SHEET: Final = """\
 <ol>{steps}</ol><p>{note}</p></section>
 """
 _QR_MASK: Final = 2
-"""Any mask is valid; choosing the best of eight takes three times as long as all the rest of a letter."""
+"""Any mask is valid; choosing the best of eight would take 15 ms more."""
 _COLOURS: Final = ("#1d5743", "#f3c969", "#b5512b", "#fbf1dc")
 _SHAPES: Final = (
     *("M0 0h8L0 8z", "M8 0v8H0z", "M0 0h8L4 4z", "M0 8h8L4 4z"),
@@ -85,7 +85,7 @@ def complete_page(named: str, scheme: str = "https") -> str:
 
 
 def render_letters(letters: Sequence[PrintedLetter], language: str) -> str:
-    """Write letters of one co-op as one document, a sheet each. Cost: about 6 ms a letter."""
+    """Write letters of one co-op as one document, a sheet each. Cost: about 10 ms a letter."""
     weave = draw_weave(letters[0].genesis_hash)
     # Drawn once, and referred to by the other sheets.
     first = weave.replace("<svg", '<svg id="weave"')

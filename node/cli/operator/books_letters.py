@@ -66,6 +66,10 @@ def letters(
     for path in write_letters(listed, out, key, terminal.language):
         files.append(str(path))
         terminal.note(str(path))
+    _show(folder, out, files, key, len(listed), len(book.members) - len(listed))
+
+
+def _show(folder: Path, out: Path, files: list[str], key: str, count: int, others: int) -> None:
     said = Bilingual(
         "Letters: {count:,}, in {out}. Without a letter (deceased, left, or with a key): {others:,}.\n"
         "Print key: {key}\n"
@@ -75,19 +79,19 @@ def letters(
         "打印密码：{key}\n"
         "密码不会保存。请用浏览器打开每个文件，输入密码后打印。打印完执行：\n"
         "coopd books letters {folder} --out {out} --done",
-        count=len(listed),
-        others=len(book.members) - len(listed),
+        count=count,
+        others=others,
         key=key,
         folder=shlex.quote(str(folder)),
         out=shlex.quote(str(out)),
     )
     shown = {
-        "letters": len(listed),
-        "withoutLetter": len(book.members) - len(listed),
+        "letters": count,
+        "withoutLetter": others,
         "files": files,
         "key": key,
     }
-    terminal.show(shown, terminal.translate(said))
+    session.terminal.show(shown, session.terminal.translate(said))
 
 
 def _erase(folder: Path, out: Path) -> None:

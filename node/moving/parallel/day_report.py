@@ -168,19 +168,7 @@ def list_remarks(report: Report, export: Path) -> list[Bilingual]:
                 "没有核对现金：导出文件中没有科目余额表。",
             )
         )
-    if report.faults:
-        said.append(
-            Bilingual(
-                "The export has faults, so the day is not clean. It was compared as far as it can be read.",
-                "导出文件本身有问题。能读出的部分已经核对；这一天不算账目相符。",
-            )
-        )
-        said += [verbatim("  ") + one.describe() for one in report.faults[:SHOWN_LINES_MAX]]
-    if any(isinstance(one, Question) for one in report.faults):
-        command = f"coopd books answer {shlex.quote(str(export))} --cut-over {report.summary.day}"
-        said.append(
-            Bilingual("Answer its questions: {command}", "请回答其中的问题：{command}", command=command)
-        )
+    said += _list_faults(report, export)
     if report.credited_early:
         said.append(
             Bilingual(
@@ -210,6 +198,24 @@ def list_remarks(report: Report, export: Path) -> list[Bilingual]:
         )
     said.append(_describe_verdict(report.verdict))
     return [*said, Bilingual("For the board: {file}", "供理事会查看：{file}", file=report.csv_file)]
+
+
+def _list_faults(report: Report, export: Path) -> list[Bilingual]:
+    said = []
+    if report.faults:
+        said.append(
+            Bilingual(
+                "The export has faults, so the day is not clean. It was compared as far as it can be read.",
+                "导出文件本身有问题。能读出的部分已经核对；这一天不算账目相符。",
+            )
+        )
+        said += [verbatim("  ") + one.describe() for one in report.faults[:SHOWN_LINES_MAX]]
+    if any(isinstance(one, Question) for one in report.faults):
+        command = f"coopd books answer {shlex.quote(str(export))} --cut-over {report.summary.day}"
+        said.append(
+            Bilingual("Answer its questions: {command}", "请回答其中的问题：{command}", command=command)
+        )
+    return said
 
 
 def _describe_difference(one: Difference, decimals: int) -> Bilingual:

@@ -25,6 +25,13 @@ def money(minor):
     return f"{minor // 100}.{minor % 100:02}"
 
 
+def write_tables(folder, tables):
+    folder.mkdir(parents=True, exist_ok=True)
+    for name, rows in tables.items():
+        with (folder / f"{name}.csv").open("w", newline="") as file:
+            csv.writer(file).writerows(rows)
+
+
 class OldSystem:
     """Keeps its books by its own arithmetic: 4 % on each day's savings, 0.05 % a day on what is late."""
 
@@ -114,10 +121,7 @@ class OldSystem:
                 *[[name, money(max(amount, 0)), money(max(-amount, 0))] for name, amount in accounts.items()],
             ],
         }
-        folder.mkdir(parents=True, exist_ok=True)
-        for name, rows in tables.items():
-            with (folder / f"{name}.csv").open("w", newline="") as file:
-                csv.writer(file).writerows(rows)
+        write_tables(folder, tables)
 
 
 class Both:
@@ -268,3 +272,17 @@ def test_a_new_member_with_two_numbers_is_paired_once(both):
     )
     assert both.compare(1, "--same M-0009=3") == "cli.usage"
     assert list_found(both.compare(1, "--same M-0009=4")) == list_found(both.compare(1)) == set()
+
+
+def test_small_differences_are_accepted_together_and_one_of_two_days_is_not_guessed(both):
+    both.old.savings["M-0001"] -= 1
+    both.old.export(Path("exports/1"), dec(1))  # without the interest of the first night
+    report = both.compare(1, "--accept-up-to 1.10 --by omari --reason 'first night'")
+    assert [(one["amount"], bool(one["accepted"])) for one in report["differences"]] == [
+        (-111, False),
+        (-110, True),
+        (-110, True),
+    ]
+    both.old.export(Path("exports/2"), dec(2))
+    Path("exports/2/trial balance.csv").rename("exports/1/tomorrow.csv")
+    assert both.compare(1) == "cli.usage"

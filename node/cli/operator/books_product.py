@@ -50,7 +50,7 @@ def product(
     text = format_table(kind, write_terms(kind, terms.arguments, coop), f"[[{section}]]", terminal.translate)
     terminal.note(text)
     terminal.confirm(SIGN_AS_COUNCIL)
-    receipt = send_as_council(chain.find_client(), chain.genesis, council, terms.make_call())
+    receipt = send_as_council(chain.find_client(), chain.genesis, council, terms.make_call(actor=0))
     if (founding := place.configs[0].home / FOUNDING_FOLDER).exists():
         note_product(founding, text)
     made = {"name": name, "product": int(receipt["results"][0])}

@@ -35,7 +35,6 @@ def test_letters_compare_and_seal(tmp_path):
         export_a_day_later(workbook, tmp_path / "export")
         compare = ("books", "compare", node.folder, "--export", tmp_path / "export")
         report = json.loads(node.coopd(*compare, "--json", check=False).stdout)
-        print(node.coopd(*compare, check=False).stdout)
         assert report["day"] == "2026-12-01" and not report["faults"]
         # Nothing was entered, but the chain has run for a night.
         assert {one["item"] for one in report["differences"]} == {"savings", "penalties"}

@@ -162,7 +162,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of(
         "address",
         _is_address,
-        """assets_balance assets_balances assets_statement audit_export auth_account auth_roles
+        """assets_balance assets_balances assets_statement audit_export
         gov_getEligibility gov_getPower gov_getVote grants_byGrantee grants_byGrantor loan_list loan_quote
         assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list""",
     ),
@@ -171,6 +171,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("account", _is_address, "members_byAccount recovery_guardian recovery_recovery"),
+    **_all_of("address", _signs_for, "auth_account auth_roles"),
     **_all_of("account", _signs_for, "multisig_open multisig_rules multisig_settings"),
     **_all_of("pending", _waits_for, "multisig_pending multisig_program"),
     **_all_of(

@@ -23,7 +23,7 @@ from node.terms.form import Form, read_terms
 from node.terms.governance import LEAVING, OFFICE, TIERS, VOTE
 from node.terms.products import LOAN
 from node.terms.products import SAVINGS as SAVINGS_PRODUCT
-from node.terms.templates import list_usual
+from node.terms.templates import list_usual, number_votes
 from protocol.chain.genesis import Genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
@@ -88,7 +88,9 @@ LINES: Final = (
     (EDUCATION, "courses", 1_500 * YUAN, ""),
 )
 
-COOP: Final = Coop("sacco", (Currency(CURRENCY, "CNY", 2),), PAR)
+_VOTES: Final = {name: number for name, number in number_votes().items() if name != "books"}
+"""The village brings in no old books, so it can be founded with the first versions of contracts, too."""
+COOP: Final = Coop("sacco", (Currency(CURRENCY, "CNY", 2),), PAR, votes=_VOTES)
 OFFICES: Final = ("board", "treasurer", "registrar", "auditor", "compliance", "credit", LOAN_OFFICER, "desk")
 SAVINGS: Final = (
     {"like": "book", "name": "savings book", "rate": {"0": "2 %", "10,000": "2.5 %"}},
@@ -306,8 +308,7 @@ def _offices() -> Value:
 
 def _voting() -> list[Value]:
     """The types of votes, each in a program of its own, and over which of them members may leave."""
-    # The village brings in no books, and can be founded with contracts that have no such methods.
-    types = [decide(VOTE, {"name": name, "number": n}) for name, n in COOP.votes.items() if name != "books"]
+    types = [decide(VOTE, {"name": name, "number": number}) for name, number in COOP.votes.items()]
     terms = [decide(LEAVING, {"like": like}) for like in list_usual(LEAVING.name, COOP.kind)]
     return [*(_program((), one) for one in types), _program((), *terms)]
 

@@ -18,6 +18,7 @@ PARAM_TEXTS: Final = {
     "at": "after which block: a height, latest or earliest; latest when left out",
     "before": "list the rows below this sequence; the newest when left out",
     "block": "a height, the id of a block, latest or earliest",
+    "booking": "number of the booking",
     "class": "number of the class of shares",
     "contract": "number of the contract",
     "currency": "symbol to write with the amount",

@@ -32,8 +32,8 @@ ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
     assets_cashier assets_custodians assets_escrow assets_freeze chain_getBlock credit_dispute
     docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
-    members_members net_getPeers sched_due sched_history
-    shares_position treasury_payment treasury_stream voting_leaving
+    members_members net_getPeers opening_newest sched_due sched_history
+    shares_position treasury_booking treasury_payment treasury_stream voting_leaving
     voting_objections
 """
 

@@ -8,7 +8,7 @@ from cyclopts import Parameter
 
 from node.cli.session import session
 from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, verbatim
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
@@ -72,7 +72,7 @@ def find_given(folder: Path, options: GivenOptions) -> "Given":
     said = Known(day, asset, decimals, None, options.savings, options.loans, options.funds, options.cards)
     known = said.over(load_known(options.given) if options.given else _ask_co_op(asset))
     if known.asset is None:
-        raise _not_given("--currency")
+        raise _not_given(verbatim("--currency"))
     decimals = usual_decimals(known.asset) if known.decimals is None else known.decimals
     par = (
         known.share_par
@@ -80,7 +80,7 @@ def find_given(folder: Path, options: GivenOptions) -> "Given":
         else read_amount(options.share_price, decimals, known.asset)
     )
     if par is None:
-        raise _not_given("--share-price")
+        raise _not_given(verbatim("--share-price"))
     if (day := known.cut_over) is None:
         day, source = find_cut_over(folder, date.today())
         session.terminal.note(session.terminal.translate(source))
@@ -160,7 +160,7 @@ def _ask_chain(place: "Place", asset: str | None) -> "Known":
     )
 
 
-def _not_given(option: str) -> Failure:
+def _not_given(option: Bilingual) -> Failure:
     return Failure(
         Bilingual("The books cannot be read yet.", "还不能读取旧账。"),
         Bilingual(

@@ -3,6 +3,7 @@
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
 from typing import Final, NamedTuple
 
 from node.moving.old_books import Given
@@ -11,7 +12,7 @@ from node.moving.reading.vocabulary import ACCOUNTS_FILE, Vocabulary, load_packa
 _MONEY: Final = (1010, 1020)
 _CREDIT_ASSETS: Final = (1190,)
 _EITHER_SIDE: Final = (1510, 2190, 3050)
-_CONTRA_WORDS: Final = re.compile("accumulated|provision|allowance|less|depreciation|累计")
+_CONTRA_WORDS: Final = re.compile("accumulated|provision|allowance|less|depreciation|累 计")
 
 
 class _Match(NamedTuple):
@@ -87,6 +88,7 @@ def _fits_side(ledger_class: int, text: str, balance: int) -> bool:
     return not balance or ledger_class in _EITHER_SIDE or is_debit == (balance > 0)
 
 
+@lru_cache(maxsize=1_024)
 def _spell(text: str) -> str:
     """Return words in the singular between spaces; Chinese has a space between all its signs."""
     plain = re.sub("['’\u0300-\u036f]", "", unicodedata.normalize("NFKD", text).casefold())

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import islice
 from typing import Final
@@ -86,6 +86,8 @@ _OF_LOANS: Final = {
     "loan.late",
     "loan.rows",
 }
+_SIDES: Final = ("account.debit", "account.credit")
+_ANSWER_RANK, _LAST_RANK = -10_000, 100
 _SAMPLE: Final = 200
 
 
@@ -107,23 +109,20 @@ def assign_columns(
     kind = table.find_kind()
     if kind is not None and kind not in wanted:
         return kind, []
-    is_foreign = not any(table.meanings.values())
-    columns = table.assign(kind)
-    doubtful = [column for column in columns if column.field == OPEN]
-    holds_money = any(map(table.holds_amounts, table.meanings))
-    asks_all = holds_money and (is_foreign or kind is None)
-    open_ = {
-        one.index
-        for one in doubtful
-        if (asks_all or table.holds_amounts(one.index)) and not table.answer(one)
-    }
-    kind = table.find_kind()
-    columns = table.assign(kind)
-    for at, column in enumerate(columns):
-        if column.field == OPEN and column.index not in open_:
-            columns[at] = Column(column.index, column.heading, IGNORE)
-            table.tell_ignored(column)
-    return None if asks_all and open_ else kind, columns
+    asks_all = kind is None and any(map(table.holds_amounts, table.meanings))
+    asked: set[int] = set()
+    while True:  # Answers can make it another kind, in which other columns are left over.
+        columns = table.assign(kind)
+        doubtful = [one for one in columns if one.field == OPEN and one.index not in asked]
+        doubtful = [one for one in doubtful if asks_all or table.holds_amounts(one.index)]
+        if not doubtful:
+            break
+        for column in doubtful:
+            asked.add(column.index)
+            table.ask(column)
+        kind = table.find_kind()
+    columns = [one if one.index in table.open else table.close(one, kind) for one in columns]
+    return None if asks_all and table.open else kind, columns
 
 
 class _Candidates:
@@ -133,13 +132,14 @@ class _Candidates:
         self._layout, self._inquiry = layout, inquiry
         self._rows = layout.sheet.rows[layout.body.start : layout.body.stop]
         self._is_fineract = inquiry.vocabulary.is_fineract(layout.headings)
+        self.open: set[int] = set()
         self._answered: set[int] = set()
         width = max(len(layout.headings), *map(len, self._rows), 0)
         if layout.sheet.fields and layout.headings:
             width = self._cut_strays(width)
         self._headings = [*layout.headings, *[""] * width][:width]
         self._samples: list[list[Cell]] = [
-            list(islice(filter(None, (get_cell(row, at) for row in self._rows)), _SAMPLE))
+            list(islice(filter(_says_something, (get_cell(row, at) for row in self._rows)), _SAMPLE))
             for at in range(width)
         ]
         self.meanings = {
@@ -192,6 +192,8 @@ class _Candidates:
             else:
                 chosen = Meaning(IGNORE if self._is_spare(at, fitting[at], taken) else OPEN, 0)
             columns.append(Column(at, self._headings[at], chosen.field, chosen.name))
+        if [one.field for one in columns if one.field in AMOUNTS] == ["total"]:  # The total of nothing.
+            columns = [replace(one, field=OPEN) if one.field == "total" else one for one in columns]
         return sorted(columns, key=lambda column: column.index)
 
     def holds_amounts(self, at: int) -> bool:
@@ -202,11 +204,11 @@ class _Candidates:
         ]
         return len(numbers) * 2 >= len(cells) and any(one.digits.strip("0.,") for one in numbers)
 
-    def answer(self, column: Column) -> bool:
-        """Ask what a column means; return whether that is settled."""
+    def ask(self, column: Column) -> None:
+        """Ask what a column means, unless it is empty."""
         at, _layout = column.index, self._layout
         if not self._samples[at]:
-            return True
+            return
         shown = f"{column.heading}: {', '.join(show(cell)[:40] for cell in self._samples[at][:3])}".lstrip(
             ": "
         )
@@ -226,16 +228,26 @@ class _Candidates:
         about = (sorted(map(fold, filter(None, self._headings))), fold(column.heading) or at)
         choices = [Choice(IGNORE), *(Choice(field) for field in get_fields() if field != IGNORE)]
         answer = self._inquiry.ask(finding, choices, about)
-        if answer is not None:
-            self.meanings[at] = (Meaning(str(answer), -10_000),)
+        if answer is None:
+            self.open.add(at)
+        else:
+            self.meanings[at] = (Meaning(str(answer), _ANSWER_RANK),)
             self._answered.add(at)
-        return answer is not None
 
-    def tell_ignored(self, column: Column) -> None:
-        """List a column that is not read."""
-        if self._samples[column.index]:
+    def close(self, column: Column, kind: Kind | None) -> Column:
+        """Return a column about which nothing is asked; list it if it is not read."""
+        at = column.index
+        if column.field == OPEN and at in self._answered and kind is not None:
+            text = Bilingual(
+                "the answer {field} does not fit this table, or another column has that; change answers.toml",
+                "回答 {field} 不适用于这张表，或已有别的列是这个内容，请修改 answers.toml",
+                field=self.meanings[at][0].field,
+            )
+            self._inquiry.refuse("column.meaning", self._place(at), text, column.heading)
+        elif column.field in (OPEN, IGNORE) and self._samples[at] and not self._is_fineract:
             text = Bilingual("this column is not read", "这一列没有读取")
-            self._inquiry.note("column.ignored", self._place(column.index), text, column.heading)
+            self._inquiry.note("column.ignored", self._place(at), text, column.heading)
+        return Column(at, column.heading, IGNORE) if column.field == OPEN else column
 
     def _place(self, at: int) -> Place:
         sheet = self._layout.sheet
@@ -257,15 +269,40 @@ class _Candidates:
             *units
         }:
             return (Meaning("shares.value", 0),)
+        if other := self._tell_name_from_number(at, meanings):
+            return other
         if heading == "#":
             return (Meaning("serial", 0),)
-        beside = [vocabulary.find_meanings(other) for other in self._headings[at + 1 : at + 3]]
+        beside = [
+            one
+            for other in self._headings[max(at - 1, 0) : at + 2]
+            for one in vocabulary.find_meanings(other)
+        ]
         is_named = any(
             one.field == "account.name" for other in self._headings for one in vocabulary.find_meanings(other)
         )
-        if not heading and not is_named and beside and any(one.field == "account.debit" for one in beside[0]):
+        if (
+            not heading
+            and not is_named
+            and any(one.field in _SIDES for one in beside)
+            and not self.holds_amounts(at)
+        ):
             return (Meaning("account.name", 0),)
         return meanings
+
+    def _tell_name_from_number(self, at: int, meanings: tuple[Meaning, ...]) -> tuple[Meaning, ...]:
+        """Return the other of the two where "Applicant" holds names, or "Member" numbers."""
+        fields, texts = {one.field for one in meanings}, [show(cell) for cell in self._samples[at]]
+        numbers = sum(re.fullmatch(r"\S*\d", text) is not None for text in texts)
+        if fields == {"member.name"} and numbers * 2 > len(texts):
+            return (Meaning("member.number", _LAST_RANK),)
+        if (
+            fields == {"member.number"}
+            and not numbers
+            and sum(" " in text for text in texts) * 2 > len(texts)
+        ):
+            return (Meaning("member.name", _LAST_RANK),)
+        return ()
 
     def _is_accounts(self, possible: set[str], certain: set[str]) -> bool:
         if not certain.isdisjoint((*_PERSON, "loan.number", "shares.count", "savings.balance")):
@@ -298,6 +335,8 @@ class _Candidates:
         if has_loan or (not is_deposit and {"loan.granted", "loan.rows"} <= possible):
             owned = {"shares.count", "shares.value", "savings.balance", "member.joined", "fund.paid"}
             return Kind.LOANS if certain.isdisjoint(owned) else Kind.MEMBERS_AND_LOANS
+        if "member.joined" in certain and "savings.matures" not in possible and not self._repeats_members():
+            return Kind.MEMBERS
         has_terms = not possible.isdisjoint(
             {"savings.matures", "savings.rate", "savings.opened", "savings.product"}
         )
@@ -315,6 +354,15 @@ class _Candidates:
             else Kind.MEMBERS
         )
 
+    def _repeats_members(self) -> bool:
+        """Return whether members have several rows, as in a table of their accounts."""
+        numbered = (
+            at
+            for at, meanings in self.meanings.items()
+            if any(one.field == "member.number" for one in meanings)
+        )
+        return any(len(set(self._samples[at])) * 4 < len(self._samples[at]) * 3 for at in numbered)
+
     def _list_fitting(self, at: int, kind: Kind | None, allowed: tuple[str, ...]) -> list[Meaning]:
         fitting = [one for start in allowed for one in self.meanings[at] if one.field.startswith(start)]
         if kind in (Kind.LOANS, Kind.MEMBERS_AND_LOANS) and fold(self._headings[at]) == "current":
@@ -324,7 +372,7 @@ class _Candidates:
         ):
             return [Meaning("fund.paid", 0)]
         if kind is Kind.SAVINGS and any(one.field == "entry.amount" for one in fitting):
-            return [Meaning("savings.balance", 100)]
+            return [Meaning("savings.balance", _LAST_RANK)]
         if kind is Kind.LOANS and self._is_fineract and fold(self._headings[at]) == "externalid":
             return fitting[:1]
         return list(dict.fromkeys(fitting))
@@ -347,13 +395,11 @@ class _Candidates:
     def _is_spare(self, at: int, fitting: list[Meaning], taken: dict[tuple[str, str], int]) -> bool:
         """Return whether a known column that got no field can be left out without a question."""
         meanings = fitting or self.meanings[at]
-        if AMOUNTS.isdisjoint(one.field for one in meanings):
+        if (AMOUNTS | {"account.earlier", "line.left"}).isdisjoint(one.field for one in meanings):
             return bool(meanings) and at not in self._answered
         for one in fitting:
             other = taken[one.field, one.name]
-            if one.field in ("account.debit", "account.credit") and re.match(
-                "closing|期末", fold(self._headings[other])
-            ):
+            if one.field in _SIDES and re.match("closing|期末", fold(self._headings[other])):
                 return True  # Movements beside the closing balance.
             if all(
                 not get_cell(row, other) or get_cell(row, at) == get_cell(row, other) for row in self._rows
@@ -365,3 +411,7 @@ class _Candidates:
         text = show(cell)
         is_day = len(text) == 8 and text.isdigit() and read_day(text, self._inquiry.given.cut_over.year)
         return bool(is_day or re.fullmatch(r"\+\d[\d ]{8,}|0\d[\d ]+|\d{12,}", text))
+
+
+def _says_something(cell: Cell) -> bool:
+    return bool(cell.strip(" -0.,") if isinstance(cell, str) else cell)

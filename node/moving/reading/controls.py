@@ -1,5 +1,6 @@
 """Control totals: the rows of members and loans against the accounts that a contract will keep."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final, NamedTuple
@@ -152,6 +153,12 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
         )
     if abs(difference) == 1:
         hints.append(Bilingual("a rounded cell", "是否有四舍五入过的单元格"))
+    elif control.rows == 2 * control.books:
+        hints.append(
+            Bilingual(
+                "the rows make twice as much (in two tables?)", "各行之和正好是两倍（是否两张表都有？）"
+            )
+        )
     elif not control.rows:
         hints.append(
             Bilingual(
@@ -175,7 +182,7 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
         label=TOTALS[control.of].label,
         rows=money(control.rows),
         books=money(control.books),
-        accounts=list_some([code for code in control.accounts if any(map(str.isdigit, code))]) or "-",
+        accounts=list_some([code for code in control.accounts if re.fullmatch(r"\S*\d", code)]) or "-",
         difference=money(difference),
     )
     if hints:

@@ -4,7 +4,6 @@ import gc
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import replace
 from datetime import date
 from pathlib import Path
 from typing import Final
@@ -79,11 +78,7 @@ def read_books(folder: Path, given: Given, *, only: str | None = None) -> Readin
             *(given, only, tuple(map(_describe, tables)), tuple(inquiry.questions), tuple(inquiry.answered)),
             *(tuple(inquiry.problems), tuple(inquiry.notes), tuple(inquiry.skipped), tuple(controls)),
             members=tuple(person.freeze(given.cut_over) for person in people),
-            loans=tuple(
-                replace(loan.read, guarantees=tuple(loan.guarantees), collateral=tuple(loan.collateral))
-                for loan in loans
-                if loan.read
-            ),
+            loans=tuple(filter(None, map(Loan.freeze, loans))),
             accounts=tuple(accounts),
             budget_lines=tuple(lines),
             totals={of: sum(rows.values()) for of, rows in amounts.items()},
@@ -190,7 +185,7 @@ def _read_loans(
 
 def _list_members(inquiry: Inquiry, register: Register, loans: Sequence[Loan]) -> list[Person]:
     bound = {loan.member.number for loan in loans if loan.member}
-    bound |= {guarantee.guarantor for loan in loans for guarantee in loan.guarantees}
+    bound |= {number for loan in loans for number in loan.guarantees}
     people = [one for one in register.people if one.is_listed or one.has_money or one.number in bound]
     if count := len(register.people) - len(people):
         text = Bilingual(
@@ -246,9 +241,13 @@ def _read_accounts(inquiry: Inquiry, tables: Tables, amounts: Amounts, *, may_as
 def _describe(table: Table) -> TableRead:
     sheet = table.sheet
     heading = sheet.numbers[table.layout.heading]
+    is_savings = table.kind is Kind.MEMBERS and not any(_rate_register(table)[1:3])
+    kind = (
+        Kind.SAVINGS if is_savings and not table.list_columns("shares.count", "shares.value") else table.kind
+    )
     return TableRead(
         Place(sheet.file, sheet.name),
-        table.kind.value,
+        kind.value,
         heading,
         len(table.rows),
         sheet.encoding,

@@ -8,7 +8,7 @@ from typing import Final
 
 from node.moving.reading.dates import find_days, read_day
 from node.moving.reading.numbers import is_number
-from node.moving.reading.sheets import Row, Sheet, get_cell, show, show_row
+from node.moving.reading.sheets import Row, Sheet, get_cell, show
 from node.moving.reading.vocabulary import Vocabulary
 
 HEAD_ROWS: Final = 30
@@ -43,7 +43,7 @@ class Layout:
     @property
     def title(self) -> list[str]:
         """Return the rows above the headings as text."""
-        return [show_row(row) for row in self.sheet.rows[self.top : self.heading]]
+        return [" ".join(filter(None, map(show, row))) for row in self.sheet.rows[self.top : self.heading]]
 
     def list_days(self, this_year: int) -> set[date]:
         """Return the day of which the table says that it is; two if its date can be read in two ways."""
@@ -83,10 +83,12 @@ def _find_next(
     rows = sheet.rows
     if sheet.numbers[at] == sheet.numbers[at - 1] + 1 and any(rows[at - 1][:-1]):
         return None
+    if any(map(is_number, rows[at])):
+        return None
     texts = _get_texts(rows[at])
     known = _count_known(texts, vocabulary)
     is_new = known > 1 and known * 2 >= _count_filled(rows[at]) and texts != headings
-    return (0, 1, texts) if is_new and not any(map(is_number, rows[at])) else None
+    return (0, 1, texts) if is_new else None
 
 
 def _find_headings(rows: list[Row], vocabulary: Vocabulary) -> tuple[int, int, tuple[str, ...]] | None:

@@ -29,6 +29,7 @@ NO_TERMS: Final = "loan.no_terms"
 SPREAD: Final = "loan.spread"
 METHOD_TAKEN: Final = "loan.method"
 
+_YEARS: Final = 100
 _WITH_INTEREST: Final = "with interest"
 _USUAL_METHODS: Final = (Method.EQUAL_PRINCIPAL, Method.FLAT, Method.EQUAL_INSTALMENT)
 
@@ -88,17 +89,19 @@ class _Planner:
         by_instalment = line.instalment and line.due and balance is not None and 0 < balance <= self._granted
         if by_instalment and balance and line.instalment:
             count = -(-balance // line.instalment)
-        if count > ROWS_MAX:
+        parts, whole_year = line.period.share_of_year
+        if count > ROWS_MAX or max(count, line.count or 0) * parts > _YEARS * whole_year:
             text = Bilingual(
-                "{count:,} instalments, {most} at most",
-                "共 {count:,} 期，最多 {most} 期",
-                count=count,
+                "more than {most} instalments, or {years} years",
+                "超过 {most} 期，或超过 {years} 年",
                 most=ROWS_MAX,
+                years=_YEARS,
             )
             refuse_loan(line, "loan.terms", ("loan.rows", "loan.instalment"), text)
             return None
         if by_instalment and balance and line.instalment and line.due:
-            return Planned(count_down(self._terms, balance, line.instalment, line.due), line.method)
+            first = min(line.due, self._find_first_unpaid() or line.due)
+            return Planned(count_down(self._terms, balance, line.instalment, first), line.method)
         whole = self._build_whole(count)
         if balance is None:
             return Planned(pay_amount(whole, line.repaid or 0), self._get_method(), line.repaid is not None)
@@ -143,7 +146,7 @@ class _Planner:
         """Return all rows of the loan, as it was granted."""
         line, terms = self._line, self._terms
         if not count:
-            ends = line.start and line.count and line.period.add(line.start, min(line.count, ROWS_MAX))
+            ends = line.start and line.count and line.period.add(line.start, line.count)
             due = line.end or line.due or ends or self._find_first_unpaid() or self._take_a_day()
             lent = (
                 self._granted
@@ -157,27 +160,25 @@ class _Planner:
                 interest = line.repayable - self._granted
             return [OldRow(due, self._granted, interest)]
         days = self._list_days(count)
-        if line.repayable and line.rate_ppm is None and line.repayable >= self._granted:
-            parts, whole = line.period.share_of_year
-            rate = (
-                (line.repayable - self._granted) * whole * 1_000_000 // (self._granted * parts * count or 1)
-            )
-            self._terms = terms = replace(terms, rate_ppm=rate, method=Method.FLAT)
-            *rows, last = build_rows(terms, self._granted, days)
-            return [
-                *rows,
-                last._replace(
-                    interest=max(line.repayable - self._granted - sum(row.interest for row in rows), 0)
-                ),
-            ]
         if not self._is_method_said:
             self._tell(METHOD_TAKEN)
-            for method in _USUAL_METHODS:
-                rows = build_rows(replace(terms, method=method), self._granted, days)
-                if self._is_explained(rows):
-                    self._terms = replace(terms, method=method)
-                    return rows
+        for method in (terms.method,) if self._is_method_said else _USUAL_METHODS:
+            rows = build_rows(replace(terms, method=method), self._granted, days)
+            if (self._is_method_said and not line.repayable) or self._is_explained(rows):
+                self._terms = replace(terms, method=method)
+                return rows
+        if line.repayable and line.repayable >= self._granted > 0:
+            return self._build_flat(line.repayable - self._granted, days)
         return build_rows(terms, self._granted, days)
+
+    def _build_flat(self, interest: int, days: tuple[date, ...]) -> list[OldRow]:
+        """Return rows that share so much interest evenly, whatever the rate says."""
+        parts, whole = self._line.period.share_of_year
+        rate = interest * whole * 1_000_000 // (self._granted * parts * len(days))
+        self._terms = replace(self._terms, rate_ppm=rate, method=Method.FLAT)
+        each, rest = divmod(interest, len(days))
+        rows = build_rows(self._terms, self._granted, days)
+        return [row._replace(interest=each + (rest if row is rows[-1] else 0)) for row in rows]
 
     def _is_explained(self, whole: list[OldRow]) -> bool:
         """Return whether these rows lead to the figures of the file."""
@@ -282,7 +283,7 @@ class _Planner:
 
     def _find_first_unpaid(self) -> date | None:
         late = self._line.late
-        return self._today - timedelta(min(late, 36_500)) if late and late > 0 else self._line.due
+        return self._today - timedelta(min(late, _YEARS * 365)) if late and late > 0 else self._line.due
 
     def _begin_as_said(self, rows: list[OldRow]) -> list[OldRow]:
         """Return rows that are as late as the file says, where it says so."""

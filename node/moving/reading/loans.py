@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from node.messages.message import Bilingual
@@ -75,8 +75,13 @@ class Loan:
     principal: int = 0
     interest: int = 0
     read: OldLoan | None = None
-    guarantees: list[OldGuarantee] = field(default_factory=list)
+    guarantees: Counter[str] = field(default_factory=Counter)
     collateral: list[OldCollateral] = field(default_factory=list)
+
+    def freeze(self) -> OldLoan | None:
+        """Return the loan of the books, if its rows are known."""
+        guarantees = tuple(OldGuarantee(number, amount or None) for number, amount in self.guarantees.items())
+        return self.read and replace(self.read, guarantees=guarantees, collateral=tuple(self.collateral))
 
 
 class LoanBook:
@@ -159,7 +164,7 @@ class LoanBook:
         owners = {line.at: person.number if (person := people[line.at]) else "?" for line in lines}
         pairs = {(line.number, owners[line.at]) for line in lines if line.number}
         are_suffixes = len({number for number, _ in pairs}) < len(pairs) and all(
-            len(number) <= 4 for number, _ in pairs
+            number.isdigit() and len(number) <= 4 for number, _ in pairs
         )
         counts: Counter[str] = Counter()
         for line in lines:

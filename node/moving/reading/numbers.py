@@ -15,6 +15,7 @@ _NUMBER: Final = re.compile(
     rf"(?P<digits>[.,]?[0-9](?:[0-9.,' ]*[0-9])?)(?:/[=-]|[.,]-|\.)? ?(?P<scale>万)? ?(?P<shut>\))? ?"
     rf"(?P<after>{_CURRENCY}|股)? ?(?P<end>[-)]|(?i:[cd]r)\.?)?"
 )
+_PLAIN: Final = re.compile(r"[0-9]{1,20}\.[0-9]{1,2}")
 _GROUPED: Final = re.compile(r"[0-9]*|[1-9][0-9]{0,2}(?:([.,' ])[0-9]{2,3}(?:\1[0-9]{2,3})*(?<=[0-9]{3}))")
 _NOTHING: Final = re.compile(rf"(?:{_CURRENCY})? ?(?:[-—]+|(?i:nil))")
 _DAMAGED: Final = re.compile(
@@ -54,6 +55,8 @@ def split_number(text: str) -> Written | None:
     """Take a number apart; None if it is none."""
     if text.isascii() and text.isdigit() and len(text) <= _DIGITS:
         return Written(text)
+    if _PLAIN.fullmatch(text):
+        return Written(text, mark=".")
     plain = unwrap(straighten(text))
     if len(plain) > _DIGITS:
         return None

@@ -2,12 +2,16 @@
 
 import re
 from collections.abc import Sequence
+from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
 from node.moving.reading.table import Table
 from node.moving.reading.vocabulary import fold
+
+_UNNAMED: Final = {"loan.product": "Loan", "savings.product": "Savings", "fund.name": "Fund"}
+"""What is read without a co-op, where the files name no product either."""
 
 
 def match_name(text: str, names: Sequence[str]) -> str | None:
@@ -67,7 +71,12 @@ def read_products(
     chosen = {}
     for text, at in sorted(firsts.items(), key=lambda one: one[1]):
         place = table.place(column, at) if column else table.place_heading(beside)
-        named = text or beside.name or name_in_title(table, names) or beside.heading
+        named = (
+            text
+            or beside.name
+            or name_in_title(table, names)
+            or (beside.heading if names else _UNNAMED[field])
+        )
         chosen[text] = choose_product(
             table.inquiry, place, named, names, is_alone=len(firsts) == 1, extra=extra
         )

@@ -72,7 +72,7 @@ class Person:
                 self.card,
                 self.shares,
                 self.share_instalment,
-                tuple(self.deposits),
+                tuple(sorted(self.deposits, key=lambda deposit: deposit.product)),
                 self.free_balance,
                 self.owed,
             ),
@@ -167,6 +167,11 @@ class Register:
             finding = Finding("member.match", table.place(column, at), text, f"{number} {name}".strip())
             self._matched[number, name] = self._ask_member(finding, candidates, (number, name))
         return self._matched[number, name]
+
+    def admit(self, text: str) -> None:
+        """Make a member of a guarantor's number that is not known."""
+        if re.search(r"\d", text) and not self._look_up(text, ""):
+            self._add(Person(text, "", is_listed=False))
 
     def add_stranger(self) -> Person:
         """Return who stands in for a member that is not known, so that the row still counts in the totals."""
@@ -436,9 +441,7 @@ def read_names(table: Table) -> list[str]:
             name = " ".join(filter(None, (first[at], middle[at], name, last[at])))
             if re.fullmatch(r"[\u3400-\u9fff ]+", name):
                 name = last[at] + whole[at] + first[at]
-        names.append(
-            name if name.isascii() and name.isprintable() else printable(unicodedata.normalize("NFC", name))
-        )
+        names.append(printable(name))
     return names
 
 

@@ -10,7 +10,7 @@ from node.messages.message import Bilingual
 from node.moving.reading.account_classes import AccountClasses
 from node.moving.reading.columns import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
 from node.moving.reading.findings import Choice, Finding
-from node.moving.reading.numbers import compute_units, is_number, split_number
+from node.moving.reading.numbers import compute_units, is_damaged, is_number, split_number
 from node.moving.reading.sheets import Row, get_cell, name_cell, show, show_row
 from node.moving.reading.table import Table
 
@@ -26,6 +26,8 @@ _LABELS: Final = (
 )
 _NOT_SUMMED: Final = ("loan.instalment", "collateral.value")
 _SIGNED: Final = re.compile(r"[:：]|^(?:page \d|第.*页)", re.IGNORECASE)
+_SUBTOTAL_ROWS: Final = 1_000
+"""Rows that an amount without any label is tried as the sum of."""
 _EXACT_DECIMALS: Final = 20
 
 
@@ -101,6 +103,8 @@ class _Sorter:
         self._security = {
             one.index for one in table.columns if one.field.startswith(("guarantor", "collateral"))
         }
+        self._summed = {one.index for one in self._money} - self._security
+        self._reach = max(self._labels, default=0) + 3
         self._fields = max(self._sheet.fields[layout.heading : layout.body.start], default=0)
         self._width = max((one.index + 1 for one in table.columns), default=0)
         self._headings = self._sheet.rows[layout.heading : layout.body.start]
@@ -127,6 +131,9 @@ class _Sorter:
             self._inquiry.refuse("row.fields", self._sheet.place(rows=(number,)), text, show_row(row))
             table.doubt()
             self._inquiry.has_gaps = True
+        elif self._is_empty(row, filled):
+            self._footers.append(number)
+            table.units = row if at == table.layout.body.start else table.units
         elif self._is_total_row(row, filled, is_last=at + 1 == table.layout.body.stop):
             self.sorted.totals[number], table.aside[number] = len(table.rows), row
         elif self._is_footer(row, filled):
@@ -193,19 +200,18 @@ class _Sorter:
             if numbers:
                 self._inquiry.skip(why, self._sheet.place(rows=tuple(numbers)), text)
 
+    def _is_empty(self, row: Row, filled: list[int]) -> bool:
+        """Return whether a row has neither a label nor a digit, as rules and rows of units have."""
+        is_label = (at in self._labels or at in self._security for at in filled if str(row[at]).strip("-=_ "))
+        if not self._labels or any(is_label):
+            return False
+        return not any(re.search(r"\d", str(row[at])) or is_damaged(row[at]) for at in filled)
+
     def _is_total_row(self, row: Row, filled: list[int], *, is_last: bool) -> bool:
-        texts = [
-            cell
-            for cell in row[: max(self._labels, default=0) + 3]
-            if isinstance(cell, str) and self._has_total(cell)
-        ]
+        texts = [cell for cell in row[: self._reach] if isinstance(cell, str) and self._has_total(cell[:80])]
         if not texts:
-            money = {one.index for one in self._money} - self._security
-            return (
-                bool(self._labels and filled)
-                and money.issuperset(filled)
-                and self._may_be_sum(row, filled, is_last)
-            )
+            is_bare = bool(self._labels and filled) and self._summed.issuperset(filled)
+            return is_bare and self._may_be_sum(row, filled, is_last)
         has_key = any(re.search(r"\d", show(get_cell(row, at))) and row[at] not in texts for at in self._keys)
         if self._table.kind is Kind.ACCOUNTS:
             return True
@@ -223,8 +229,13 @@ class _Sorter:
         """Return whether amounts without any label are a total: at the end, or where they are the sums."""
         if not all(is_number(row[at]) or row[at] == "=" for at in filled):
             return False
-        since = self._table.rows[next(reversed(self.sorted.totals.values()), 0) :] if not is_last else []
-        return is_last or len(filled) > 1 or (len(since) > 1 and _is_sum(row, since[-1_000:], filled[0]))
+        rows, first = self._table.rows, self._count_above_total()
+        is_near = 1 < len(rows) - first <= _SUBTOTAL_ROWS
+        return is_last or len(filled) > 1 or (is_near and _is_sum(row, rows[first:], filled[0]))
+
+    def _count_above_total(self) -> int:
+        """Return how many rows of data stand above the newest total."""
+        return next(reversed(self.sorted.totals.values()), 0)
 
     def _is_footer(self, row: Row, filled: list[int]) -> bool:
         if not filled or row in self._headings:
@@ -241,23 +252,25 @@ class _Sorter:
         """Return label and column of an amount that stands below a table of members or loans."""
         if len(filled) > 2 or self._table.kind in (Kind.ACCOUNTS, Kind.FUNDS, Kind.BUDGET, Kind.SECURITY):
             return None
-        cells = [cell for at, cell in enumerate(row) if cell is not None and at not in self._serials]
+        places = filled if len(filled) == 2 else [at for at, cell in enumerate(row) if cell is not None]
+        places = sorted((at for at in places if at not in self._serials), key=lambda at: is_number(row[at]))
+        cells = [row[at] for at in places]
         if len(cells) != 2 or not isinstance(cells[0], str) or is_number(cells[0]) or not is_number(cells[1]):
             return None
-        index = max(at for at, cell in enumerate(row) if cell is not None and at not in self._serials)
-        is_below = len(self._table.rows) in self.sorted.totals.values() and not re.fullmatch(
+        is_below = 0 < len(self._table.rows) == self._count_above_total() and not re.fullmatch(
             r"\S*\d", show(cells[0])
         )
         if (is_below and self._keys) or (self._classes.find_money(cells[0]) and len(cells[0].split()) != 2):
-            return show(cells[0]), index
+            return show(cells[0]), places[1]
         return None
 
     def _find_double(self, row: Row, number: int) -> int:
         """Return the number of the first row that is the same as this one."""
         if self._table.kind is Kind.ENTRIES or not any(get_cell(row, at) is not None for at in self._labels):
             return number
-        cells = [cell for at, cell in enumerate(row) if at not in self._serials] if self._serials else row
-        return self._seen.setdefault(tuple(cells), number)
+        cells = (one for at, one in enumerate(row) if at not in self._serials) if self._serials else row
+        key = tuple([one.strip().casefold() if isinstance(one, str) else one for one in cells])
+        return self._seen.setdefault(key, number)
 
 
 def _is_sum(row: Row, others: Sequence[Row], at: int) -> bool:
@@ -293,7 +306,11 @@ def _compare_column(table: Table, rows: SortedRows, column: Column, parents: Seq
         money = str if column.field == "shares.count" else table.inquiry.money
         if rows.twice and twice[end] - total in sums_twice:
             text = Bilingual("this total counts a row twice", "这个合计把重复的行算了两次")
-            table.inquiry.note("sum.differs", place, text, money(total), because="row.twice")
+            row, facts = (
+                table.sheet.place(rows=(number,)),
+                {"column": name_cell(column.index), "because": "row.twice"},
+            )
+            table.inquiry.note("sum.differs", row, text, money(total), **facts)
         else:
             text = Bilingual(
                 "the total says {total}, its rows make {rows}",
@@ -319,6 +336,13 @@ def _compare_across(table: Table, total: Column, candidates: list[list[Column]])
         best = wrong if best is None or len(wrong) < len(best) else best
         if not best:
             return
+    if best and len(best) == len(totals) > 2:
+        text = Bilingual(
+            "in no row is this the sum of those beside it; say in headings.toml what it is, or remove it",
+            "这一列在哪一行都不是其他各项之和，请在 headings.toml 中说明它是什么，或删去这一列",
+        )
+        table.inquiry.refuse("sum.differs", table.place_heading(total), text, total.heading)
+        return
     for at, found in best or ():
         text = Bilingual(
             "the amounts beside it make {sum}", "同一行各项之和是 {sum}", sum=table.inquiry.money(found)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from itertools import zip_longest
 
 from node.messages.message import Bilingual
-from node.moving.old_books import OldCollateral, OldGuarantee
+from node.moving.old_books import OldCollateral
 from node.moving.reading.columns import Column
 from node.moving.reading.loan_lines import spell_loan
 from node.moving.reading.loans import Loan, LoanBook
@@ -71,12 +71,14 @@ class Security:
                 )
             amount = amounts[at] if len(named) == 1 else None
             for name in named if loan else ():
+                if not self._knows_savings:  # Loans are read alone, and name all who are members.
+                    self._register.admit(name)
                 person = self._register.find(name, "", table, column, at)
                 if loan and person is not None and person is loan.member:
                     said = Bilingual("nobody can guarantee an own loan", "不能为自己的借款担保")
                     table.refuse_cell("guarantee.self", column, at, said, loan=loan.line.number)
                 elif loan and person:
-                    loan.guarantees.append(OldGuarantee(person.number, amount or None))
+                    loan.guarantees[person.number] += amount or 0
                     if amount and amount_column:
                         self._check_amount(table, amount_column, at, loan, person, amount)
                     elif at not in without[-1:]:

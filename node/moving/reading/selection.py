@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final
 
 from node.messages.message import Bilingual
-from node.moving.reading.columns import AMOUNTS, IGNORE, OPEN, Kind, assign_columns
+from node.moving.reading.columns import AMOUNTS, IGNORE, OPEN, Column, Kind, assign_columns
 from node.moving.reading.files import load_sheets
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
@@ -44,7 +44,7 @@ def select_tables(folder: Path, inquiry: Inquiry, wanted: Sequence[Kind]) -> dic
     for rivals in _group_rivals(list(found)):
         chosen = _choose(rivals, inquiry)
         for table in rivals:
-            if table not in chosen:
+            if table not in chosen and not _keep_as_register(table, chosen[0]):
                 del found[table]
     for table in found:
         _check_currency(table)
@@ -116,32 +116,48 @@ def _list_topics(table: Table) -> set[object]:
     if table.kind is Kind.SECURITY:
         return {(table.kind, field) for field in fields & {"guarantor", "guarantor.amount", "collateral"}}
     topics: set[object] = {Kind.LOANS} if table.kind in (Kind.LOANS, Kind.MEMBERS_AND_LOANS) else set()
-    names = table.inquiry.given.savings_products
-    for column in table.list_columns(*_OWNED):
-        if column.field.startswith(("shares", "member")):
-            topics.add(column.field.partition(".")[0])
-        else:
-            products = set(table.texts(table.find("savings.product"))) - {""}
-            said = (
-                column.name
-                or name_in_title(table, names)
-                or (names[0] if len(names) == 1 else column.heading)
-            )
-            topics |= {("savings", fold(name)) for name in products or [said]}
+    topics.update(topic for column in table.columns for topic in _list_owned(table, column))
     return topics or ({frozenset(fields)} if "member.number" in fields else set())
+
+
+def _list_owned(table: Table, column: Column) -> set[object]:
+    """Return what members own according to a column: shares, a free balance, or savings of some products."""
+    if column.field not in _OWNED:
+        return set()
+    if column.field.startswith(("shares", "member")):
+        return {column.field.partition(".")[0]}
+    names = table.inquiry.given.savings_products
+    products = set(table.texts(table.find("savings.product"))) - {""}
+    said = column.name or name_in_title(table, names) or (names[0] if len(names) == 1 else column.heading)
+    return {("savings", fold(name)) for name in products or [said]}
 
 
 def _group_rivals(tables: list[Table]) -> Iterator[list[Table]]:
     groups: list[tuple[set[object], list[Table]]] = []
     for table in tables:
         topics = _list_topics(table)
-        group = next((one for one in groups if one[0] & topics and one[1][0].kind is table.kind), None)
+        group = next((one for one in groups if one[0] & topics and _are_alike(one[1][0], table)), None)
         if group:
             group[0].update(topics)
             group[1].append(table)
         else:
             groups.append((topics, [table]))
     return (rivals for _, rivals in groups if len(rivals) > 1)
+
+
+def _are_alike(one: Table, other: Table) -> bool:
+    return one.kind is other.kind or {one.kind, other.kind} <= {Kind.MEMBERS, Kind.SAVINGS, Kind.ENTRIES}
+
+
+def _keep_as_register(table: Table, chosen: Table) -> bool:
+    """Keep a register whose amounts another table gives, without those columns; return whether it is one."""
+    if table.kind is not Kind.MEMBERS or not table.find("member.joined") or chosen.find("member.joined"):
+        return False
+    told = _list_topics(chosen)
+    table.columns = [
+        one for one in table.columns if told.isdisjoint(_list_owned(table, one)) and one.field != "total"
+    ]
+    return True
 
 
 def _choose(rivals: list[Table], inquiry: Inquiry) -> list[Table]:

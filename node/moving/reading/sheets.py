@@ -1,5 +1,6 @@
 """A sheet of cells, as a text file or a workbook gives it."""
 
+import unicodedata
 from dataclasses import dataclass, field
 from datetime import date
 from typing import Final
@@ -92,7 +93,7 @@ def get_cell(row: Row, column: int) -> Cell:
 def show(cell: Cell) -> str:
     """Return a cell as text, with single spaces; a number with the 15 digits that a spreadsheet keeps."""
     if isinstance(cell, str):
-        return " ".join(cell.split())
+        return " ".join((cell if cell.isascii() else unicodedata.normalize("NFC", cell)).split())
     if isinstance(cell, float):
         return f"{cell:.15G}"
     return "" if cell is None else str(cell)

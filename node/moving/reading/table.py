@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import Final
 
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, verbatim
 from node.moving.reading.columns import Column, Kind
 from node.moving.reading.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
 from node.moving.reading.findings import Choice, Finding, Place
@@ -25,6 +25,7 @@ from node.moving.reading.numbers import (
 )
 from node.moving.reading.sheets import Cell, Row, get_cell, name_cell, show
 from node.moving.reading.vocabulary import fold
+from node.typed_input import straighten
 from protocol.params import AMOUNT_MAX
 
 _RATE_DECIMALS: Final = 4
@@ -32,6 +33,7 @@ _RATE_DECIMALS: Final = 4
 _MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
 _SWAP_SIGNS: Final = 3
 """Days up to the 12th, beside texts with later ones, that make it likely that a spreadsheet changed them."""
+_KEYS: Final = ("member.number", "loan.number", "account.code", "guarantor")
 _CONTROLS: Final = ("shares", "savings", "loans")
 
 
@@ -41,6 +43,7 @@ class Table:
     Attributes:
         rows: those with data; `numbers` has their numbers on the sheet.
         aside: totals and other rows that are no data, by their number; they are written like the data.
+        units: a row below the headings that only names units.
         faulty: positions of rows with a cell that could not be read.
         is_provisional: the order of its dates is still asked for.
     """
@@ -56,9 +59,11 @@ class Table:
         self.rows: list[Row] = []
         self.numbers: list[int] = []
         self.aside: dict[int, Row] = {}
+        self.units: Row = []
         self.faulty: set[int] = set()
         self.is_provisional = False
         self._amounts: dict[int, list[int | None]] = {}
+        self._texts: dict[int, list[str]] = {}
         self._unread: set[int] = set()
 
     def find(self, field: str) -> Column | None:
@@ -96,7 +101,12 @@ class Table:
         """Return a column as text; without one, empty texts."""
         if column is None:
             return [""] * len(self.rows)
-        return [unwrap(show(get_cell(row, column.index))) for row in self.rows]
+        if column.index not in self._texts:
+            texts = [unwrap(show(get_cell(row, column.index))) for row in self.rows]
+            if column.field in _KEYS:  # Programs that take a column for numbers write 12 as 12.0.
+                texts = [text[:-2] if text.endswith(".0") and text[:-2].isdigit() else text for text in texts]
+            self._texts[column.index] = texts
+        return list(self._texts[column.index])
 
     def amounts(self, column: Column | None) -> list[int | None]:
         """Return a column in minor units, or as a count; None where a cell is empty or cannot be read."""
@@ -122,7 +132,7 @@ class Table:
         if column is None:
             return [None] * len(self.rows)
         texts = self.texts(column)
-        known = {text: _read_rate(text, column.heading) for text in set(texts) if text}
+        known = {text: _read_rate(straighten(text), column.heading) for text in set(texts) if text}
         fraction = self._ask_fraction(column, texts, known)
         rates: list[int | None] = []
         for at, text in enumerate(texts):
@@ -199,7 +209,7 @@ class Table:
     def _count_decimals(self, column: Column) -> int:
         if column.field in ("shares.count", "loan.late", "loan.grace"):
             return 0
-        scale = find_scale(column.heading)
+        scale = find_scale(f"{column.heading} ({show(get_cell(self.units, column.index))})")
         if scale is None:
             scale = find_scale(" ".join(self.layout.title))
         return self.inquiry.given.decimals + (scale or 0)
@@ -379,7 +389,7 @@ def _is_no_day(cell: Cell) -> bool:
 
 
 def _say_day(day: date) -> Bilingual:
-    return Bilingual("{day.day} {day:%B} {day.year}", "{day.year}年{day.month}月{day.day}日", day=day)
+    return verbatim(f"{day.day} {day:%B} {day.year}", f"{day.year}年{day.month}月{day.day}日")
 
 
 def _read_rate(text: str, heading: str) -> int | None:

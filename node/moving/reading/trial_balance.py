@@ -61,10 +61,11 @@ class _Line:
     balance: int
     above: list[str] = field(default_factory=list)
     below: list["_Line"] = field(default_factory=list)
+    sum_below: int = 0
     is_sum: bool = False
 
-    def sum_below(self) -> int:
-        return sum(one.sum_below() + (0 if one.is_sum else one.balance) for one in self.below)
+    def add_up(self) -> None:
+        self.sum_below = sum(one.sum_below + (0 if one.is_sum else one.balance) for one in self.below)
 
 
 def name_class(ledger_class: int) -> Bilingual:
@@ -188,22 +189,24 @@ def _is_under(line: _Line, other: _Line) -> bool:
 def _find_sums(table: Table, lines: list[_Line]) -> None:
     """Mark the accounts that hold the sum of those below them."""
     for line in reversed(lines):
-        line.is_sum = bool(line.below) and line.balance in (0, line.sum_below())
+        line.add_up()
+        line.is_sum = bool(line.below) and line.balance in (0, line.sum_below)
     _find_round_sums(lines)
     doubtful = [line for line in lines if line.below and not line.is_sum]
     rest = sum(line.balance for line in lines if not line.is_sum)
     if not doubtful or abs(rest) <= abs(rest - sum(line.balance for line in doubtful)):
         return  # They have balances of their own, beside those of their parts.
     column = table.find("account.name") or table.find("account.code")
-    for line in reversed(doubtful):
+    for line in reversed([line for line in lines if line.below]):
+        line.add_up()
         line.is_sum = True
-        if line.balance != line.sum_below() and "accounts" not in table.inquiry.unsure:
+        if line.balance not in (0, line.sum_below) and "accounts" not in table.inquiry.unsure:
             money = table.inquiry.money
             text = Bilingual(
                 "it says {total}, the accounts below it make {rows}",
                 "这里是 {total}，下级科目之和是 {rows}",
                 total=money(line.balance),
-                rows=money(line.sum_below()),
+                rows=money(line.sum_below),
             )
             table.inquiry.refuse("sum.differs", table.place(column, line.at), text, line.name)
 

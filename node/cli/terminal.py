@@ -320,7 +320,7 @@ def run_command(terminal: Callable[[], Terminal], command: Callable[[], Any]) ->
             sys.exit(terminal().fail(_failure_of_path(bug)))
         if os.environ.get(DEBUG):
             raise
-        sys.exit(terminal().fail(_failure_of_bug(bug)))
+        sys.exit(terminal().fail(failure_of_bug(bug)))
     sys.exit(result if isinstance(result, int) else Exit.OK)
 
 
@@ -361,7 +361,8 @@ def check_utf8(words: Iterable[str]) -> None:
         raise Failure(UNREADABLE_COMMAND, why, do, "cli.usage", Exit.USAGE) from None
 
 
-def _failure_of_bug(bug: Exception) -> Failure:
+def failure_of_bug(bug: Exception) -> Failure:
+    """Return the failure for an exception that nothing expects."""
     return Failure(
         Bilingual("The program met a fault of its own.", "程序自身出错。"),
         SENTENCE_ABOUT(subject=type(bug).__name__, text=str(bug)[:300]),

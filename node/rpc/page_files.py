@@ -1,6 +1,7 @@
 """The files of the members' page as every gateway serves them: those of `node/web`, joined and numbered.
 
-Each lies under the digest of all, so no browser ever runs an old file beside a new one.
+Each lies under the digest of all, so no browser ever runs an old file beside a new one. The page of
+`coopd books page` is made of the same parts and of `node/web/books`, which no gateway serves.
 """
 
 import hashlib
@@ -20,6 +21,7 @@ MEDIA_TYPES: Final = {
     ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json",
 }
+_BOOKS: Final = "books/"
 
 
 class Page(NamedTuple):
@@ -43,8 +45,7 @@ class Site(NamedTuple):
 @cache
 def load_page(folder: Path = FOLDER) -> Page:
     """Read the page, once."""
-    paths = sorted(path for path in folder.rglob("*") if path.suffix in MEDIA_TYPES)
-    texts = {path.relative_to(folder).as_posix(): path.read_text(encoding="utf-8") for path in paths}
+    texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_BOOKS)}
     modules = {name: texts.pop(name) for name in list(texts) if name.endswith(".js") and name != "sw.js"}
     texts |= {"main.js": join_modules(modules), "style.css": strip_layout(texts["style.css"])}
     digest = hashlib.sha256(json.dumps(texts).encode()).hexdigest()[:16]
@@ -55,3 +56,21 @@ def load_page(folder: Path = FOLDER) -> Page:
         **{f"/page/{digest}/{name}": text for name, text in texts.items()},
     }
     return Page(digest, {path: text.encode() for path, text in served.items()})
+
+
+def load_books_page() -> dict[str, bytes]:
+    """Read the treasurer's page for the old books: the content of each path."""
+    texts = _read_texts(FOLDER)
+    modules = {name: text for name, text in texts.items() if name.endswith(".js") and name != "sw.js"}
+    served = {
+        "/": texts[f"{_BOOKS}index.html"],
+        "/main.js": join_modules(modules, f"{_BOOKS}main.js"),
+        "/style.css": texts["style.css"] + texts[f"{_BOOKS}style.css"],
+        "/icon.svg": texts["icon.svg"],
+    }
+    return {path: text.encode() for path, text in served.items()}
+
+
+def _read_texts(folder: Path) -> dict[str, str]:
+    paths = sorted(path for path in folder.rglob("*") if path.suffix in MEDIA_TYPES)
+    return {path.relative_to(folder).as_posix(): path.read_text(encoding="utf-8") for path in paths}

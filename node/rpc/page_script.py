@@ -23,13 +23,13 @@ const MODULES = {{
 const used = {{}};
 export const use = (name) => (used[name] ??= MODULES[name]());
 const useLater = async (name) => use(name);
-use('./main.js');
+use('./{entry}');
 """
 
 
-def join_modules(modules: dict[str, str]) -> str:
-    """Return the script that runs `main.js`; the keys are paths below its folder."""
-    return _SCRIPT.format(modules="".join([_wrap(name, text) for name, text in modules.items()]))
+def join_modules(modules: dict[str, str], entry: str = "main.js") -> str:
+    """Return the script that runs one of the modules; the keys are paths below the page's folder."""
+    return _SCRIPT.format(modules="".join([_wrap(name, text) for name, text in modules.items()]), entry=entry)
 
 
 def strip_layout(text: str) -> str:

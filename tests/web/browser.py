@@ -25,7 +25,8 @@ FLAGS = (
         "--disable-dev-shm-usage",
         "--use-fake-device-for-media-stream",
     ),
-    f"--host-resolver-rules=MAP {INSECURE_HOST} 127.0.0.1, MAP *localhost 127.0.0.1, MAP * ~NOTFOUND",
+    f"--host-resolver-rules=MAP {INSECURE_HOST} 127.0.0.1, MAP *localhost 127.0.0.1, MAP * ~NOTFOUND, "
+    "EXCLUDE 127.0.0.1",
 )
 FRONT = "(document.querySelector('dialog[open]') ?? document.body)"
 IDLE = "document.querySelector('[data-ready]:not([data-busy])') && location.hash === seenHash"
@@ -194,6 +195,23 @@ class Device(Line):
         self.click(label, selector="label.field")
         self.run("document.activeElement.select()")
         self.send("Input.insertText", text=str(text))
+
+    def drop(self, *paths):
+        """Drag files or folders from the desktop onto the page."""
+        data = {"items": [], "files": list(map(str, paths)), "dragOperationsMask": 1}
+        for kind in ("dragEnter", "dragOver", "drop"):
+            self.send("Input.dispatchDragEvent", type=kind, x=200, y=200, data=data)
+
+    def choose(self, button, *paths):
+        """Click a button, and pick files or a folder in the dialog that it opens."""
+        self.send("Page.setInterceptFileChooserDialog", enabled=True)
+        before = len(self.heard("Page.fileChooserOpened"))
+        self.click(button)
+        wait_until(
+            lambda: self.run("true") and self.heard("Page.fileChooserOpened")[before:], "a dialog opens"
+        )
+        field = self.heard("Page.fileChooserOpened")[-1]["backendNodeId"]
+        self.send("DOM.setFileInputFiles", files=list(map(str, paths)), backendNodeId=field)
 
     def press(self, key, code, text=""):
         for kind in ("keyDown", "keyUp"):

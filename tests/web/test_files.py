@@ -2,9 +2,11 @@
 
 import re
 
+import pytest
+
 from node.cli.member.arguments import find_method
 from node.rpc.methods.loan import SECURED
-from node.rpc.page_files import FOLDER, load_page
+from node.rpc.page_files import FOLDER, load_books_page, load_page
 from node.rpc.pages import pack
 from node.rpc.values import camel, choice_json
 from protocol.contracts.lending.records import LoanStatus
@@ -13,11 +15,21 @@ from protocol.contracts.voting.records import ProposalState
 PACKED_BYTES_MAX = {"br": 60_000, "gzip": 68_000}
 """Browsers take gzip only over plain http, where nobody signs; with it the page misses its 60 KB."""
 LINES_MAX = 250
-SCRIPTS = {path.name: path.read_text(encoding="utf-8") for path in FOLDER.rglob("*.js")}
-EN, ZH = (
-    dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", SCRIPTS.pop(name), re.M | re.A))
-    for name in ("en.js", "zh.js")
-)
+
+
+def read_scripts(*patterns):
+    """Return the code by the name of its file, and the English and the Chinese words."""
+    paths = [path for pattern in patterns for path in FOLDER.glob(pattern)]
+    scripts = {path.name: path.read_text(encoding="utf-8") for path in paths}
+    words = [
+        dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", scripts.pop(name), re.M | re.A))
+        for name in ("en.js", "zh.js")
+    ]
+    return scripts, *words
+
+
+SCRIPTS, EN, ZH = read_scripts("*.js", "screens/*.js")
+BOOKS_SCRIPTS, BOOKS_EN, BOOKS_ZH = read_scripts("books/*.js")
 CODE = "".join(SCRIPTS.values())
 
 
@@ -28,21 +40,36 @@ def list_gaps(text):
 def test_the_page_is_small():
     for coding, limit in PACKED_BYTES_MAX.items():
         assert sum(len(pack(content, coding)) for content in load_page().files.values()) <= limit, coding
-    assert [name for name, text in SCRIPTS.items() if text.count("\n") > LINES_MAX] == []
+    scripts = [*SCRIPTS.items(), *BOOKS_SCRIPTS.items()]
+    assert [name for name, text in scripts if text.count("\n") > LINES_MAX] == []
+
+
+def test_members_download_nothing_of_the_treasurers_page():
+    assert BOOKS_EN["dropHere"].encode() in load_books_page()["/main.js"]
+    assert re.findall(rb"books/|\.drop|Drop the folder", b"".join(load_page().files.values())) == []
 
 
 def test_no_markup_is_made_of_text_and_no_other_host_is_named():
-    whole = b"".join(load_page().files.values()).decode().replace("http://www.w3.org/2000/svg", "")
+    files = [*load_page().files.values(), *load_books_page().values()]
+    whole = b"".join(files).decode().replace("http://www.w3.org/2000/svg", "")
     assert re.findall(r"innerHTML|outerHTML|insertAdjacent|\beval\(|style=|\w+://", whole) == []
 
 
-def test_both_languages_have_the_same_words_and_gaps():
-    assert list(EN) == list(ZH) and len(EN) > 400
-    assert [key for key in EN if list_gaps(EN[key]) != list_gaps(ZH[key])] == []
+@pytest.mark.parametrize(("en", "zh"), [(EN, ZH), (BOOKS_EN, BOOKS_ZH)], ids=["members", "books"])
+def test_both_languages_have_the_same_words_and_gaps(en, zh):
+    assert list(en) == list(zh) and len(en) > 60
+    assert [key for key in en if list_gaps(en[key]) != list_gaps(zh[key])] == []
     assert (
-        re.findall("你|发行|代币|钱包|链|政策|请愿|监护人|签证|隔离|盐|会员|！", "".join(ZH.values())) == []
+        re.findall("你|发行|代币|钱包|链(?!接)|政策|请愿|监护人|签证|隔离|盐|会员|！", "".join(zh.values())) == []
     )
-    assert re.findall(r"\b(?:wallet|token|gas|hash|block|transaction)s?\b", " ".join(EN.values())) == []
+    assert re.findall(r"\b(?:wallet|token|gas|hash|block|transaction)s?\b", " ".join(en.values())) == []
+
+
+def test_the_treasurers_page_has_its_words_and_none_left_over():
+    code = "".join(BOOKS_SCRIPTS.values())
+    assert set(re.findall(r"\bt\('([\w.]+)'", code)) - EN.keys() - BOOKS_EN.keys() == set()
+    assert [key for key in BOOKS_EN if "." not in key and f"'{key}'" not in code] == []
+    assert BOOKS_EN.keys() & EN.keys() == {"no.away", "no.bug"}
 
 
 def test_every_word_that_is_used_exists_and_none_is_left_over():

@@ -1,29 +1,14 @@
-"""Every screen in both languages, sizes and shades: no finding of axe-core, no scrolling sideways, no error.
-
-With PAGE_PICTURES=FOLDER a picture of each is saved.
-"""
-
-import itertools
-import os
-import re
-from pathlib import Path
+"""Every screen of the members' page in both languages, sizes and shades."""
 
 import pytest
 
 from node.localnet.demo_genesis import demo_address
 from node.rpc.page_files import FOLDER
-from tests.system_tools import leave_out
+from tests.web.looking import look_at, need_axe, taste
 from tests.web.village import at
 
 pytestmark = pytest.mark.cluster
 
-AXE = Path(__file__).with_name("node_modules") / "axe-core" / "axe.min.js"
-FINDINGS = """axe.run({
-  runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
-  resultTypes: ['violations'],
-  preload: false,
-}).then(({ violations }) => violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`))"""
-OVERFLOWS = "[...document.querySelectorAll('html, dialog')].some((one) => one.scrollWidth > one.clientWidth)"
 LINES_OF_ADDRESS = """(() => {
   const range = new Range();
   range.selectNodeContents(document.querySelector('.ref'));
@@ -35,8 +20,7 @@ OF_A_MEMBER = "home pay receive savings shares loan activity decide coop explore
 @pytest.fixture(scope="module")
 def lively(village):
     """The village after some months in which people saved, borrowed, paid and voted."""
-    if not AXE.exists():
-        leave_out("axe-core is not installed: npm ci --prefix tests/web")
+    need_axe()
     do, ada = village.do, demo_address("ada")
     account = do("ada", "savings.open", ..., 1, 900_000)
     for month in range(4):
@@ -68,34 +52,6 @@ def lively(village):
     do("fay", "treasury.request", 1, ada, 17_500, bytes(32))
     do("mei", "assets.cash_out", ..., demo_address("till"), 1, 30_000, b"C-2")
     return village
-
-
-def taste(device, **wanted):
-    device.call("me words dom", "(m, wanted) => (m.keep(wanted), m.applyTaste().then(m.redraw))", wanted)
-
-
-def look_at(device, name, languages=("zh", "en")):
-    if not device.run("'axe' in globalThis"):
-        device.run(AXE.read_text(encoding="utf-8") + ";0")
-    for language in languages:
-        taste(device, lang=language, size="huge")
-        device.resize(320)
-        device.run("document.documentElement.style.fontSize = '200%'")
-        assert not device.run(OVERFLOWS), (name, language)
-        device.run("document.documentElement.style.fontSize = ''")
-        for width, looks in itertools.product((1280, 390), ("dark", "light")):
-            taste(device, size="small", looks=looks)
-            device.resize(width, 2_400)
-            assert (device.run(FINDINGS), device.run(OVERFLOWS)) == ([], False), (
-                name,
-                language,
-                width,
-                looks,
-            )
-            assert not re.search(r"undefined|NaN|null|false|\[object|\{\w+\}", device.text()), device.text()
-            device.resize(width)
-            if folder := os.environ.get("PAGE_PICTURES"):
-                device.shoot(Path(folder, f"{name}-{language}-{width}-{looks}.png"))
 
 
 def test_no_screen_is_left_out():
@@ -167,4 +123,5 @@ def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
     for who in ("till", "ivo", "eve"):
         officer = lively.let_in(laptop(), who)
         officer.click("The desk")
+        assert ("coopd books page" in officer.text()) == (who == "eve")
         look_at(officer, f"desk-{who}")

@@ -5,6 +5,7 @@ from cyclopts import App
 from node.cli.operator.books_compare import compare
 from node.cli.operator.books_letters import letters
 from node.cli.operator.books_load import load, make
+from node.cli.operator.books_page.page_command import page
 from node.cli.operator.books_product import product
 from node.cli.operator.books_read import answer, read
 from node.cli.operator.books_seal import seal, unseal
@@ -19,3 +20,4 @@ books_app.command(letters)
 books_app.command(seal)
 books_app.command(unseal)
 books_app.command(compare)
+books_app.command(page)

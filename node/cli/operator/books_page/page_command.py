@@ -1,0 +1,84 @@
+"""`coopd books page`: open the keys in the terminal, then serve the page until Ctrl-C."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final
+
+from cyclopts import Parameter
+
+from node.cli.operator.books_access import RegistrarOptions, open_chain, open_registrar
+from node.cli.operator.books_given import GivenOptions
+from node.cli.operator.books_load import find_board, find_founding
+from node.cli.session import session
+from node.cli.terminal import Failure, slug_of
+from node.messages.message import Bilingual
+
+if TYPE_CHECKING:
+    from node.cli.operator.books_page.workbench import Destination
+
+_FOLDER: Final = Path("old-books")
+
+
+def page(
+    folder: Path = _FOLDER,
+    /,
+    *,
+    given: GivenOptions | None = None,
+    registrar: RegistrarOptions | None = None,
+    founding: Path | None = None,
+    board: Path | None = None,
+    gateway: Annotated[tuple[str, ...], Parameter(negative=())] = (),
+) -> None:
+    """Read, answer, make and load in a browser. The page is served to this machine alone, until Ctrl-C.
+
+    Args:
+        folder: Of the old books; files that are dropped on the page go there.
+        given: What is known ahead of the files.
+        registrar: Whose key seals register and codes, and sends the parts.
+        founding: Folder with founding.toml and the cards, on a node that took no part in the founding.
+        board: Folder of the board's keys.
+        gateway: Address of another operator's gateway, for when this node fails; again for each one more.
+    """
+    from contextlib import suppress
+
+    from node.cli.operator.books_page.local_server import BooksServer
+    from node.cli.operator.books_page.workbench import Workbench
+
+    folder = folder.expanduser().absolute()
+    destination = _open_destination(registrar or RegistrarOptions(), founding, board, gateway)
+    server = BooksServer(Workbench(folder, given or GivenOptions(), destination))
+    text = Bilingual(
+        "Open this link in a browser on this computer, and give it to nobody:\n  {link}\n"
+        "The files stay in {folder}. Ctrl-C ends the page.",
+        "请在这台电脑的浏览器里打开链接，不要发给别人：\n  {link}\n文件保存在 {folder}。按 Ctrl-C 结束。",
+        link=server.link,
+        folder=folder,
+    )
+    session.terminal.show({"link": server.link, "folder": str(folder)}, session.terminal.translate(text))
+    with suppress(KeyboardInterrupt):
+        server.serve()
+
+
+def _open_destination(
+    options: RegistrarOptions, founding: Path | None, board: Path | None, gateways: tuple[str, ...]
+) -> "Destination | Failure":
+    """Without a node the files can still be read, as by `coopd books read`."""
+    from node.cli.operator.books_page.workbench import Destination
+    from node.cli.operator.target_node import find_place
+    from node.messages.vocabulary import choose_vocabulary
+
+    try:
+        place = find_place()
+    except Failure as failure:
+        if slug_of(failure) != "cli.no_node":
+            raise
+        return failure
+    config, registrar = place.configs[0], open_registrar(place, options)
+    choose_vocabulary(config.chinese_words)
+    return Destination(
+        open_chain(place, gateways, registrar),
+        registrar,
+        find_board(board or place.board, is_named=board is not None),
+        founding or find_founding(place),
+        config.page_name or place.genesis.name,
+        config.chinese_words,
+    )

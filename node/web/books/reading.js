@@ -1,0 +1,68 @@
+// The second step: what was read. Problems and questions first, then the totals against the trial balance.
+import { h } from '../dom.js';
+import { card, facts, hint, sum, table } from '../parts.js';
+import { t } from '../words.js';
+import { count, landing } from './command.js';
+import { finding, pager, sentence, titleOf } from './findings.js';
+import { questionsView } from './questions.js';
+
+function verdict({ outcome, problems, questions }) {
+  const n = (outcome === 'refused' ? problems : questions).total;
+  return h(
+    outcome === 'refused' ? 'div.notice' : 'div.answer',
+    landing('read'),
+    h('p.effect', t(`outcome.${outcome}`, { n, count: count(n) })),
+    h('p', t(`then.${outcome}`)),
+  );
+}
+
+function total({ label, rows, books, parts }, [ofRows, ofBooks, ofDifference]) {
+  const difference = books === null ? null : BigInt(rows) - BigInt(books);
+  const compared = difference ? h('p.wrong', t('differs')) : h('p.tick', t('agrees'));
+  return h(
+    'div.total',
+    h('div.jar', h('h3', sentence(label)), books === null ? hint(t('notCompared')) : compared),
+    facts(
+      [sentence(ofRows), sum(rows)],
+      ...parts.map(([name, amount]) => [h('small', sentence(name)), h('small', sum(amount))]),
+      books !== null && [sentence(ofBooks), sum(books)],
+      !!difference && [sentence(ofDifference), h('span.wrong', sum(difference))],
+    ),
+  );
+}
+
+const folded = (title, ...body) => h('details', h('summary', title), body);
+
+function accounts({ title, items }) {
+  const lines = items.map(([name, balance, number, what]) => [[name, h('small', `${number} ${what}`)], balance]);
+  return lines.length > 0 && folded(title, table(title, [t('accountAndClass'), t('debitsAbove')], lines));
+}
+
+const listed = (reading, kind) => [h('ul.findings', reading[kind].items.map(finding)), pager(reading, kind)];
+
+export function readingView({ reading }) {
+  if (!reading) return null;
+  const has = (kind) => reading[kind].total > 0;
+  const title = (kind) => titleOf(reading[kind]);
+  return h(
+    'div.parts',
+    verdict(reading),
+    has('problems') && card(title('problems'), listed(reading, 'problems')),
+    has('questions') && card(title('questions'), questionsView(reading, 'questions')),
+    card(
+      reading.title,
+      h(
+        'div.counts',
+        reading.counts.map(([label, n]) => h('div', h('p.label', sentence(label)), h('p.big', n))),
+      ),
+      h(
+        'div.totals',
+        reading.totals.map((one) => total(one, reading.heads)),
+      ),
+      accounts(reading.accounts),
+      has('answered') && folded(title('answered'), questionsView(reading, 'answered')),
+      has('skipped') && folded(title('skipped'), listed(reading, 'skipped')),
+    ),
+    has('notes') && card(title('notes'), listed(reading, 'notes')),
+  );
+}

@@ -10,8 +10,8 @@ from typing import Final
 from node.errors import OperationError, disk_errors
 from node.files import wipe, write_new
 from node.messages.message import Bilingual
-from node.moving.reading.files import list_input
 from node.moving.reading.findings import printable
+from node.moving.reading.input_files import list_input
 from node.wallet import paper_key
 from protocol.crypto import sha256
 

@@ -51,7 +51,7 @@ def compare(
     from node.moving.parallel.day_end import find_today
     from node.moving.parallel.day_report import write_json
     from node.moving.parallel.export_folder import copy_answers, find_export_day
-    from node.moving.reading.folder import read_books
+    from node.moving.reading.reader import read_books
     from node.store.store import Store
 
     place, export = find_place(), export or folder

@@ -57,7 +57,7 @@ def find_given(folder: Path, options: GivenOptions) -> "Given":
 
     from node.founding.locale_defaults import usual_decimals
     from node.moving.old_books import Given
-    from node.moving.reading.answers import list_answered_cards
+    from node.moving.reading.answers_file import list_answered_cards
     from node.moving.reading.known import Known, find_cut_over, load_known
     from node.typed_input import read_amount, read_date, read_number
     from protocol.params import ASSET_DECIMALS_MAX

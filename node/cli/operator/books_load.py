@@ -61,7 +61,7 @@ def make(
     from node.cli.operator.target_node import find_place
     from node.moving.book_summary import describe_book, summarize
     from node.moving.making import make_book
-    from node.moving.reading.folder import read_books
+    from node.moving.reading.reader import read_books
 
     place = find_place()
     books = read_books(folder, find_given(folder, given or GivenOptions())).books

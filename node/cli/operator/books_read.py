@@ -35,7 +35,7 @@ def read(
         private: Show places, but no names and no content of cells.
         given: What is known ahead of the files.
     """
-    from node.moving.reading.folder import read_books
+    from node.moving.reading.reader import read_books
 
     options = given or GivenOptions()
     return _show(
@@ -64,8 +64,8 @@ def answer(
         private: Show places, but no names and no content of cells.
         given: What is known ahead of the files.
     """
-    from node.moving.reading.answers import save_answers
-    from node.moving.reading.folder import read_books
+    from node.moving.reading.answers_file import save_answers
+    from node.moving.reading.reader import read_books
 
     options = given or GivenOptions()
     known, kind = find_given(folder, options), only or find_only(options)
@@ -92,7 +92,7 @@ def answer(
 
 def _show(reading: "Reading", *, private: bool) -> int:
     from node.moving.reading.json_form import to_json
-    from node.moving.reading.summary import describe_reading
+    from node.moving.reading.reading_summary import describe_reading
 
     terminal = session.terminal
     value = to_json(reading, terminal.language, private=private) if terminal.json else None
@@ -102,7 +102,7 @@ def _show(reading: "Reading", *, private: bool) -> int:
 
 def _apply(folder: Path, reading: "Reading", settings: list[str]) -> bool:
     """Save and remove the settings that name a question; return whether any did."""
-    from node.moving.reading.answers import read_answer, save_answers
+    from node.moving.reading.answers_file import read_answer, save_answers
 
     answers: dict[str, tuple[Question, Answer]] = {}
     count = len(settings)
@@ -130,7 +130,7 @@ def _apply(folder: Path, reading: "Reading", settings: list[str]) -> bool:
 
 def _ask_all(folder: Path, reading: "Reading", passed: set[str], *, private: bool) -> bool:
     """Ask what was not passed over, and save each answer at once; return whether any was given."""
-    from node.moving.reading.answers import save_answers
+    from node.moving.reading.answers_file import save_answers
 
     questions = [one for one in reading.questions if one.subject not in passed]
     for count, question in enumerate(questions, 1):
@@ -147,8 +147,8 @@ def _ask_all(folder: Path, reading: "Reading", passed: set[str], *, private: boo
 
 def _ask(question: "Question", decimals: int, *, private: bool) -> "Answer | None":
     from node.cli.prompts import Unclear, ask
-    from node.moving.reading.answers import read_answer
-    from node.moving.reading.summary import describe_choice
+    from node.moving.reading.answers_file import read_answer
+    from node.moving.reading.reading_summary import describe_choice
     from node.typed_input import BadInput
 
     terminal = session.terminal

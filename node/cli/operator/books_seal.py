@@ -164,10 +164,10 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
     from node.moving.parallel.balances import has_same_balances
     from node.moving.parallel.export_folder import ANSWER_FILES
     from node.moving.parallel.run_log import CSV_FILE
-    from node.moving.reading.answers import list_answered_cards
-    from node.moving.reading.folder import read_books
+    from node.moving.reading.answers_file import list_answered_cards
     from node.moving.reading.json_form import to_json
-    from node.moving.reading.summary import describe_reading
+    from node.moving.reading.reader import read_books
+    from node.moving.reading.reading_summary import describe_reading
 
     book, language = read_book(folder, place.genesis), session.terminal.language
     if find_state(open_chain(place), book).stage is not Stage.FINISHED:

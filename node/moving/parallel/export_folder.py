@@ -8,10 +8,10 @@ from node.errors import disk_errors
 from node.files import write_new
 from node.messages.message import Bilingual
 from node.moving.parallel.day_end import NOT_COMPARED
-from node.moving.reading.answers import ANSWERS_FILE
+from node.moving.reading.answers_file import ANSWERS_FILE
 from node.moving.reading.findings import list_some
-from node.moving.reading.folder import list_named_days
-from node.moving.reading.vocabulary import ACCOUNTS_FILE, HEADINGS_FILE
+from node.moving.reading.known_words import ACCOUNTS_FILE, HEADINGS_FILE
+from node.moving.reading.reader import list_named_days
 from node.typed_input import BadInput, read_date
 
 ANSWER_FILES: Final = (ANSWERS_FILE, HEADINGS_FILE, ACCOUNTS_FILE)

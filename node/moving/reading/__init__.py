@@ -1,1 +1,1 @@
-"""Read the spreadsheets and exports of an old system; begin at `folder.read_books`."""
+"""Read the spreadsheets and exports of an old system; begin at `reader.read_books`."""

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Final, NamedTuple
 
 from node.moving.old_books import Given
-from node.moving.reading.vocabulary import ACCOUNTS_FILE, Vocabulary, load_packaged
+from node.moving.reading.known_words import ACCOUNTS_FILE, Vocabulary, load_packaged
 
 _MONEY: Final = (1010, 1020)
 _CREDIT_ASSETS: Final = (1190,)

@@ -10,10 +10,10 @@ from node.moving.old_books import OldAccount
 from node.moving.reading.findings import Choice, Finding, Place, list_some, printable
 from node.moving.reading.inquiry import Inquiry
 from node.moving.reading.loans import Loan
-from node.moving.reading.register import Person
+from node.moving.reading.member_list import Person
 from node.moving.reading.result import Control
-from node.moving.reading.table import Table
 from node.moving.reading.trial_balance import FUNDS, UNCLASSED
+from node.moving.reading.typed_table import Table
 from protocol.params import AMOUNT_MAX
 
 OTHER_CLAIMS: Final = 1610
@@ -140,9 +140,9 @@ def _is_cash_basis(inquiry: Inquiry, interest: int) -> bool:
     return inquiry.ask(Finding("books.interest", Place(), text), choices, None) != "due"
 
 
-def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> None:
-    money, difference = inquiry.money, control.rows - control.books
-    hints = []
+def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]:
+    """Return what often lies behind such a difference."""
+    difference, hints = control.rows - control.books, []
     if exact := [number for number, amount in amounts.items() if amount == difference]:
         hints.append(
             Bilingual(
@@ -176,6 +176,11 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
                 "two digits that changed places, since 9 divides it", "差额能被 9 整除，是否有两位数字写反"
             )
         )
+    return hints
+
+
+def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> None:
+    money, difference = inquiry.money, control.rows - control.books
     text = Bilingual(
         "{label}: the rows make {rows}, the books say {books} (accounts {accounts}); difference {difference}",
         "{label}：各行之和是 {rows}，账上是 {books}（科目 {accounts}），相差 {difference}",
@@ -185,7 +190,7 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
         accounts=list_some([code for code in control.accounts if re.fullmatch(r"\S*\d", code)]) or "-",
         difference=money(difference),
     )
-    if hints:
+    if hints := _list_hints(control, amounts):
         text += Bilingual(
             ". To look at: {hints}", "。请查看：{hints}", hints=join_messages(hints, "; ", "；")
         )

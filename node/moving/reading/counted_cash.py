@@ -7,15 +7,15 @@ from typing import Final
 from node.messages.message import Bilingual
 from node.moving.old_books import OldAccount
 from node.moving.reading.account_classes import AccountClasses
-from node.moving.reading.answers import CONFIRM
+from node.moving.reading.answers_file import CONFIRM
 from node.moving.reading.controls import OTHER_CLAIMS, TOTALS, Amounts
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
-from node.moving.reading.products import match_name
-from node.moving.reading.rows import SortedRows
+from node.moving.reading.product_names import match_name
 from node.moving.reading.sheets import name_cell
-from node.moving.reading.table import Table
+from node.moving.reading.table_rows import SortedRows
 from node.moving.reading.trial_balance import FUNDS, name_class
+from node.moving.reading.typed_table import Table
 
 _MONEY: Final = {"cash": 1020, "bank": 1010}
 _FUND: Final = "fund:"

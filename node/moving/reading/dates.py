@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 from typing import Final
 
+from node.moving.reading.known_words import fold
 from node.moving.reading.numbers import unwrap
 from node.moving.reading.sheets import Cell
-from node.moving.reading.vocabulary import fold
 from node.typed_input import straighten
 
 DAY_FIRST: Final = "dmy"

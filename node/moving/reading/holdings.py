@@ -6,11 +6,11 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import OldDeposit
-from node.moving.reading.columns import Column, Kind
+from node.moving.reading.column_fields import Column, Kind
 from node.moving.reading.findings import Choice, Finding
-from node.moving.reading.products import choose_product, name_in_title, read_products
-from node.moving.reading.register import Person
-from node.moving.reading.table import Table
+from node.moving.reading.member_list import Person
+from node.moving.reading.product_names import choose_product, name_in_title, read_products
+from node.moving.reading.typed_table import Table
 
 _SHARES: Final = "share capital"
 _FREE: Final = "free balance"

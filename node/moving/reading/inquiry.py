@@ -7,9 +7,9 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import Given
-from node.moving.reading.answers import Answers, get_topic, read_answer
+from node.moving.reading.answers_file import Answers, get_topic, read_answer
 from node.moving.reading.findings import Answer, Choice, Finding, Place, Question
-from node.moving.reading.vocabulary import Vocabulary
+from node.moving.reading.known_words import Vocabulary
 from node.rpc.amounts import format_amount
 from node.typed_input import BadInput
 

@@ -10,9 +10,9 @@ import msgspec
 
 from node.messages.message import Bilingual
 from node.moving.old_books import ProductTerms, RepaymentMethod
-from node.moving.reading.answers import load_answers
+from node.moving.reading.answers_file import load_answers
 from node.moving.reading.findings import list_some
-from node.moving.reading.folder import list_named_days
+from node.moving.reading.reader import list_named_days
 from node.typed_input import BadInput, read_json_file
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis

@@ -7,9 +7,9 @@ from datetime import date
 from typing import Final
 
 from node.moving.reading.dates import find_days, read_day
+from node.moving.reading.known_words import Vocabulary
 from node.moving.reading.numbers import is_number
 from node.moving.reading.sheets import Row, Sheet, get_cell, show
-from node.moving.reading.vocabulary import Vocabulary
 
 HEAD_ROWS: Final = 30
 """The headings stand among so many first rows."""

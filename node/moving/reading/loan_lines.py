@@ -9,12 +9,12 @@ from typing import Any, Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import OldRow, RepaymentMethod
-from node.moving.reading.columns import Column
+from node.moving.reading.column_fields import Column
 from node.moving.reading.findings import Place
 from node.moving.reading.instalments import Period, is_open
-from node.moving.reading.rows import list_ageing
 from node.moving.reading.sheets import get_cell, show
-from node.moving.reading.table import Table
+from node.moving.reading.table_rows import list_ageing
+from node.moving.reading.typed_table import Table
 
 _AMOUNTS: Final = (
     "granted",

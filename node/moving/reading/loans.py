@@ -7,7 +7,7 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import OldCollateral, OldGuarantee, OldLoan, OldRow, ProductTerms
-from node.moving.reading.columns import Kind
+from node.moving.reading.column_fields import Kind
 from node.moving.reading.findings import Choice, Finding
 from node.moving.reading.inquiry import Inquiry
 from node.moving.reading.instalments import fit_interest, pay_principal, sum_interest_due, sum_principal
@@ -21,9 +21,9 @@ from node.moving.reading.loan_rows import (
     refuse_loan,
     refuse_over,
 )
-from node.moving.reading.products import read_products
-from node.moving.reading.register import Person, Register
-from node.moving.reading.table import Table
+from node.moving.reading.member_list import Person, Register
+from node.moving.reading.product_names import read_products
+from node.moving.reading.typed_table import Table
 from protocol.finance.schedule import ROWS_MAX
 
 _NO_START: Final = "loan.no_start"

@@ -7,11 +7,11 @@ from itertools import zip_longest
 
 from node.messages.message import Bilingual
 from node.moving.old_books import OldCollateral
-from node.moving.reading.columns import Column
+from node.moving.reading.column_fields import Column
 from node.moving.reading.loan_lines import spell_loan
 from node.moving.reading.loans import Loan, LoanBook
-from node.moving.reading.register import Person, Register
-from node.moving.reading.table import Table
+from node.moving.reading.member_list import Person, Register
+from node.moving.reading.typed_table import Table
 
 
 class Security:

@@ -7,18 +7,18 @@ from pathlib import Path
 from typing import Final
 
 from node.messages.message import Bilingual
-from node.moving.reading.columns import AMOUNTS, IGNORE, OPEN, Column, Kind, assign_columns
-from node.moving.reading.files import load_sheets
+from node.moving.reading.column_fields import AMOUNTS, IGNORE, OPEN, Column, Kind, assign_columns
 from node.moving.reading.findings import Choice, Finding, Place
+from node.moving.reading.input_files import load_sheets
 from node.moving.reading.inquiry import Inquiry
+from node.moving.reading.known_words import fold
 from node.moving.reading.layout import Layout, find_layouts
+from node.moving.reading.member_list import read_names
 from node.moving.reading.numbers import fits_currency, is_number
-from node.moving.reading.products import name_in_title
-from node.moving.reading.register import read_names
-from node.moving.reading.rows import SortedRows, sort_rows
+from node.moving.reading.product_names import name_in_title
 from node.moving.reading.sheets import Sheet, get_cell, show
-from node.moving.reading.table import Table
-from node.moving.reading.vocabulary import fold
+from node.moving.reading.table_rows import SortedRows, sort_rows
+from node.moving.reading.typed_table import Table
 
 _ALL: Final = "all"
 _OWNED: Final = ("shares.count", "shares.value", "savings.balance", "entry.amount", "member.balance")

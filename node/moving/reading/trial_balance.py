@@ -10,10 +10,10 @@ from node.messages.message import Bilingual
 from node.moving.old_books import OldAccount, OldBudgetLine
 from node.moving.reading.account_classes import AccountClasses
 from node.moving.reading.findings import Choice, Finding
-from node.moving.reading.products import choose_product, read_products
-from node.moving.reading.rows import SortedRows, compare_totals
+from node.moving.reading.product_names import choose_product, read_products
 from node.moving.reading.sheets import get_cell
-from node.moving.reading.table import Table
+from node.moving.reading.table_rows import SortedRows, compare_totals
+from node.moving.reading.typed_table import Table
 
 UNCLASSED: Final = 0
 """The class of an account while it is asked for."""

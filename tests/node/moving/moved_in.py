@@ -33,7 +33,7 @@ from node.moving.loading import load_book, make_begin
 from node.moving.making import make_book
 from node.moving.old_books import Given, OldBooks
 from node.moving.opening_book import read_book
-from node.moving.reading.folder import read_books
+from node.moving.reading.reader import read_books
 from node.store.opening import found_store
 from node.store.store import Store
 from node.transactions.executor import Executor

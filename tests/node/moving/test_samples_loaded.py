@@ -8,7 +8,7 @@ import pytest
 
 from node.cli.operator.money_check import find_money_faults
 from node.moving.opening_book import Note
-from node.moving.reading.folder import read_books
+from node.moving.reading.reader import read_books
 from node.rpc.read_permissions import PUBLIC
 from node.store.integrity import check_store
 from protocol.contracts.assets.cash import cash_in

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.moving.reading.folder import read_books
+from node.moving.reading.reader import read_books
 from node.wallet.paper_key import draw_paper_key
 from tests.node.moving.at_the_office import Office
 from tests.node.moving.moved_in import SAMPLES, copy_sample, given_of, local_chain

@@ -24,7 +24,7 @@ from node.cli.terminal import Failure, failure_of_error
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.messages.translation import as_message
-from node.moving.reading.files import FILE_BYTES_MAX
+from node.moving.reading.input_files import FILE_BYTES_MAX
 from node.rpc.page_files import MEDIA_TYPES, load_books_page
 from node.rpc.pages import HEADERS
 

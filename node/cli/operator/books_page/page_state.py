@@ -14,10 +14,10 @@ from node.cli.terminal import Failure, failure_of_error
 from node.errors import OperationError
 from node.messages.message import Bilingual, join_messages
 from node.moving.book_summary import describe_notes, name_book
-from node.moving.reading.answers import ANSWERS_FILE
+from node.moving.reading.answers_file import ANSWERS_FILE
 from node.moving.reading.counted_cash import name_amount
 from node.moving.reading.findings import Finding, Question, printable
-from node.moving.reading.summary import (
+from node.moving.reading.reading_summary import (
     TITLES,
     TOTAL_HEADS,
     count_rows,

@@ -6,9 +6,9 @@ from typing import Final, NamedTuple
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
 from node.messages.message import Bilingual
-from node.moving.reading.answers import ANSWERS_FILE
-from node.moving.reading.files import is_input
+from node.moving.reading.answers_file import ANSWERS_FILE
 from node.moving.reading.findings import printable
+from node.moving.reading.input_files import is_input
 
 FILES_MAX: Final = 200
 NAME_BYTES_MAX: Final = 230

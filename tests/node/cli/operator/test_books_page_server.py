@@ -14,7 +14,7 @@ from node.cli.operator.books_page.local_server import ORDER_BYTES_MAX
 from node.cli.operator.books_page.uploads import FILES_MAX, NAME_BYTES_MAX, save_upload
 from node.cli.operator.books_page.workbench import Task, Workbench
 from node.errors import OperationError
-from node.moving.reading.files import FILE_BYTES_MAX
+from node.moving.reading.input_files import FILE_BYTES_MAX
 from node.rpc.pages import POLICY
 from tests.patience import PATIENCE_SECONDS
 from tests.web.books_command import page_without_node

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node.moving.reading.folder import read_books
+from node.moving.reading.reader import read_books
 from tests.bench.bench_reading import measure
 from tests.bench.old_books_folder import write_folder
 from tests.node.moving.reading.folders import MEMBERS, Sample

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from node.moving.reading.folder import read_books
+from node.moving.reading.reader import read_books
 from tests.node.moving.at_the_office import Office
 from tests.node.moving.invented_books import CUT_OVER, GIVEN
 from tests.node.moving.moved_in import local_chain

@@ -11,9 +11,9 @@ from pathlib import Path
 import openpyxl
 
 from node.moving.old_books import Given
-from node.moving.reading.answers import save_answer
-from node.moving.reading.folder import read_books
+from node.moving.reading.answers_file import save_answer
 from node.moving.reading.known import load_known
+from node.moving.reading.reader import read_books
 from node.terms.toml_writer import format_value
 
 SAMPLES = Path(__file__).parent.parent / "samples"

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.moving.reading.account_classes import AccountClasses
-from node.moving.reading.vocabulary import Vocabulary
+from node.moving.reading.known_words import Vocabulary
 from tests.node.moving.reading.folders import GIVEN, MEMBERS, found, is_open
 
 BALANCE = "Account,Debit,Credit\nCash in hand,8900.50,\nShare capital,,1600\nSavings,,7300.50\n"

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from node.errors import OperationError
-from node.moving.reading.answers import load_answers, read_answer, save_answer
+from node.moving.reading.answers_file import load_answers, read_answer, save_answer
 from node.moving.reading.known import find_cut_over
 from tests.node.moving.reading.folders import MEMBERS, found, is_open
 

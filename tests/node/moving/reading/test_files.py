@@ -6,10 +6,9 @@ import zipfile
 import pytest
 
 from node.errors import OperationError
-from node.moving.reading import files, sheets, workbooks
-from node.moving.reading import folder as whole
-from node.moving.reading.folder import read_books
-from node.moving.reading.summary import describe_reading
+from node.moving.reading import input_files, reader, sheets, workbooks
+from node.moving.reading.reader import read_books
+from node.moving.reading.reading_summary import describe_reading
 from tests.bench.old_books_folder import write_workbook
 from tests.node.moving.reading.folders import GIVEN, MEMBERS, found, is_open, write_xlsx
 
@@ -94,17 +93,17 @@ def test_a_workbook_cut_or_changed_anywhere_gives_no_traceback(folder):
 
 
 def test_the_sizes_are_those_of_the_manual():
-    assert (files.FILE_BYTES_MAX, workbooks.UNPACKED_BYTES_MAX) == (64_000_000, 400_000_000)
-    assert (sheets.ROWS_MAX, whole.MEMBERS_MAX, whole.LOANS_MAX) == (300_000, 100_000, 100_000)
+    assert (input_files.FILE_BYTES_MAX, workbooks.UNPACKED_BYTES_MAX) == (64_000_000, 400_000_000)
+    assert (sheets.ROWS_MAX, reader.MEMBERS_MAX, reader.LOANS_MAX) == (300_000, 100_000, 100_000)
 
 
 @pytest.mark.parametrize(
     ("module", "limit", "size", "code"),
     [
-        (files, "FILE_BYTES_MAX", len(MEMBERS) - 1, "file.size"),
+        (input_files, "FILE_BYTES_MAX", len(MEMBERS) - 1, "file.size"),
         (sheets, "ROWS_MAX", 4, "file.size"),
-        (whole, "MEMBERS_MAX", 3, "books.size"),
-        (whole, "LOANS_MAX", 1, "books.size"),
+        (reader, "MEMBERS_MAX", 3, "books.size"),
+        (reader, "LOANS_MAX", 1, "books.size"),
     ],
 )
 def test_each_size_at_its_limit_and_one_above(folder, monkeypatch, module, limit, size, code):

@@ -4,10 +4,10 @@ import random
 
 import pytest
 
-from node.moving.reading.answers import read_answer, save_answers
+from node.moving.reading.answers_file import read_answer, save_answers
 from node.moving.reading.json_form import to_json
-from node.moving.reading.summary import describe_reading
-from node.moving.reading.vocabulary import HEADINGS_FILE, load_packaged
+from node.moving.reading.known_words import HEADINGS_FILE, load_packaged
+from node.moving.reading.reading_summary import describe_reading
 from tests.node.moving.reading.folders import MEMBERS, Folder, write_csv
 
 HEADINGS = load_packaged(HEADINGS_FILE)["headings"]

@@ -8,9 +8,9 @@ from decimal import Decimal
 import pytest
 
 from node.moving.reading.json_form import to_json
+from node.moving.reading.reading_summary import describe_reading
 from node.moving.reading.result import Outcome
 from node.moving.reading.sheets import name_cell
-from node.moving.reading.summary import describe_reading
 from tests.node.moving.reading.folders import CASES, Sample, write_csv, write_xlsx
 
 PLACES = ("code", "why", "file", "sheet", "sheets", "cell", "cells", "row", "rows", "loan", "of", "id")

@@ -12,10 +12,10 @@ from node.moving.reading.account_classes import AccountClasses
 from node.moving.reading.dates import read_day
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
+from node.moving.reading.known_words import Meaning, fold, get_fields
 from node.moving.reading.layout import Layout
 from node.moving.reading.numbers import is_damaged, split_number
 from node.moving.reading.sheets import Cell, get_cell, name_cell, show
-from node.moving.reading.vocabulary import Meaning, fold, get_fields
 
 
 class Kind(StrEnum):

@@ -9,10 +9,11 @@ from datetime import date
 from typing import Final
 
 from node.messages.message import Bilingual, verbatim
-from node.moving.reading.columns import Column, Kind
+from node.moving.reading.column_fields import Column, Kind
 from node.moving.reading.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
+from node.moving.reading.known_words import fold
 from node.moving.reading.layout import Layout, find_scale
 from node.moving.reading.numbers import (
     Written,
@@ -24,7 +25,6 @@ from node.moving.reading.numbers import (
     unwrap,
 )
 from node.moving.reading.sheets import Cell, Row, get_cell, name_cell, show
-from node.moving.reading.vocabulary import fold
 from node.typed_input import straighten
 from protocol.params import AMOUNT_MAX
 

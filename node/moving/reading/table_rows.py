@@ -8,11 +8,11 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.reading.account_classes import AccountClasses
-from node.moving.reading.columns import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
+from node.moving.reading.column_fields import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
 from node.moving.reading.findings import Choice, Finding
 from node.moving.reading.numbers import compute_units, is_damaged, is_number, split_number
 from node.moving.reading.sheets import Row, get_cell, name_cell, show, show_row
-from node.moving.reading.table import Table
+from node.moving.reading.typed_table import Table
 
 _NUMBERS: Final = ("member.number", "loan.number", "account.code")
 _LABELS: Final = (

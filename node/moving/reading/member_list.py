@@ -12,12 +12,12 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import OldDeposit, OldMember, OldStanding
-from node.moving.reading.columns import Column, Kind
+from node.moving.reading.column_fields import Column, Kind
 from node.moving.reading.dates import read_day
 from node.moving.reading.findings import Choice, Finding, Place, printable
 from node.moving.reading.inquiry import Inquiry
 from node.moving.reading.numbers import is_damaged
-from node.moving.reading.table import Table
+from node.moving.reading.typed_table import Table
 
 NAME_FIELDS: Final = ("member.first", "member.middle", "member.name", "member.last")
 

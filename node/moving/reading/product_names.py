@@ -7,8 +7,8 @@ from typing import Final
 from node.messages.message import Bilingual
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
-from node.moving.reading.table import Table
-from node.moving.reading.vocabulary import fold
+from node.moving.reading.known_words import fold
+from node.moving.reading.typed_table import Table
 
 _UNNAMED: Final = {"loan.product": "Loan", "savings.product": "Savings", "fund.name": "Fund"}
 """What is read without a co-op, where the files name no product either."""

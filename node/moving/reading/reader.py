@@ -10,8 +10,8 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import Given, OldAccount
-from node.moving.reading.answers import Answers, load_answers
-from node.moving.reading.columns import AMOUNTS, Kind
+from node.moving.reading.answers_file import Answers, load_answers
+from node.moving.reading.column_fields import AMOUNTS, Kind
 from node.moving.reading.controls import (
     Amounts,
     check_sizes,
@@ -21,20 +21,20 @@ from node.moving.reading.controls import (
     move_owed,
 )
 from node.moving.reading.counted_cash import make_trial_balance
-from node.moving.reading.files import load_sheets
 from node.moving.reading.findings import Place
 from node.moving.reading.holdings import add_holdings
+from node.moving.reading.input_files import load_sheets
 from node.moving.reading.inquiry import Inquiry
+from node.moving.reading.known_words import Vocabulary
 from node.moving.reading.layout import HEAD_ROWS, find_layouts
 from node.moving.reading.loans import Loan, LoanBook
-from node.moving.reading.register import NAME_FIELDS, Person, Register, add_details
+from node.moving.reading.member_list import NAME_FIELDS, Person, Register, add_details
 from node.moving.reading.result import Reading, TableRead
-from node.moving.reading.rows import SortedRows, compare_totals
 from node.moving.reading.security import Security
 from node.moving.reading.selection import select_tables
-from node.moving.reading.table import Table
+from node.moving.reading.table_rows import SortedRows, compare_totals
 from node.moving.reading.trial_balance import check_balanced, read_accounts, read_budget, read_funds
-from node.moving.reading.vocabulary import Vocabulary
+from node.moving.reading.typed_table import Table
 
 MEMBERS_MAX: Final = 100_000
 LOANS_MAX: Final = 100_000

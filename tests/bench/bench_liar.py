@@ -1,6 +1,7 @@
 """Payments on a local BFT chain of four, before and while one validator sends junk without pause.
 
 Each kind of junk has a chain of its own. The time before the first ban counts, and so does the liar's return.
+The calm chain is measured twice: p99 of a few hundred payments is the fourth worst, and differs by chance.
 """
 
 import argparse
@@ -40,7 +41,7 @@ def show(junk, seconds, tps):
         wait_ready(net, liar.name)
         honest = LocalNet(net.home, replace(net.state, nodes=judges))
         run_load(honest, 2, tps, 10**9, 1, len)  # the first blocks of a process are slow
-        calm = run_load(honest, seconds, tps, 10**9, 1, len)
+        calm, again = (run_load(honest, seconds, tps, 10**9, 1, len) for _ in range(2))
         with ThreadPoolExecutor(1) as pool:
             bans = []
 
@@ -50,7 +51,7 @@ def show(junk, seconds, tps):
                     bans.append(pool.submit(time_ban, judges, liar, seconds))
 
             flooded = run_load(honest, seconds, tps, 10**9, 1, begin)
-        for name, run in (("ordinary", calm), (junk, flooded)):
+        for name, run in (("ordinary", calm), ("again", again), (junk, flooded)):
             print(
                 f"{name:<10} p50 {run.p50_ms:5,.0f} ms, p99 {run.p99_ms:5,.0f} ms, "
                 f"{run.committed} of {run.sent} paid"

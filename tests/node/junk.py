@@ -10,8 +10,12 @@ from protocol.consensus.messages import BftStatus, Phase, encode_message
 
 
 def make_arrays(kind: FrameKind = FrameKind.CONSENSUS) -> Iterator[bytes]:
-    """3.9 MiB of empty arrays behind the head of a proposal, never twice the same."""
-    arrays = codec.encode((((),) * 65_000,) * 63)
+    """3.9 MiB of empty arrays behind the head of a proposal, never twice the same.
+
+    One row is encoded and repeated: to encode all would stall the liar for 0.4 s, and a chain waits for
+    its proposer, which a benchmark would take for the cost of the junk.
+    """
+    arrays = codec.encode((0,) * 63)[:-63] + codec.encode(((),) * 65_000) * 63
     return (frame(kind, b"\x94\1\1" + codec.encode(number) + arrays) for number in count())
 
 

@@ -7,7 +7,6 @@ from typing import Final
 from node.config import find_home
 from node.typed_input import read_text_file
 from protocol.addresses import parse_address
-from protocol.contracts.policies import address_of_key
 from protocol.types import Address, PublicKey
 
 FOUNDER_FOLDER: Final = "coop"
@@ -35,6 +34,8 @@ def find_account(wallet: Path, key: PublicKey) -> Address:
     Raises:
         Rejected: the file holds no address.
     """
+    from protocol.contracts.policies import address_of_key  # The help of `coop` loads this file.
+
     file = find_account_file(wallet, key)
     return parse_address(read_text_file(file).strip())[1] if file.exists() else address_of_key(key)
 

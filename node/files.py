@@ -6,6 +6,13 @@ All files have mode 0600. A failure raises `OSError`; the caller explains what i
 import os
 from contextlib import suppress
 from pathlib import Path
+from typing import Final
+
+REMOTE_FILE_SYSTEMS: Final = frozenset(
+    {"9p", "afs", "beegfs", "ceph", "cifs", "fuse.glusterfs", "fuse.sshfs", "gfs2", "lustre", "nfs", "nfs4",
+     "ocfs2", "smb3", "smbfs", "virtiofs"}
+)  # fmt: skip
+"""File systems of other machines: LMDB promises nothing on them (lmdb.h, Caveats)."""
 
 
 def write_whole(path: Path, data: bytes) -> None:

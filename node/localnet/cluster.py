@@ -394,7 +394,7 @@ def _write_node(
         page_name=genesis.name.replace("-", " ").title(),
         peers=peers,
     )
-    (home / CONFIG_FILE).write_text(render(replace(config, **settings)), encoding="utf-8")  # type: ignore[arg-type]
+    write_whole(home / CONFIG_FILE, render(replace(config, **settings)).encode())  # type: ignore[arg-type]
     Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key)
     (home / "genesis.bin").write_bytes(genesis.encode())
 

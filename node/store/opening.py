@@ -1,11 +1,10 @@
 """Open a node's store, or create it from the genesis document on the first start."""
 
 from pathlib import Path
-from typing import Final
 
 from node.config import Config
 from node.errors import OperationError
-from node.files import find_file_system
+from node.files import REMOTE_FILE_SYSTEMS, find_file_system
 from node.log import get_logger
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import MISSING_FILE, SENTENCE_ABOUT
@@ -17,11 +16,6 @@ from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.errors import Rejected
 from protocol.merkle.tree import StateTree
 from protocol.transition import apply_genesis
-
-REMOTE_FILE_SYSTEMS: Final = frozenset(
-    {"9p", "afs", "ceph", "cifs", "fuse.glusterfs", "fuse.sshfs", "nfs", "nfs4", "smb3", "smbfs"}
-)
-"""Where LMDB does not work (lmdb.h, Caveats)."""
 
 
 def open_store(config: Config) -> Store:

@@ -20,6 +20,7 @@ from typing import Final, NamedTuple
 from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
 from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
 from node.errors import OperationError
+from node.files import REMOTE_FILE_SYSTEMS
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
 from node.messages.translation import as_message
@@ -29,12 +30,6 @@ MEMORY_BYTES_MIN: Final = 900 << 20
 """A machine sold with 1 GiB has a little less."""
 
 OPEN_FILES_MIN: Final = 1_024
-
-REMOTE: Final = frozenset(
-    {"9p", "afs", "beegfs", "ceph", "cifs", "fuse.glusterfs", "fuse.sshfs", "gfs2", "lustre", "nfs", "nfs4",
-     "ocfs2", "smb3", "smbfs", "virtiofs"}
-)  # fmt: skip
-"""File systems of other machines: LMDB promises nothing on them (lmdb.h, Caveats)."""
 
 PASSING: Final = frozenset({"tmpfs", "ramfs", "overlay", "aufs"})
 """File systems that a restart of the machine or of the container empties."""
@@ -369,7 +364,7 @@ def check_disk(config: Config) -> Iterator[Finding]:
 
     mount = find_mount(config.home, Path("/proc/self/mountinfo").read_text(encoding="utf-8"))
     free = free_disk_bytes(config.home)
-    if mount.kind in REMOTE:
+    if mount.kind in REMOTE_FILE_SYSTEMS:
         yield refuse(
             "disk",
             Bilingual("The data folder lies on another machine.", "数据文件夹在另一台机器上。"),

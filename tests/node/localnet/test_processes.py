@@ -91,6 +91,7 @@ def test_a_cluster_is_made_once_and_found_again(tmp_path: Path) -> None:
     made = LocalNet.create(tmp_path / "ln", 2, 23_000, load_members=3)
     found = LocalNet.open(tmp_path / "ln")
     assert found.state == made.state and found.processes == []
+    assert (tmp_path / "ln/n1/coopd.toml").stat().st_mode & 0o777 == 0o600
     assert found.genesis.epoch.quorum == 2 and (found.member_home / "contacts.json").exists()
     for bad, slug in (
         (lambda: LocalNet.create(tmp_path / "ln"), "localnet.exists"),

@@ -146,7 +146,8 @@ def test_a_call_with_too_few_or_unknown_words_says_what_it_takes(words: Words) -
             words.read_call(name, [], ADA)
 
 
-def test_a_typed_program_is_one_that_a_chain_can_run(words: Words) -> None:
+def test_a_typed_program_is_one_that_a_chain_can_run(words: Words, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(session, "ask_versions", lambda: ())
     raw = words.read_program("registry.pause assets transfer 1d; members.admit ada", None, NO_ACTOR)
     template = parse_template(codec.decode(raw, len(raw)), REGISTRY, 0)
     assert [step.method.name for step in template.program] == ["pause", "admit"]  # type: ignore[union-attr]

@@ -86,6 +86,8 @@ _OF_LOANS: Final = {
     "loan.late",
     "loan.rows",
 }
+_RUNNING: Final = ("loan.principal", "loan.instalment", "account.earlier")
+"""In a schedule these follow from its principal and interest."""
 _SIDES: Final = ("account.debit", "account.credit")
 _ANSWER_RANK, _LAST_RANK = -10_000, 100
 _SAMPLE: Final = 200
@@ -158,15 +160,11 @@ class _Candidates:
             return Kind.BUDGET
         if not has_person and {"fund.name", "fund.balance"} <= possible and "loan.number" not in possible:
             return Kind.FUNDS
-        if (
-            {"row.due", "row.principal"} <= possible
-            and "loan.number" in possible
-            and certain.isdisjoint(_OF_LOANS)
-        ):
-            has_balance = any(group >= {"loan.principal", "savings.balance"} for group in groups)
-            if certain.isdisjoint(_PERSON) or ("row.interest" in possible and not has_balance):
-                return Kind.INSTALMENTS
+        if self._is_schedule(possible, certain):
+            return Kind.INSTALMENTS
+        has_principal = any(group >= {"loan.granted", "row.principal"} for group in groups)
         has_loan = "loan.number" in certain or not certain.isdisjoint(_OF_LOANS - {"loan.rows"})
+        has_loan |= has_principal and "savings.matures" not in possible
         has_amount = "loan.principal" in possible or "loan.granted" in certain
         if not has_amount and not certain.isdisjoint(
             {"guarantor", "guarantor.amount", *_SECURITY, "collateral.value"}
@@ -335,7 +333,11 @@ class _Candidates:
         if has_loan or (not is_deposit and {"loan.granted", "loan.rows"} <= possible):
             owned = {"shares.count", "shares.value", "savings.balance", "member.joined", "fund.paid"}
             return Kind.LOANS if certain.isdisjoint(owned) else Kind.MEMBERS_AND_LOANS
-        if "member.joined" in certain and "savings.matures" not in possible and not self._repeats_members():
+        if (
+            "member.joined" in certain
+            and "savings.matures" not in possible
+            and not self._repeats("member.number")
+        ):
             return Kind.MEMBERS
         has_terms = not possible.isdisjoint(
             {"savings.matures", "savings.rate", "savings.opened", "savings.product"}
@@ -354,14 +356,17 @@ class _Candidates:
             else Kind.MEMBERS
         )
 
-    def _repeats_members(self) -> bool:
-        """Return whether members have several rows, as in a table of their accounts."""
-        numbered = (
-            at
-            for at, meanings in self.meanings.items()
-            if any(one.field == "member.number" for one in meanings)
+    def _is_schedule(self, possible: set[str], certain: set[str]) -> bool:
+        if not {"row.due", "row.principal", "loan.number"} <= possible or not certain.isdisjoint(_OF_LOANS):
+            return False
+        return certain.isdisjoint(_PERSON) or self._repeats("loan.number")
+
+    def _repeats(self, field: str) -> bool:
+        """Return whether members or loans have several rows each, by the column of their numbers."""
+        fitting = (
+            at for at, meanings in self.meanings.items() if any(one.field == field for one in meanings)
         )
-        return any(len(set(self._samples[at])) * 4 < len(self._samples[at]) * 3 for at in numbered)
+        return any(len(set(self._samples[at])) * 4 < len(self._samples[at]) * 3 for at in fitting)
 
     def _list_fitting(self, at: int, kind: Kind | None, allowed: tuple[str, ...]) -> list[Meaning]:
         fitting = [one for start in allowed for one in self.meanings[at] if one.field.startswith(start)]
@@ -371,6 +376,12 @@ class _Candidates:
             one.field == "fund.name" for one in fitting
         ):
             return [Meaning("fund.paid", 0)]
+        if (
+            kind is Kind.INSTALMENTS
+            and not fitting
+            and any(one.field in _RUNNING for one in self.meanings[at])
+        ):
+            return [Meaning(IGNORE, 0)]
         if kind is Kind.SAVINGS and any(one.field == "entry.amount" for one in fitting):
             return [Meaning("savings.balance", _LAST_RANK)]
         if kind is Kind.LOANS and self._is_fineract and fold(self._headings[at]) == "externalid":

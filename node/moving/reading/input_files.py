@@ -95,7 +95,9 @@ def _load(path: Path, name: str, inquiry: Inquiry, head: int | None) -> list[She
     if encoding is None:
         inquiry.has_gaps = True
         return []
-    return [read_text(name, data, encoding, lambda text: bool(inquiry.vocabulary.find_meanings(text[:100])))]
+    return [
+        read_text(name, data, encoding, lambda text: bool(inquiry.vocabulary.find_meanings(text[:100])), head)
+    ]
 
 
 def _read_bytes(path: Path) -> bytes:

@@ -98,9 +98,10 @@ def _find_headings(rows: list[Row], vocabulary: Vocabulary) -> tuple[int, int, t
         texts, below = _get_texts(row), rows[at + 1 :]
         known = _count_known(texts, vocabulary)
         is_narrow = _count_filled(row) * 2 <= max(map(_count_filled, below), default=0)
+        is_title = bool(below) and _count_filled(below[0]) > _count_filled(row) and _is_text(below[0])
         if _count_filled(row) < 2 or (known < 3 and any(map(is_number, row))):
             continue
-        if known > most and (known > 1 or not is_narrow):
+        if known > most and (known > 1 or not (is_narrow or is_title)):
             best, most = (at, 1, texts), known
         if below and (joined := _join(row, below[0], vocabulary)) and _count_known(joined, vocabulary) > most:
             best, most = (at, 2, joined), _count_known(joined, vocabulary)

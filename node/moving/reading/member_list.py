@@ -12,7 +12,7 @@ from typing import Final
 
 from node.messages.message import Bilingual
 from node.moving.old_books import OldDeposit, OldMember, OldStanding
-from node.moving.reading.column_fields import Column, Kind
+from node.moving.reading.column_fields import OPEN, Column, Kind
 from node.moving.reading.dates import read_day
 from node.moving.reading.findings import Choice, Finding, Place, printable
 from node.moving.reading.inquiry import Inquiry
@@ -326,7 +326,9 @@ class Register:
                 self._by_number[row.alias.casefold()].append(row.person)
             row.person.number = prefix + str(count).zfill(len(last))
         for table in dict.fromkeys(row.table for row in unnumbered):
-            if without := [row for row in unnumbered if row.table is table and not row.alias]:
+            without = [row for row in unnumbered if row.table is table and not row.alias]
+            may_come = table.find(OPEN) and not table.find("member.number")  # Such a column may hold them.
+            if without and not may_come:
                 given = [row.person.number for row in without]
                 text = Bilingual(
                     "members without a number: which do they get?", "这些社员没有编号，给什么编号？"

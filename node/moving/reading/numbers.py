@@ -37,6 +37,7 @@ class Written(NamedTuple):
         digits: with all marks.
         mark: the decimal mark that this number proves, if any.
         scale: powers of ten that a word such as 万 adds.
+        has_side: its sign is from Dr or Cr; a credit is below zero.
     """
 
     digits: str
@@ -44,6 +45,7 @@ class Written(NamedTuple):
     mark: str = ""
     scale: int = 0
     currency: str = ""
+    has_side: bool = False
 
     @property
     def is_open(self) -> bool:
@@ -80,7 +82,9 @@ def split_number(text: str) -> Written | None:
     if not _GROUPED.fullmatch(whole) or (part and not part.isdigit()):
         return None
     currency = found["before"] or found["after"] or ""
-    return Written(digits, signs in ("-", "()", "cr"), mark, 4 if found["scale"] else 0, currency)
+    return Written(
+        digits, signs in ("-", "()", "cr"), mark, 4 if found["scale"] else 0, currency, signs in ("dr", "cr")
+    )
 
 
 def compute_units(number: Written, mark: str, decimals: int) -> int | None:

@@ -10,6 +10,7 @@ from node.messages.message import Bilingual
 from node.moving.reading.account_classes import AccountClasses
 from node.moving.reading.column_fields import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
 from node.moving.reading.findings import Choice, Finding
+from node.moving.reading.known_words import fold
 from node.moving.reading.numbers import compute_units, is_damaged, is_number, split_number
 from node.moving.reading.sheets import Row, get_cell, name_cell, show, show_row
 from node.moving.reading.typed_table import Table
@@ -260,7 +261,11 @@ class _Sorter:
         is_below = 0 < len(self._table.rows) == self._count_above_total() and not re.fullmatch(
             r"\S*\d", show(cells[0])
         )
-        if (is_below and self._keys) or (self._classes.find_money(cells[0]) and len(cells[0].split()) != 2):
+        is_fund = any(fold(name) in fold(cells[0]) for name in self._inquiry.given.funds)
+        is_money = self._classes.find_money(cells[0]) and (
+            is_below or len(cells[0].split()) != 2
+        )  # No Jo Cash.
+        if (is_below and (self._keys or is_fund)) or is_money:
             return show(cells[0]), places[1]
         return None
 

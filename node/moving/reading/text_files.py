@@ -60,8 +60,10 @@ def list_encodings(data: bytes) -> dict[str, str]:
     return {encoding: " ".join(found[:3])[:60] for encoding, found in best.items()}
 
 
-def read_text(file: str, data: bytes, encoding: str, is_heading: Callable[[str], bool]) -> Sheet:
-    """Return the sheet of a text file.
+def read_text(
+    file: str, data: bytes, encoding: str, is_heading: Callable[[str], bool], head: int | None
+) -> Sheet:
+    """Return the sheet of a text file; with `head`, only so many rows.
 
     Raises:
         Unreadable: it is damaged, or too large.
@@ -88,6 +90,8 @@ def read_text(file: str, data: bytes, encoding: str, is_heading: Callable[[str],
         if row:
             sheet.add(number, row)
             sheet.fields.append(len(fields))
+        if len(sheet.rows) == head:
+            break
     return sheet
 
 

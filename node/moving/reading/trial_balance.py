@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from itertools import accumulate
 from typing import Final
 
 from node.messages.message import Bilingual
@@ -122,7 +123,12 @@ def read_funds(table: Table) -> Counter[str]:
 def read_budget(table: Table) -> list[OldBudgetLine]:
     """Return the lines of the running year's budget."""
     amounts, spent = table.amounts(table.find("line.amount")), table.amounts(table.find("line.spent"))
-    funds = read_products(table, "fund.name", "line.amount", table.inquiry.given.funds, [True] * len(amounts))
+    texts = table.texts(table.find("fund.name"))
+    is_named = [bool(text) or not at for at, text in enumerate(texts)]
+    named = read_products(table, "fund.name", "line.amount", table.inquiry.given.funds, is_named)
+    funds = list(
+        accumulate(named, lambda above, own: own or above)
+    )  # Often only its first line names a fund.
     lines = []
     for at, name in enumerate(table.texts(table.find("line.name"))):
         lines.append(OldBudgetLine(funds[at] or "", name, amounts[at] or 0, spent[at] or 0))
@@ -193,7 +199,7 @@ def _find_sums(table: Table, lines: list[_Line]) -> None:
         line.is_sum = bool(line.below) and line.balance in (0, line.sum_below)
     _find_round_sums(lines)
     doubtful = [line for line in lines if line.below and not line.is_sum]
-    rest = sum(line.balance for line in lines if not line.is_sum)
+    rest = _sum_accounts(lines)
     if not doubtful or abs(rest) <= abs(rest - sum(line.balance for line in doubtful)):
         return  # They have balances of their own, beside those of their parts.
     column = table.find("account.name") or table.find("account.code")
@@ -213,6 +219,7 @@ def _find_sums(table: Table, lines: list[_Line]) -> None:
 
 def _find_round_sums(lines: list[_Line]) -> None:
     """Mark an account such as 1000 that has the sum of several after it, such as 1010 and 1020."""
+    before, marked = _sum_accounts(lines), []
     for line in reversed(lines):
         stem = line.code.rstrip("0")
         if line.below or stem == line.code or not stem:
@@ -223,8 +230,15 @@ def _find_round_sums(lines: list[_Line]) -> None:
         parts = [one for one in lines[line.at + 1 : end] if not one.is_sum]
         if len(parts) > 1 and line.balance and line.balance == sum(one.balance for one in parts):
             line.is_sum = True
-            for one in parts:
-                one.above.append(line.name)
+            marked.append((line, parts))
+    for line, parts in marked:
+        line.is_sum = before != 0  # Where the accounts balance with it, it has that sum by chance.
+        for one in parts if line.is_sum else ():
+            one.above.append(line.name)
+
+
+def _sum_accounts(lines: list[_Line]) -> int:
+    return sum(line.balance for line in lines if not line.is_sum)
 
 
 def _settle_class(table: Table, line: _Line, code: str, ledger_class: int | None) -> OldAccount:

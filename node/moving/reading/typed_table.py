@@ -196,6 +196,12 @@ class Table:
         cells = [get_cell(row, index) for row in (*self.rows, *self.aside.values())]
         distinct = dict.fromkeys(cells)
         written = {cell: split_number(cell) for cell in distinct if isinstance(cell, str)}
+        if column.field.startswith(("savings.", "shares.", "member.")):  # What members own is a credit.
+            written |= {
+                cell: one._replace(is_negative=not one.is_negative)
+                for cell, one in written.items()
+                if one and one.has_side
+            }
         mark = self._decide_mark(column, cells, written, decimals)
         known: dict[Cell, int | None] = {
             cell: self._convert(cell, written, mark, decimals) for cell in distinct

@@ -151,12 +151,12 @@ def test_interest_that_no_account_holds(folder, answer, left):
 def test_funds_and_budget_lines(folder):
     folder.give(funds=("Education", "Welfare"))
     balance = BALANCE.replace("8900.50", "9000.50") + "Education fund,,70\nBurial fund,,30\n"
-    budget = "Fund,Budget line,Budget,Spent\nEducation,Training,50,20\n"
+    budget = "Fund,Budget line,Budget,Spent\nEducation,Training,50,20\n,Books,9,0\n"
     funds = "Fund,Balance\nEducation,70\nWelfare,30\n"
     assert is_open(folder.read(m=MEMBERS, b=balance, budget=budget, funds=funds)) == ["product.which A6"]
     books = folder.answer("Welfare").books
     assert [one.fund for one in books.accounts[-2:]] == ["Education", "Welfare"]
-    assert books.budget_lines == (("Education", "Training", 5000, 2000),)
+    assert books.budget_lines == (("Education", "Training", 5000, 2000), ("Education", "Books", 900, 0))
     reading = folder.read(funds=funds.replace("70", "70.01"), budget=budget.replace("20", "51"))
     assert is_open(reading) == ["control.differs", "line.over D2"]
 
@@ -169,3 +169,8 @@ def test_without_a_trial_balance_the_surplus_is_shown_and_confirmed(folder):
     assert is_open(folder.read(m=MEMBERS + "\n,Cash in the box,,,901\n,Money at the bank,,,8100\n")) == [
         "books.missing E6,E7"
     ]
+
+
+def test_an_account_that_has_the_sum_of_the_next_ones_by_chance_stays(folder):
+    balance = "Code,Account,Balance\n1000,Bank,20\n3000,Shares,-10\n3100,Reserve,-7\n3200,Surplus,-3\n"
+    assert len(folder.read("accounts", b=balance).accounts) == 4

@@ -255,3 +255,12 @@ def test_the_total_repayable_counts_where_the_rate_is_one_for_the_whole_term(fol
 def test_loans_alone_name_their_members(folder):
     reading = folder.read("loans", loans="Loan No,M/No,Balance,Guarantor,Guaranteed\nL1,M1,5,M2,3\n")
     assert (is_open(reading), [one.number for one in reading.members]) == ([], ["M1", "M2"])
+
+
+def test_a_principal_makes_a_loan_book_and_repeated_loans_a_schedule(folder):
+    schedule = "Loan No,Name,Due date,Principal,Interest,Total,Balance\n"
+    schedule += "L1,Ada,15/12/2026,100,2,102,100\nL1,Ada,15/01/2027,100,1,101,0\n"
+    reading = read_loan(
+        folder, "ID,Member,Principal,Balance,Due date", "L1,M1,300,200,15/12/2026", s=schedule
+    )
+    assert describe(reading, "granted", "open_rows") == [30000, 2]

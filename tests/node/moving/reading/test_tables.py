@@ -49,7 +49,7 @@ def test_unknown_text_is_listed_and_unknown_amounts_are_asked_for(folder):
     text = "Nr.;Name;Wohnort;Telefon;Guthaben\n7;Ada;Ulm;0731 123456;1.250,00\n8;Bo;Aue;0377 123456;3,10\n"
     reading = folder.read("members", m=text)
     assert found(reading.notes)[:2] == ["column.ignored C1", "column.ignored D1"]
-    assert [one for one in is_open(reading) if "column" in one] == ["column.meaning A1", "column.meaning E1"]
+    assert is_open(reading) == ["column.meaning A1", "column.meaning E1"]
 
 
 def test_a_table_without_headings_asks_for_its_columns(folder):
@@ -254,3 +254,13 @@ def test_amounts_far_down_under_any_heading_are_asked_for(folder, heading):
 def test_an_answer_that_does_not_fit_its_table_drops_no_amounts(folder):
     folder.read("members", m="No,Name,Akiba\n1,Ada,5\n")
     assert found(folder.answer("row.interest").problems) == ["column.meaning C1"]
+
+
+def test_a_title_with_one_known_word_is_no_row_of_headings(folder):
+    reading = folder.read("members", m="Member,Report\nNamba,Jina,Akiba\n1,Ada,10\n")
+    assert is_open(reading) == ["column.meaning A2", "column.meaning B2", "column.meaning C2"]
+
+
+def test_savings_are_a_credit(folder):
+    reading = folder.read("members", m="ACCT,SHORT NAME,BALANCE\n1,ADA,100.00 CR\n2,BO,1.00 DR\n")
+    assert (reading.totals["savings"], is_open(reading)) == (10000, ["balance.sign C3"])

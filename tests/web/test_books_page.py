@@ -105,6 +105,7 @@ def test_from_a_dropped_folder_to_loaded_books(laptop, tmp_path):
         assert [url for url in asked if not url.startswith(origin)] == []
 
 
+@pytest.mark.slow
 def test_the_board_decides_elsewhere_and_the_progress_outlives_page_and_command(laptop, tmp_path):
     with node_with_products(tmp_path) as node:
         (away := tmp_path / "board").mkdir()
@@ -155,6 +156,23 @@ def test_questions_show_their_cells_and_are_asked_once(laptop, tmp_path):
         }
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("sample", ["06-dates-unclear", "08-quickbooks-balance"])
+def test_an_answer_is_chosen_and_can_be_changed(phone, tmp_path, sample):
+    ((question, right),) = read_expected(sample)["answers"].items()
+    with page_without_node(tmp_path, sample) as link:
+        device = phone().open(link)
+        device.drop(*(SAMPLES / sample).iterdir())
+        read_as_of(device)
+        device.click(wrong := {"dmy": "mdy", "mdy": "dmy", 2190: "2110"}[right])
+        look(device, sample)
+        device.click("Save the answers", "Answered in answers.toml (1)")
+        assert read_answers(tmp_path) == {question: wrong}
+        device.click(str(right), "Save the answers")
+        assert read_answers(tmp_path) == {question: str(right)}
+
+
+@pytest.mark.slow
 def test_counted_cash_is_typed_and_can_be_changed(phone, tmp_path):
     with page_without_node(tmp_path, "01-village-group") as link:
         device = phone().open(link)
@@ -178,6 +196,7 @@ def test_counted_cash_is_typed_and_can_be_changed(phone, tmp_path):
         device.see("There is no node here.")
 
 
+@pytest.mark.slow
 def test_long_lists_turn_and_what_people_wrote_stays_text(laptop, tmp_path):
     (dropped := tmp_path / "desktop").mkdir()
     (dropped / "2019").mkdir()

@@ -1,8 +1,8 @@
 // The third step: the opening book is made, tried on a copy, decided and loaded.
 import { button } from '../controls.js';
 import { h } from '../dom.js';
-import { card, facts, hint } from '../parts.js';
 import { price } from '../money.js';
+import { card, facts, hint } from '../parts.js';
 import { t } from '../words.js';
 import { begin, count, landing, progress, taskView } from './command.js';
 
@@ -27,7 +27,13 @@ function nextStep({ root, stage, question, proposal, ...book }) {
   if (stage === 'begun')
     return [progress(t('begun'), book.count, book.done, book.total), load(t(book.done ? 'goOn' : 'load'), 'load')];
   if (question)
-    return h('div.answer', landing('try'), h('p.tick', t('tried')), h('p.said', question), load(t('yesLoad'), 'load', true));
+    return h(
+      'div.answer',
+      landing('try'),
+      h('p.tick', t('tried')),
+      h('p.said', question),
+      load(t('yesLoad'), 'load', true),
+    );
   if (proposal) return h('div.answer', landing('try'), lines(proposal), h('b', { role: 'status' }, t('waits')));
   return [hint(t(stage === 'stopped' ? 'stoppedNote' : 'tryNote')), load(t('try'), 'try')];
 }
@@ -58,8 +64,13 @@ export function bookView(state) {
     card(
       t('book'),
       h('p.said', landing('make'), book.title),
-      facts(...book.holdings.map(holding), [t('root'), h('span.ref', book.root)]),
-      book.notes.map((note) => hint(note)),
+      facts(...book.holdings.map(holding), [t('root'), h('p.ref', book.root)]),
+      book.notes.length > 0 &&
+        h(
+          'div.notice',
+          h('b', t('departures')),
+          book.notes.map((note) => h('p', note)),
+        ),
       taskView(state, 'try'),
       taskView(state, 'load'),
       task?.name === 'load' && hint(t(task.count ? 'mayClose' : 'passphrase')),

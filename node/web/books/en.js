@@ -67,6 +67,7 @@ export const WORDS = {
   'holding.savings': 'Savings accounts: {count}',
   'holding.loans': 'Loans: {count}',
   root: 'Root',
+  departures: 'Not as in the old books',
   tryNote: 'First all of it runs on a copy of the ledger. That changes nothing.',
   stoppedNote: 'The loading was stopped halfway. To go on takes a new decision.',
   try: 'Try it on a copy',

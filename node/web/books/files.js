@@ -5,6 +5,7 @@ import { card, columns, hint, icon, row, rows } from '../parts.js';
 import { Refused } from '../rpc.js';
 import { t } from '../words.js';
 import { begin, count, known, order, progress, taskView } from './command.js';
+import { sentence } from './findings.js';
 
 let copying = null;
 let leftOut = [];
@@ -12,6 +13,7 @@ let leftOut = [];
 const confirm = (title, text, label, task) =>
   openSheet(title, () => [h('p', text), button(label, task), button(t('back'), closeSheet, 'quiet')]);
 
+const isThere = (name) => known.state.files.some((file) => file.name === name);
 const remove = (name) => order('DELETE', 'file', { name });
 const read = (values) => begin('read', values);
 
@@ -29,9 +31,10 @@ async function copy(files, old) {
     try {
       await file.slice(0, 1).arrayBuffer(); // fails for what has gone since, or is locked
       await order('PUT', 'file', { name: file.name }, file);
-      if (old && old !== file.name) await remove(old);
-    } catch (problem) {
-      leftOut.push([file.name, problem.lines?.slice(1, 3).join(' ') ?? t('unreadable')]);
+      // Where the disk ignores case, two names can be one file.
+      if (old && old !== file.name && [old, file.name].every(isThere)) await remove(old);
+    } catch ({ lines }) {
+      leftOut.push([file.name, lines ? `${lines[1]} ${sentence(lines[2])}` : t('unreadable')]);
     }
   }
   copying = null;

@@ -6,13 +6,13 @@ import { count, landing } from './command.js';
 import { finding, pager, sentence, titleOf } from './findings.js';
 import { questionsView } from './questions.js';
 
-function verdict({ outcome, problems, questions }) {
+function verdict({ outcome, problems, questions }, isMade) {
   const n = (outcome === 'refused' ? problems : questions).total;
   return h(
     outcome === 'refused' ? 'div.notice' : 'div.answer',
     landing('read'),
     h('p.effect', t(`outcome.${outcome}`, { n, count: count(n) })),
-    h('p', t(`then.${outcome}`)),
+    !isMade && h('p', t(`then.${outcome}`)),
   );
 }
 
@@ -40,13 +40,13 @@ function accounts({ title, items }) {
 
 const listed = (reading, kind) => [h('ul.findings', reading[kind].items.map(finding)), pager(reading, kind)];
 
-export function readingView({ reading }) {
+export function readingView({ reading, book }) {
   if (!reading) return null;
   const has = (kind) => reading[kind].total > 0;
   const title = (kind) => titleOf(reading[kind]);
   return h(
     'div.parts',
-    verdict(reading),
+    verdict(reading, !!book),
     has('problems') && card(title('problems'), listed(reading, 'problems')),
     has('questions') && card(title('questions'), questionsView(reading, 'questions')),
     card(

@@ -66,6 +66,7 @@ export const WORDS = {
   'holding.savings': '存款：{count} 户',
   'holding.loans': '贷款：{count} 笔',
   root: '校验码',
+  departures: '与旧账不同的地方',
   tryNote: '先在账本的副本上试算一遍，账目不会变动。',
   stoppedNote: '导入中途被中止了。要继续，须重新决定。',
   try: '在副本上试算',

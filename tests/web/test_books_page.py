@@ -138,6 +138,7 @@ def test_the_board_decides_elsewhere_and_the_progress_outlives_page_and_command(
             wema.open(link).see("The books are in.")
 
 
+@pytest.mark.slow
 def test_questions_show_their_cells_and_are_asked_once(laptop, tmp_path):
     with page_without_node(tmp_path, "05-double-members") as link:
         device = laptop().open(link)

@@ -204,7 +204,7 @@ class _Candidates:
 
     def ask(self, column: Column) -> None:
         """Ask what a column means, unless it is empty."""
-        at, _layout = column.index, self._layout
+        at = column.index
         if not self._samples[at]:
             return
         shown = f"{column.heading}: {', '.join(show(cell)[:40] for cell in self._samples[at][:3])}".lstrip(

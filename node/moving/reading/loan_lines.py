@@ -99,7 +99,7 @@ def read_lines(table: Table) -> Iterator[LoanLine]:
     status_of = {text: vocabulary.find_word("loan", text) for text in set(statuses)}
     method_of = {text: vocabulary.find_word("method", text, anywhere=True) for text in set(methods)}
     graces = [table.amounts(column) for column in table.list_columns("loan.grace")]
-    for at, number in enumerate(table.texts(table.find("loan.number"))):
+    for at, number in enumerate(table.keys(table.find("loan.number"))):
         method = method_of[methods[at]]
         yield LoanLine(
             *(table, at, number, status_of[statuses[at]]),

@@ -3,6 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final
 
 from node.messages.message import Bilingual
@@ -126,8 +127,7 @@ class LoanBook:
                 loans.append(loans[-1] if loans and table.kind is Kind.LOANS and not line.granted else None)
         self.of_row[table] = loans
         for code, positions in self._told.items():
-            if positions:
-                self._inquiry.note(code, table.place(None, *positions), _NOTES[code])
+            self._inquiry.note(code, table.place(None, *positions), _NOTES[code])
         self._told.clear()
 
     def check_schedules(self) -> None:
@@ -188,23 +188,9 @@ class LoanBook:
             return first
         loan = self.running[key] = Loan(line, person, line.principal or 0, line.interest or 0)
         schedule = self._schedules.take(line.number)
-        terms = next((one for one in self._inquiry.given.loan_terms if one.product == product), None)
         planned = None
         if line.at not in line.table.faulty and key not in self._schedules.faulty and self._check_terms(line):
-            if schedule is not None:
-                planned = self._check_schedule(line, schedule)
-            elif not line.table.is_provisional:
-                planned = plan_rows(
-                    line, terms or ProductTerms(product, 0), lambda code: self._told[code].append(line.at)
-                )
-                self._told[_NO_RATE] += (
-                    [line.at] if line.rate_ppm is None and not terms and not line.repayable else []
-                )
-                self._told[_GRACE] += [line.at] if line.has_grace else []
-                if planned is None and not any(
-                    one.facts.get("loan") == line.number for one in self._inquiry.problems[-1:]
-                ):
-                    self._inquiry.unsure.add("loans")
+            planned = self._plan(line, product) if schedule is None else self._check_schedule(line, schedule)
         if planned is None:
             if line.principal is None or (line.interest is None and (schedule or line.repaid is not None)):
                 self._inquiry.unsure.add("loans")
@@ -215,6 +201,24 @@ class LoanBook:
             self._skip(line, "repaid", Bilingual("repaid", "已还清"))
             return None
         return loan
+
+    def _plan(self, line: LoanLine, product: str) -> Planned | None:
+        """Return the rows of a loan that has no schedule."""
+        if line.table.is_provisional:
+            return None
+        inquiry, asked = self._inquiry, len(self._inquiry.questions)
+        terms = next((one for one in inquiry.given.loan_terms if one.product == product), None)
+        planned = plan_rows(line, terms or ProductTerms(product, 0), partial(self._tell, line))
+        if line.rate_ppm is None and not terms and not line.repayable:
+            self._tell(line, _NO_RATE)
+        if line.has_grace:
+            self._tell(line, _GRACE)
+        if len(inquiry.questions) > asked:  # Its balance may turn out another one.
+            inquiry.unsure.add("loans")
+        return planned
+
+    def _tell(self, line: LoanLine, code: str) -> None:
+        self._told[code].append(line.at)
 
     def _check_terms(self, line: LoanLine) -> bool:
         if line.start is None or line.table.is_provisional:
@@ -289,10 +293,12 @@ class LoanBook:
             owed = line.interest
         elif due and not planned.claims_interest:
             owed = 0
-            self._told[_NO_INTEREST].append(line.at)
+            self._tell(line, _NO_INTEREST)
         rows, not_due = fit_interest(rows, owed, self._today)
-        self._told[_NOT_DUE] += [line.at] if not_due else []
-        self._told[_NO_START] += [line.at] if line.start is None else []
+        if not_due:
+            self._tell(line, _NOT_DUE)
+        if line.start is None:
+            self._tell(line, _NO_START)
         start = line.start or line.period.add(min(rows[0].due, line.period.add(self._today, 1)), -1)
         loan.principal, loan.interest = sum_principal(rows), owed
         loan.read = OldLoan(

@@ -111,6 +111,9 @@ class Register:
         for table in tables:
             people = [Person(*one) for one in zip(self._read_numbers(table), read_names(table), strict=True)]
             add_details(table, people)
+            if nameless := [at for at, person in enumerate(people) if not person.name]:
+                text = Bilingual("these members have no name", "这些社员没有姓名")
+                self._inquiry.note("member.no_name", table.place(None, *nameless), text)
             born = [self._read_birthday(text) for text in table.texts(table.find("member.born"))]
             rows += [_Entry(table, at, *one) for at, one in enumerate(zip(people, born, strict=True))]
         unnumbered = self._settle_doubles(rows)
@@ -143,7 +146,7 @@ class Register:
                 if may_add and (number or name) and not self._look_up(number, name):
                     self._add(Person(number, name, is_listed=table.kind is Kind.MEMBERS))
                 person = self.find(
-                    number, name, table, number_column if number or not name else name_column, at
+                    number, name, table, number_column if number else name_column or number_column, at
                 )
             if person and not number:
                 by_name.append(at)
@@ -161,7 +164,7 @@ class Register:
         if (number, name) not in self._matched:
             candidates = list(dict.fromkeys([*found, *self._list_similar(name or number)]))[:_CANDIDATES]
             if not (found or (candidates and not re.search(r"\d", number))):
-                self._refuse_unknown(table.place(column, at), number or name)
+                self._refuse_unknown(table, column, at, number or name)
                 return None
             text = Bilingual("which member is meant?", "指的是哪位社员？")
             finding = Finding("member.match", table.place(column, at), text, f"{number} {name}".strip())
@@ -217,12 +220,9 @@ class Register:
 
     def _read_numbers(self, table: Table) -> list[str]:
         column = table.find("member.number")
-        numbers, padded = table.texts(column), []
+        numbers, padded = table.keys(column), []
         for at, text in enumerate(numbers):
-            if column and is_damaged(text):
-                table.refuse_cell("cell.damaged", column, at, Bilingual("", ""))
-                self._inquiry.has_gaps = True
-            elif text.isdigit() and len(text) < self._width:
+            if text.isdigit() and len(text) < self._width:
                 numbers[at] = text.zfill(self._width)
                 padded.append(at)
             elif not text.isascii() or not text.isprintable():
@@ -404,15 +404,13 @@ class Register:
     def _numbered(self) -> dict[str, Person]:
         return {person.number: person for person in self.people}
 
-    def _refuse_unknown(self, place: Place, shown: str) -> None:
-        inquiry = self._inquiry
-        if (
-            not inquiry.is_undecided
-            and not (inquiry.has_gaps and not self.is_closed)
-            and not is_damaged(shown)
-        ):
-            text = Bilingual("the register has no such member", "社员名册中没有这位社员")
-            inquiry.refuse("member.unknown", place, text, shown, value=shown)
+    def _refuse_unknown(self, table: Table, column: Column | None, at: int, shown: str) -> None:
+        inquiry, text = self._inquiry, Bilingual("the register has no such member", "社员名册中没有这位社员")
+        if column and is_damaged(table.show_cell(column, at)):
+            if column.field != "member.number":  # Those are refused when they are read.
+                table.refuse_cell("cell.damaged", column, at, text)
+        elif not inquiry.is_undecided and (self.is_closed or not inquiry.has_gaps):
+            inquiry.refuse("member.unknown", table.place(column, at), text, shown, value=shown)
 
 
 @dataclass(slots=True)
@@ -443,7 +441,7 @@ def read_names(table: Table) -> list[str]:
             name = " ".join(filter(None, (first[at], middle[at], name, last[at])))
             if re.fullmatch(r"[\u3400-\u9fff ]+", name):
                 name = last[at] + whole[at] + first[at]
-        names.append(printable(name))
+        names.append("" if is_damaged(name) else printable(name))
     return names
 
 

@@ -74,6 +74,10 @@ def read_books(folder: Path, given: Given, *, only: str | None = None) -> Readin
         accounts = _read_accounts(inquiry, tables, amounts, may_ask=only is None)
         controls = compare_controls(inquiry, amounts, accounts) if accounts and not only else []
         lines = [line for table in _of_kind(tables, Kind.BUDGET) for line in read_budget(table)]
+        is_whole = not (inquiry.unsure or inquiry.has_gaps or register.strangers) and all(
+            one.read for one in loans
+        )
+        assert is_whole or inquiry.problems or inquiry.questions, "what was left out has a finding"
         return Reading(
             *(given, only, tuple(map(_describe, tables)), tuple(inquiry.questions), tuple(inquiry.answered)),
             *(tuple(inquiry.problems), tuple(inquiry.notes), tuple(inquiry.skipped), tuple(controls)),

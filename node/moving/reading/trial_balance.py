@@ -4,7 +4,6 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import accumulate
 from typing import Final
 
 from node.messages.message import Bilingual
@@ -126,12 +125,10 @@ def read_budget(table: Table) -> list[OldBudgetLine]:
     texts = table.texts(table.find("fund.name"))
     is_named = [bool(text) or not at for at, text in enumerate(texts)]
     named = read_products(table, "fund.name", "line.amount", table.inquiry.given.funds, is_named)
-    funds = list(
-        accumulate(named, lambda above, own: own or above)
-    )  # Often only its first line names a fund.
-    lines = []
+    lines, fund = [], ""
     for at, name in enumerate(table.texts(table.find("line.name"))):
-        lines.append(OldBudgetLine(funds[at] or "", name, amounts[at] or 0, spent[at] or 0))
+        fund = named[at] or fund  # Often only its first line names a fund.
+        lines.append(OldBudgetLine(fund, name, amounts[at] or 0, spent[at] or 0))
         if not 0 <= lines[-1].spent <= lines[-1].amount and at not in table.faulty:
             text = Bilingual(
                 "more is spent than the budget has, or an amount is below zero",

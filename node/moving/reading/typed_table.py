@@ -33,6 +33,10 @@ _RATE_DECIMALS: Final = 4
 _MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
 _SWAP_SIGNS: Final = 3
 """Days up to the 12th, beside texts with later ones, that make it likely that a spreadsheet changed them."""
+_DAMAGED: Final = Bilingual(
+    "an error, a formula without its value, or lost digits; type the value again",
+    "这里是错误值、没有算出结果的公式，或被表格软件截断的数字，请重新填写",
+)
 _KEYS: Final = ("member.number", "loan.number", "account.code", "guarantor")
 _CONTROLS: Final = ("shares", "savings", "loans")
 
@@ -108,6 +112,15 @@ class Table:
             self._texts[column.index] = texts
         return list(self._texts[column.index])
 
+    def keys(self, column: Column | None) -> list[str]:
+        """Return a column of numbers of members or loans; refuse those that are damaged."""
+        texts = self.texts(column)
+        for at, text in enumerate(texts):
+            if column and is_damaged(text):
+                self.refuse_cell("cell.damaged", column, at, _DAMAGED)
+                self.inquiry.has_gaps = True
+        return texts
+
     def amounts(self, column: Column | None) -> list[int | None]:
         """Return a column in minor units, or as a count; None where a cell is empty or cannot be read."""
         return self._read_amounts(column)[: len(self.rows)] if column else [None] * len(self.rows)
@@ -164,13 +177,7 @@ class Table:
         """Record the problem of a cell; of a damaged one, that it is damaged."""
         shown = self.show_cell(column, at)
         if is_damaged(shown):
-            code, text = (
-                "cell.damaged",
-                Bilingual(
-                    "an error, a formula without its value, or lost digits; type the value again",
-                    "这里是错误值、没有算出结果的公式，或被表格软件截断的数字，请重新填写",
-                ),
-            )
+            code, text = "cell.damaged", _DAMAGED
         self.faulty.add(at)
         self.inquiry.refuse(code, self.place(column, at), text, shown, value=shown, **facts)
 

@@ -264,3 +264,10 @@ def test_a_principal_makes_a_loan_book_and_repeated_loans_a_schedule(folder):
         folder, "ID,Member,Principal,Balance,Due date", "L1,M1,300,200,15/12/2026", s=schedule
     )
     assert describe(reading, "granted", "open_rows") == [30000, 2]
+
+
+def test_a_damaged_number_or_guarantor_is_a_problem_and_a_damaged_name_beside_a_number_is_none(folder):
+    reading = read_loan(
+        folder, "Loan No,M/No,Borrower,Balance,Guarantor", "#REF!,M1,Ada,5,M2\nL2,M1,#N/A,5,#N/A"
+    )
+    assert is_open(reading) == ["cell.damaged A2", "cell.damaged E3"]

@@ -60,7 +60,8 @@ def test_both_languages_have_the_same_words_and_gaps(en, zh):
     assert list(en) == list(zh) and len(en) > 60
     assert [key for key in en if list_gaps(en[key]) != list_gaps(zh[key])] == []
     assert (
-        re.findall("你|发行|代币|钱包|链(?!接)|政策|请愿|监护人|签证|隔离|盐|会员|！", "".join(zh.values())) == []
+        re.findall("你|发行|代币|钱包|链(?!接)|政策|请愿|监护人|签证|隔离|盐|会员|！", "".join(zh.values()))
+        == []
     )
     assert re.findall(r"\b(?:wallet|token|gas|hash|block|transaction)s?\b", " ".join(en.values())) == []
 

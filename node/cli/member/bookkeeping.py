@@ -22,7 +22,7 @@ from protocol.contracts.treasury.records import PaymentState
 from protocol.params import UINT32_MAX
 from protocol.vm.records import from_value, shape_of
 
-book_app = App(name="book", help="Book by hand: equipment, debts, other income and cost.")
+book_app = App(name="book")
 
 _ACCOUNT: Final = re.compile(r"([0-9]{4})(?:\.([0-9]{1,10}))?")
 

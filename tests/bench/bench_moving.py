@@ -2,7 +2,7 @@
 
 ./scripts/bench moving [MEMBERS [NODES ...]]
 
-Every fourth member has a loan with twelve open instalments and a guarantor.
+Every fourth member has a loan with a guarantor and eleven open instalments: 25,000 of them fit one file.
 """
 
 import json

@@ -80,7 +80,7 @@ def invent_books(count: int) -> OldBooks:
     """Return books in which every fourth member has a loan, for which the next one stands."""
     members = [invent_member(number) for number in range(1, count + 1)]
     loans = [
-        invent_loan(at, members[at].number, 12, guarantees=(OldGuarantee(members[at + 1].number, 300_000),))
+        invent_loan(at, members[at].number, 11, guarantees=(OldGuarantee(members[at + 1].number, 300_000),))
         for at in range(0, count - 1, 4)
     ]
     return balance_books(members, loans)

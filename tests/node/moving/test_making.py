@@ -6,8 +6,10 @@ from datetime import date, timedelta
 import pytest
 
 from node.errors import OperationError
-from node.moving.book_summary import describe_book, summarize
+from node.messages.message import verbatim
+from node.moving.book_summary import SUBJECTS_SHOWN_MAX, describe_book, summarize
 from node.moving.claim_codes import erase_codes, open_codes
+from node.moving.conversion import LINE_NAME_BYTES_MAX, MISFITS_SHOWN_MAX, refuse_books
 from node.moving.loading import load_book
 from node.moving.numbering import keep_numbers
 from node.moving.old_books import (
@@ -21,6 +23,7 @@ from node.moving.old_books import (
 from node.moving.opening_book import (
     BOOK_FILE,
     Note,
+    OpeningBook,
     find_opening_folder,
     has_book,
     mark_printed,
@@ -33,6 +36,7 @@ from node.wallet.letters import derive_letter_key
 from node.wallet.register import Entry, read_entry
 from protocol import codec
 from protocol.addresses import HRP_MAIN, format_address, parse_address
+from protocol.contracts.assets import take_over as assets
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.roles import grant_role
 from protocol.contracts.policies import address_of_key
@@ -88,14 +92,16 @@ def test_old_numbers_stay_where_they_can(old, above, numbers):
 
 def test_a_part_ends_at_its_bytes_its_instructions_or_its_gas():
     def count(*calls):
-        parts = cut_parts(TakeOver((1, 1, 0, (bytes(size),)), gas) for size, gas in calls)
+        parts = cut_parts(
+            TakeOver(assets.take_over_balance.instruction(bytes(size), 1), gas) for size, gas in calls
+        )
         assert all(len(part) <= PROGRAM_STORED_BYTES_MAX for part in parts)
         return [len(codec.decode_own(part)[1]) for part in parts]
 
     assert count(*[(1, 1)] * 256) == [256] and count(*[(1, 1)] * 257) == [256, 1]
     assert count((1, 1), (1, PART_GAS_MAX - 1)) == [2] and count((1, 2), (1, PART_GAS_MAX - 1)) == [1, 1]
     small = [(1, 1)] * 20
-    assert count(*small, (16_190, 1)) == [21] and count(*small, (16_191, 1)) == [20, 1]
+    assert count(*small, (16_169, 1)) == [21] and count(*small, (16_170, 1)) == [20, 1]
 
 
 def test_a_member_is_found_by_the_code_and_known_by_the_register(chain, folder):
@@ -138,6 +144,15 @@ def test_the_same_books_give_the_same_book_and_changed_ones_the_same_codes(chain
     refusal("books.begun", chain.make, folder, books, again=True)
 
 
+@pytest.mark.parametrize("more", [0, 1])
+def test_long_lists_are_cut(more):
+    why = refuse_books([verbatim("no")] * (MISFITS_SHOWN_MAX + more)).why
+    assert why.splitlines() == ["no"] * MISFITS_SHOWN_MAX + ["and 1 more"] * more
+    notes = {Note.DORMANT: ["M"] * (SUBJECTS_SHOWN_MAX + more)}
+    line = describe_book(OpeningBook(CUT_OVER, 1, "KES", 2, 1, (), (), (), (), notes=notes))[-1]
+    assert line.endswith(": " + ", ".join(["M"] * SUBJECTS_SHOWN_MAX + ["1 more (--json)"] * more))
+
+
 def test_a_changed_or_missing_book_is_not_read(chain, folder):
     refusal("books.not_made", read_book, folder, chain.genesis)
     chain.make(folder, invent_books(2))
@@ -170,7 +185,7 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
         OldAccount("3300", "Education", 3030, -7_000, "Education"),
         OldAccount("5000", "Rent", 5020, 3_000),
     ]
-    lines = (OldBudgetLine("Education", "课" * 30, 5_000, 2_000),)
+    lines = (OldBudgetLine("Education", "x" * (LINE_NAME_BYTES_MAX + 1), 5_000, 2_000),)
     chain.move_in(folder, replace(balance_books(members, loans, accounts), budget_lines=lines))
 
     book = chain.book
@@ -195,6 +210,7 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
     assert chain.call("savings_account", account=4)["value"]["locked"] == "900"
     (piece,) = chain.call("security_collateral", loan=1)["value"]
     assert chain.registrar.vault.open(from_hex(piece["document"])).content == b"Plot of Zawadi"
+    assert chain.call("treasury_line", line=1)["value"]["name"] == "x" * LINE_NAME_BYTES_MAX
     assert chain.call("treasury_fund", fund=1)["value"]["balance"] == "7000"
 
 

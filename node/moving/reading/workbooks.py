@@ -1,6 +1,6 @@
 """Read the values of an xlsx workbook. Formulas never run; macros, links and pictures are not opened.
 
-The cells are read with expat, since openpyxl takes several times as long for them and gives a formula that
+The cells are read with expat, since openpyxl takes over twice as long for them and gives a formula that
 was never computed as an empty cell. openpyxl says which number formats are dates.
 """
 

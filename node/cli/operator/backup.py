@@ -174,6 +174,20 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     height = make_store(backup, genesis, start, draft, _progress(say("executed", "已执行")))
     with locked(config.store_path):
         replace_store(config.store_path, draft, Former(max(own.height, height), wants_all_blocks=True))
+    following = _say_next(config)
+    session.terminal.show(
+        {"height": height, "home": str(config.home)},
+        say(
+            "Restored up to block {height:,}\n{following}",
+            "已恢复到区块 {height:,}\n{following}",
+            height=height,
+            following=following,
+        ),
+    )
+
+
+def _say_next(config: Config) -> str:
+    """Say what follows a restore."""
     following = say(
         "Next: coopd run; newer blocks come from the peers.", "较新的区块会从其他节点获取。下一步：coopd run"
     )
@@ -189,15 +203,7 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
             "如果这把密钥没有在别处使用，也可以填入全网有过的最高高度：coopd keys adopt --after "
             "HEIGHT",
         )
-    session.terminal.show(
-        {"height": height, "home": str(config.home)},
-        say(
-            "Restored up to block {height:,}\n{following}",
-            "已恢复到区块 {height:,}\n{following}",
-            height=height,
-            following=following,
-        ),
-    )
+    return following
 
 
 def _load_founding(config: Config, backup: "BackupFolder") -> "Genesis":

@@ -286,6 +286,35 @@ def migrate_dry_run(
     rows = [{**one, **ready.get(one["consensusKey"], {})} for one in chosen]
     seal = answer["height"] + 1 + answer["delayBlocks"]
     waits = answer["returnSeconds"] if _is_return(answer, engine) else 0
+    lines = _trial_lines(rows, answer, seal, waits)
+    lines += [
+        say(
+            "refused     {why}\n            {do}",
+            "不符        {why}\n            {do}",
+            why=one.why,
+            do=one.do,
+        )
+        for one in obstacles
+    ]
+    lines.append(
+        say("It would be refused now.", "现在还不能决定。")
+        if obstacles
+        else say("It would be decided now. Nothing was sent.", "现在可以决定。没有提交任何内容。")
+    )
+    shown = {
+        "passes": not obstacles,
+        "engine": engine,
+        "sealHeight": seal,
+        "waitSeconds": waits,
+        "validators": rows,
+        "reasons": [{"code": one.label, "why": one.why} for one in obstacles],
+    }
+    session.terminal.show(shown, "\n".join(lines))
+    if obstacles:
+        raise SystemExit(Exit.REFUSED)
+
+
+def _trial_lines(rows: list[dict[str, Any]], answer: dict[str, Any], seal: int, waits: int) -> list[str]:
     lines = [
         say(
             "{operator:<10} {software:<14} engines {engines:<8}   synced to {synced:,} of {height:,}",
@@ -314,31 +343,7 @@ def migrate_dry_run(
                 "提示        各家的软件版本不同；这不妨碍换届",
             )
         )
-    lines += [
-        say(
-            "refused     {why}\n            {do}",
-            "不符        {why}\n            {do}",
-            why=one.why,
-            do=one.do,
-        )
-        for one in obstacles
-    ]
-    lines.append(
-        say("It would be refused now.", "现在还不能决定。")
-        if obstacles
-        else say("It would be decided now. Nothing was sent.", "现在可以决定。没有提交任何内容。")
-    )
-    shown = {
-        "passes": not obstacles,
-        "engine": engine,
-        "sealHeight": seal,
-        "waitSeconds": waits,
-        "validators": rows,
-        "reasons": [{"code": one.label, "why": one.why} for one in obstacles],
-    }
-    session.terminal.show(shown, "\n".join(lines))
-    if obstacles:
-        raise SystemExit(Exit.REFUSED)
+    return lines
 
 
 def _time_after(answer: dict[str, Any], delay: str) -> int:

@@ -237,10 +237,41 @@ def _config() -> "Config":
     return load(session.home)
 
 
-def find_promises(config: "Config", store: "Store") -> list[str]:
-    """Say what this node promised above its newest certified block: such a block may be final elsewhere."""
+def _find_votes(config: "Config", newest: int) -> list[str]:
+    """Say which keys of this node voted above a height."""
     from node.consensus.consensus_keys import OwnKeys
     from node.consensus.signer import SignKind, load_newest_height
+
+    found = []
+    votes = SignKind.ACK, SignKind.PREVOTE, SignKind.PRECOMMIT
+    for key in OwnKeys(config, lambda: None).list():
+        try:
+            _, height = load_newest_height(key.guard, *votes)
+        except OperationError as failure:
+            found.append(
+                say(
+                    "what key {name} signed is unknown: {why}",
+                    "不知道密钥 {name} 签过什么：{why}",
+                    name=key.name,
+                    why=failure.why,
+                )
+            )
+            continue
+        if height > newest:
+            found.append(
+                say(
+                    "key {name} voted at height {height:,}; the newest certified block is {newest:,}.",
+                    "密钥 {name} 在高度 {height:,} 投过票；最新的已确认区块是 {newest:,}。",
+                    name=key.name,
+                    height=height,
+                    newest=newest,
+                )
+            )
+    return found
+
+
+def find_promises(config: "Config", store: "Store") -> list[str]:
+    """Say what this node promised above its newest certified block: such a block may be final elsewhere."""
     from protocol.chain.block import decode_block
     from protocol.chain.transaction import decode_signed
     from protocol.consensus.safety import RaftSafety, decode_safety
@@ -273,30 +304,7 @@ def find_promises(config: "Config", store: "Store") -> list[str]:
                     block=block.id.hex(),
                 )
             )
-    votes = SignKind.ACK, SignKind.PREVOTE, SignKind.PRECOMMIT
-    for key in OwnKeys(config, lambda: None).list():
-        try:
-            _, height = load_newest_height(key.guard, *votes)
-        except OperationError as failure:
-            found.append(
-                say(
-                    "what key {name} signed is unknown: {why}",
-                    "不知道密钥 {name} 签过什么：{why}",
-                    name=key.name,
-                    why=failure.why,
-                )
-            )
-            continue
-        if height > head.height:
-            found.append(
-                say(
-                    "key {name} voted at height {height:,}; the newest certified block is {newest:,}.",
-                    "密钥 {name} 在高度 {height:,} 投过票；最新的已确认区块是 {newest:,}。",
-                    name=key.name,
-                    height=height,
-                    newest=head.height,
-                )
-            )
+    found += _find_votes(config, head.height)
     if found:
         found.append(
             say(

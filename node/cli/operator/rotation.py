@@ -55,27 +55,7 @@ def validator_rotate(
         answer["epoch"]["protocol"],
         {one["nodeKey"]: one for one in answer["epoch"]["validators"]},
     )
-    chosen = [config for config in place.configs if not node or config.operator in node]
-    outside = [config.operator for config in chosen if _node_key(config) not in names]
-    unknown = sorted(set(node) - {config.operator for config in chosen}) or (outside if node else [])
-    rotating = [config for config in chosen if _node_key(config) in names]
-    if unknown or not rotating:
-        raise Failure(
-            Bilingual(
-                "No key was made: {unknown} does not certify.",
-                "没有生成密钥：{unknown} 不在本届之列。",
-                unknown=(unknown or outside)[0],
-            ),
-            Bilingual(
-                "rule: a validator of the epoch that runs can be given a fresh key.",
-                "规则：只有本届的验证者可换新密钥。",
-            ),
-            Bilingual(
-                "to take part in a next epoch: coopd validator ready", "如要参加下一届：coopd validator ready"
-            ),
-            "registry.no_operator",
-            Exit.USAGE,
-        )
+    rotating = _choose_rotating(place, node, names)
     if answer["pending"] is not None:
         raise list_obstacles(answer, engine, [])[0]
     made = [(config, _take_fresh(config, answer)) for config in rotating]
@@ -119,6 +99,36 @@ def validator_rotate(
             )
         )
     session.terminal.show(shown, "\n".join(lines))
+
+
+def _choose_rotating(place: "Place", node: tuple[str, ...], names: dict[str, Any]) -> list["Config"]:
+    """Return the validators here that get a fresh key.
+
+    Raises:
+        Failure: one that was named does not certify, or none does.
+    """
+    chosen = [config for config in place.configs if not node or config.operator in node]
+    outside = [config.operator for config in chosen if _node_key(config) not in names]
+    unknown = sorted(set(node) - {config.operator for config in chosen}) or (outside if node else [])
+    rotating = [config for config in chosen if _node_key(config) in names]
+    if unknown or not rotating:
+        raise Failure(
+            Bilingual(
+                "No key was made: {unknown} does not certify.",
+                "没有生成密钥：{unknown} 不在本届之列。",
+                unknown=(unknown or outside)[0],
+            ),
+            Bilingual(
+                "rule: a validator of the epoch that runs can be given a fresh key.",
+                "规则：只有本届的验证者可换新密钥。",
+            ),
+            Bilingual(
+                "to take part in a next epoch: coopd validator ready", "如要参加下一届：coopd validator ready"
+            ),
+            "registry.no_operator",
+            Exit.USAGE,
+        )
+    return rotating
 
 
 def validator_ls() -> None:

@@ -86,7 +86,7 @@ _NO_LOAN: Final = Template(
     'there is no loan product {name}: coopd books product loan "{name}" --rate RATE',
     '没有贷款品种 {name}：coopd books product loan "{name}" --rate 利率',
 )
-_NO_FUND: Final = Template("there is no fund {name}", "没有基金 {name}")
+_NO_FUND: Final = Template("there is no fund {name}", "没有专项资金 {name}")
 _NO_CUSTODIAN: Final = Bilingual("no custodian answers for the money at the bank", "银行里的钱还没有保管人")
 _NO_CASHIER: Final = Bilingual("there is no cashier to hold the cash", "还没有出纳来保管现金")
 _NO_END: Final = Template(

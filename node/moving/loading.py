@@ -9,33 +9,32 @@ from collections import deque
 from contextlib import suppress
 from datetime import date
 from enum import StrEnum
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import msgspec
 
 from node.catalog import fill
 from node.errors import OperationError
 from node.messages.message import Bilingual, verbatim
-from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress, name_address
+from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress
 from node.moving.opening_book import OpeningBook, count_days
 from node.rpc.failure import failure_of_receipt
 from node.rpc.values import from_hex, kind_json, to_hex
 from protocol.addresses import HRP_MAIN
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt, decode_receipt
-from protocol.chain.transaction import Transaction, assemble, compute_tx_id, make_signature
+from protocol.chain.transaction import UNORDERED, Transaction, assemble, compute_tx_id, make_signature
 from protocol.codec import Value
 from protocol.contracts import opening
 from protocol.contracts.open_book import OpeningError, Reserved, Span
 from protocol.merkle.proof import prove_items
 from protocol.money import compute_day, compute_midnight
-from protocol.params import LANES_ORDERED, TX_GAS_MAX
+from protocol.params import TX_GAS_MAX
 from protocol.types import Gas, Hash32, Seconds
 
-PARTS_UNDER_WAY: Final = 20
-LANE: Final = LANES_ORDERED - 1
-"""Ordered, so that parts which wait together run in their order."""
-EXPIRY_SECONDS: Final = 600
+PARTS_UNDER_WAY: Final = 4
+"""They can meet in one block, which must run well within the time after which a leader is replaced."""
+EXPIRY_SECONDS: Final = 300
 WAIT_MS: Final = 15_000
 PAUSE_SECONDS: Final = 0.25
 STALL_SECONDS: Final = 180.0
@@ -50,7 +49,7 @@ _PASSING: Final = frozenset(
             "node.unreachable",
             "node.timeout",
         ),
-        *("tx.duplicate", "tx.nonce_used", "tx.nonce_gap", "tx.expired", "tx.mempool_full", "tx.no_quota"),
+        *("tx.duplicate", "tx.expired", "tx.mempool_full", "tx.no_quota"),
     }
 )
 """Refusals after which the state of the book says how to go on."""
@@ -157,16 +156,14 @@ def load_book(
     sender = _Sender(chain, registrar, list_steps(book, _find_state(chain, root).number or 1), progress)
     while True:
         try:
-            account = chain.call("auth_account", address=sender.address)
-            state = _find_state(chain, root, at=account["height"])
+            state = _find_state(chain, root)
             if state.stage is Stage.FINISHED:
                 return
             if state.stage is not Stage.BEGUN:
                 raise _not_open()
-            lanes = account["value"]["lanes"] if account["value"] else []
-            if sender.send(state.parts_done, 1 + (int(lanes[LANE]) if len(lanes) > LANE else 0)):
+            if sender.send(state.parts_done):
                 return
-            why = Bilingual("another program sends the same parts.", "另一个程序也在发送同样的内容。")
+            why = Bilingual("the parts do not arrive in their order.", "各部分没有按顺序到达。")
         except OperationError as error:
             if error.slug not in _PASSING:
                 raise
@@ -194,20 +191,19 @@ class _Sender:
     def __init__(
         self, chain: Chain, registrar: Registrar, steps: list[tuple[Value, ...]], progress: Progress
     ) -> None:
-        self.address = name_address(chain, registrar.address)
         self.moved_at = time.monotonic()
         self._chain, self._registrar, self._steps, self._progress = chain, registrar, steps, progress
         self._genesis_hash = chain.genesis.compute_hash()
         self._done = -1
 
-    def send(self, first: int, sequence: int) -> bool:
-        """Send the steps from one on; returns False when another sender came first."""
+    def send(self, first: int) -> bool:
+        """Send the steps from one on; returns False when one ran out of turn, or twice."""
         under_way: deque[str] = deque()
         for step in range(first, len(self._steps)):
             self._note_done(step)
             until = Seconds(self._chain.read_clock() + EXPIRY_SECONDS)
             for ahead in range(step + len(under_way), min(step + PARTS_UNDER_WAY, len(self._steps))):
-                under_way.append(self._sign(ahead, sequence + ahead - first, until))
+                under_way.append(self._sign(ahead, until))
                 with suppress(OperationError):  # Its turn will tell: it is sent again then.
                     self._chain.call("tx_submit", tx=under_way[-1])
             answer = self._chain.call("tx_submitAndWait", tx=under_way.popleft(), timeoutMs=WAIT_MS)
@@ -223,10 +219,11 @@ class _Sender:
             self._done, self.moved_at = parts, time.monotonic()
             self._progress(Step.PARTS, parts, len(self._steps) - 1)
 
-    def _sign(self, step: int, sequence: int, until: Seconds) -> str:
+    def _sign(self, step: int, until: Seconds) -> str:
+        """Sign unordered, since a node keeps no sequence that lies ahead; a block sorts by the step."""
         program, actors = ((), (self._steps[step],)), (self._registrar.address,)
         tx = Transaction(
-            self._chain.genesis.name, actors, 0, LANE, sequence, until, Gas(TX_GAS_MAX), 0, program
+            self._chain.genesis.name, actors, 0, UNORDERED, step, until, Gas(TX_GAS_MAX), 0, program
         )
         signature = make_signature(self._registrar.secret, compute_tx_id(tx.encode(), self._genesis_hash))
         return to_hex(assemble(tx, self._genesis_hash, (signature,)).raw)
@@ -241,11 +238,11 @@ def name_step(step: int, parts: int) -> Bilingual:
     )
 
 
-def _find_state(chain: Chain, root: Hash32, **at: Any) -> BookState:
+def _find_state(chain: Chain, root: Hash32) -> BookState:
     """Look from the newest book backwards. One that stopped before its first part was never there."""
-    row = chain.call("opening_state", **at)["value"]
+    row = chain.call("opening_state")["value"]
     while row is not None and from_hex(row["root"]) != root:
-        row = chain.call("opening_state", book=row["book"] - 1, **at)["value"] if row["book"] > 1 else None
+        row = chain.call("opening_state", book=row["book"] - 1)["value"] if row["book"] > 1 else None
     if row is None or (row["state"], row["done"]) == (opening.BookState.STOPPED, 0):
         return BookState(Stage.NOT_BEGUN, 0, 0)
     stages = {opening.BookState.OPEN: Stage.BEGUN, opening.BookState.FINISHED: Stage.FINISHED}

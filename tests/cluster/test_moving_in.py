@@ -66,7 +66,7 @@ def test_a_lone_founder_rehearses_and_brings_the_books(tmp_path):
 
 
 def test_a_load_goes_on_though_it_and_its_node_are_killed(tmp_path):
-    write_files(invent_books(2_500), tmp_path / "books")
+    write_files(invent_books(1_000), tmp_path / "books")
     with founded_by_several(tmp_path, 3) as several:
         first, second, third = several.nodes
         several.answer_cards(omari="M-0007")

@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import TYPE_CHECKING, Annotated, Any
 
 from cyclopts import Parameter
 
@@ -20,8 +20,6 @@ from protocol.vm.view import MemoryState
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
     from node.moving.chain import Registrar
-
-SIGN_IN_SECONDS: Final = 6 * 3_600
 
 
 @Parameter(name="*")
@@ -85,26 +83,14 @@ class Gateways:
         raise _error_of(failures[0])
 
 
-def open_chain(place: "Place", urls: Sequence[str] = (), registrar: "Registrar | None" = None) -> Gateways:
+def open_chain(place: "Place", urls: Sequence[str] = ()) -> Gateways:
     """Return the chain of a node, behind its own gateway and those of other operators.
 
-    Args:
-        registrar: signs in at the other gateways.
+    These answer public methods alone, which is all that sending the parts takes.
     """
-    import time
-
     from node.cli.operator.target_node import client_of
-    from node.wallet.sign_in_proof import sign_proof
 
-    genesis = place.genesis
-
-    def sign_in(host: str) -> str:
-        assert registrar is not None
-        expires = int(time.time()) + SIGN_IN_SECONDS
-        return sign_proof(registrar.secret, genesis.compute_hash(), host, registrar.address, expires)
-
-    language = session.terminal.language
-    others = [RpcClient(url, None, language, sign_in=sign_in if registrar else None) for url in urls]
+    others = [RpcClient(url, None, session.terminal.language) for url in urls]
     return Gateways(place, [*map(client_of, place.configs), *others])
 
 

@@ -121,7 +121,7 @@ def load(
 
     place = find_place()
     book, sender = read_book(folder, place.genesis), open_registrar(place, registrar or RegistrarOptions())
-    chain = open_chain(place, gateway, sender)
+    chain = open_chain(place, gateway)
     if dry_run:
         _show_trial(book, try_book(chain, book, sender.address, _show_progress))
         return Exit.OK

@@ -75,7 +75,7 @@ def _open_destination(
     config, registrar = place.configs[0], open_registrar(place, options)
     choose_vocabulary(config.chinese_words)
     return Destination(
-        open_chain(place, gateways, registrar),
+        open_chain(place, gateways),
         registrar,
         find_board(board or place.board, is_named=board is not None),
         founding or find_founding(place),

@@ -265,7 +265,7 @@ class Vault:
         Raises:
             OperationError: papers.missing, papers.damaged, papers.disk.
         """
-        return self._unseal_own(path, bound, -1)
+        return self._unseal_own(path, bound, any_size=True)
 
     def _path(self, commitment: bytes, suffix: str) -> Path:
         return self._folder / f"{commitment.hex()}.{suffix}"
@@ -275,20 +275,22 @@ class Vault:
             self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, data)
 
-    def _unseal_own(self, path: Path, bound: bytes, bytes_max: int = _FILE_BYTES_MAX) -> bytes:
+    def _unseal_own(self, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
         try:
-            return self._unseal(self._key, path, bound, bytes_max)
+            return self._unseal(self._key, path, bound, any_size=any_size)
         except OperationError:
             for secret in self._load_earlier() if path.exists() else ():
                 with suppress(OperationError):
-                    return self._unseal(crypto.digest(Domain.PAPERS, secret.reveal()), path, bound, bytes_max)
+                    return self._unseal(
+                        crypto.digest(Domain.PAPERS, secret.reveal()), path, bound, any_size=any_size
+                    )
             raise
 
-    def _unseal(self, key: bytes, path: Path, bound: bytes, bytes_max: int = _FILE_BYTES_MAX) -> bytes:
+    def _unseal(self, key: bytes, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
         with disk_errors("papers.disk", Bilingual("read the papers", "读取证件")):
             try:
                 with path.open("rb") as file:
-                    data = file.read(bytes_max)
+                    data = file.read(None if any_size else _FILE_BYTES_MAX)
             except FileNotFoundError:
                 do = Bilingual(
                     "name others, or look where they were brought: coop papers list",

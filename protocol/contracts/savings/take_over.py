@@ -20,7 +20,7 @@ from protocol.contracts.open_book import (
     get_open_book,
     take_over_method,
 )
-from protocol.contracts.savings.interest import join_total
+from protocol.contracts.savings.interest import find_posting, join_total
 from protocol.contracts.savings.methods import start_daily_job
 from protocol.contracts.savings.rates import extend_rates, keep_own_rates
 from protocol.contracts.savings.records import (
@@ -33,6 +33,7 @@ from protocol.contracts.savings.records import (
     Account,
     AccountId,
     Basis,
+    Product,
     ProductId,
     ProductKind,
     Rate,
@@ -71,19 +72,21 @@ def take_over(
         fail(OpeningError.ROW, "savings.accounts", ACCOUNTS_MAX, count + 1)
     is_taken = ACCOUNTS.get(view, ACCOUNTS.key(account)) is not None
     check_reserved(book.reserved.accounts, account, is_taken=is_taken)
+    since = book.day if is_term or interest else _find_first_unpaid(terms, book.day, ctx.environment.day)
+    is_new_month = since > book.day and terms.kind == ProductKind.REGULAR
     old = Account(
         member,
         product,
         earned=interest * ACCRUAL_UNIT,
-        as_of=book.day,
+        as_of=since,
         locked=0,
         notice=0,
         notice_day=0,
         # A fall of the lowest balance takes back what was earned since this day, so never the old system's.
-        opened=book.day if terms.basis == Basis.MINIMUM else opened,
+        opened=since if terms.basis == Basis.MINIMUM else opened,
         matures=matures,
-        base=balance,
-        put_in=terms.monthly,  # the deposit of the running month counts as made
+        base=0 if is_new_month else balance,
+        put_in=0 if is_new_month else terms.monthly,  # the deposit of the running month counts as made
     )
     rates = extend_rates(view, product, book.day)
     if is_term:
@@ -95,3 +98,8 @@ def take_over(
     bind(view, member, ID)
     start_daily_job(ctx, product)
     return account
+
+
+def _find_first_unpaid(product: Product, cut_over: int, today: int) -> int:
+    """Return the first day that earns where no interest is owed: a period's last day is paid already."""
+    return min(cut_over + 1, today) if find_posting(product, cut_over, 1) == cut_over + 1 else cut_over

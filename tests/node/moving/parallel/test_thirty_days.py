@@ -42,7 +42,7 @@ class OldSystem:
         self.rows = {loan: [[DUE[0], 100_000, 2_000], [DUE[1], 100_000, 1_000]] for loan in ("LN/1", "LN/2")}
 
     def begin(self, day):
-        for member, balance in self.savings.items():
+        for member, balance in self.savings.items() if day > dec(1) else ():  # November is credited
             self.earned[member] += Fraction(balance * 4, 100 * 365)
         if day.day == 1:
             self.credit()
@@ -275,9 +275,9 @@ def test_a_new_member_with_two_numbers_is_paired_once(both):
 
 
 def test_small_differences_are_accepted_together_and_one_of_two_days_is_not_guessed(both):
-    both.old.savings["M-0001"] -= 1
-    both.old.export(Path("exports/1"), dec(1))  # without the interest of the first night
-    report = both.compare(1, "--accept-up-to 1.10 --by omari --reason 'first night'")
+    both.old.savings -= Counter({"M-0001": 111, "M-0002": 110, "M-0003": 110})
+    both.old.export(Path("exports/1"), dec(1))
+    report = both.compare(1, "--accept-up-to 1.10 --by omari --reason 'rounds down'")
     assert [(one["amount"], bool(one["accepted"])) for one in report["differences"]] == [
         (-111, False),
         (-110, True),

@@ -466,6 +466,8 @@ OPERATION_NUMBERS: Final = {
     "compare.day": 320, "compare.disk": 321, "compare.damaged": 322, "letters.disk": 323,
     "archive.key": 324, "archive.malformed": 325, "archive.size": 326, "archive.disk": 327,
     "compare.empty": 328, "compare.not_loaded": 329,
+    "books.request": 330, "books.not_now": 331, "books.file_name": 332, "books.too_large": 333,
+    "books.too_many": 334,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""

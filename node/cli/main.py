@@ -10,7 +10,7 @@ from cyclopts import App, Parameter
 
 from node.cli.chinese.help_page import choose_help
 from node.cli.operator.backup import backup_app
-from node.cli.operator.books import books_app
+from node.cli.operator.books_commands import books_app
 from node.cli.operator.check import check
 from node.cli.operator.consensus import consensus_app
 from node.cli.operator.contract import contract_app

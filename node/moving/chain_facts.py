@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 
 from node.errors import OperationError
 from node.messages.message import Bilingual
-from node.moving.chain import Chain
+from node.moving.ports import Chain
 from node.terms.context import KINDS, Coop, Currency
 from protocol.addresses import parse_address
 from protocol.contracts import opening

@@ -9,11 +9,8 @@ from node.founding.cards import OPERATOR
 from node.founding.genesis import FOUNDING_FILE, Founding, make_founding
 from node.founding.problems import FoundingRefused
 from node.messages.message import Bilingual
-from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress, name_address
 from node.moving.chain_facts import CoopFacts, ask_facts, refuse_chain
 from node.moving.claim_codes import draw_addressee, has_codes, open_codes, seal_codes
-from node.moving.conversion import Conversion, Founders, Office, refuse_books
-from node.moving.loading import Stage, check_cut_over, find_state
 from node.moving.old_books import Given, OldBooks
 from node.moving.opening_book import (
     OpeningBook,
@@ -24,6 +21,9 @@ from node.moving.opening_book import (
     remove_book,
     write_book,
 )
+from node.moving.ports import Chain, Progress, Registrar, Step, ignore_progress, name_address
+from node.moving.sending import Stage, check_cut_over, find_state
+from node.moving.take_over_calls import Conversion, Founders, Office, refuse_books
 from node.rpc.amounts import format_amount
 from node.rpc.values import to_hex
 from node.wallet.letters import derive_letter_key, draw_code

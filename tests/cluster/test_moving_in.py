@@ -8,7 +8,7 @@ import sys
 import pytest
 
 from node.moving.claim_codes import open_codes
-from node.moving.loading import Stage, find_state
+from node.moving.sending import Stage, find_state
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.several_founders import founded_by_several
 from tests.node.moving.invented_books import invent_books, write_files

@@ -19,6 +19,8 @@ HISTORY = re.compile(r"\b(?:before|as\s+built|departs|phases?)\b", re.IGNORECASE
 CITATION = re.compile(r"(docs/[\w/.-]+\.md)((?:#[\w-]+(?:,\s+#[\w-]+)*)?)")
 # Neither a week of a date nor a step of an SVG path.
 LABEL = re.compile(r"(?<![\w-])[BDIMW][1-9]\d?\b(?! \d)")
+WITH_CELLS = Path("tests/node/moving")
+"""Where D2 is a cell of a spreadsheet."""
 TEST_FILE = re.compile(r"`([\w/]*test_\w+\.py)`")
 FOREIGN_PAGES = {"docs/concepts/debit-credit.md", "docs/coding/two-phase-transfers.md"}
 """Pages of TigerBeetle that the ledger cites."""
@@ -45,7 +47,7 @@ def find_citations(path: Path, text: str) -> Iterator[tuple[Path, str]]:
     for page, anchors in CITATION.findall(text):
         if page not in FOREIGN_PAGES:
             yield from [(Path(page), anchor) for anchor in re.findall(r"[\w-]+", anchors) or [""]]
-    for label in LABEL.findall(text) if path.suffix == ".py" else ():
+    for label in LABEL.findall(text) if path.suffix == ".py" and WITH_CELLS not in path.parents else ():
         yield Path("docs/internals", "ledger.md" if label[0] == "D" else "consensus.md"), label.lower()
 
 

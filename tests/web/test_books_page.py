@@ -10,7 +10,7 @@ import pytest
 
 from node.cli.council import read_council, send_as_council
 from node.cli.operator.books_page.page_state import FINDINGS_SHOWN_MAX
-from node.moving.loading import Stage, find_state, make_begin
+from node.moving.sending import Stage, find_state, make_begin
 from tests.node.moving.moved_in import SACCO, SAMPLES, SAVINGS_RATE, founded_node, given_of, read_expected
 from tests.web.books_command import books_page, page_without_node
 from tests.web.looking import SIGHTS, look_at, need_axe

@@ -19,7 +19,7 @@ from protocol.vm.view import MemoryState
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
-    from node.moving.chain import Registrar
+    from node.moving.ports import Registrar
 
 
 @Parameter(name="*")
@@ -71,7 +71,7 @@ class Gateways:
         return self._clients[0]
 
     def _ask(self, ask: Callable[[RpcClient], Any]) -> Any:
-        failures = []
+        failures: list[Failure] = []
         while len(failures) < len(self._clients):
             try:
                 return ask(self._clients[0])
@@ -101,7 +101,7 @@ def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":
         Failure: there is no key, or one must be named.
     """
     from node.cli.council import open_key
-    from node.moving.chain import Registrar
+    from node.moving.ports import Registrar
     from node.typed_input import find_name, read_text_file
     from node.wallet.home import DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_account, find_vault, find_wallet
     from node.wallet.keyring import Keyring

@@ -16,9 +16,9 @@ from node.messages.message import Bilingual, Template
 if TYPE_CHECKING:
     from node.cli.council import Council
     from node.cli.operator.target_node import Place
-    from node.moving.chain import Step
     from node.moving.opening_book import OpeningBook
-    from node.moving.trial import Trial
+    from node.moving.ports import Step
+    from node.moving.trial_run import Trial
 
 STEPS: Final = {
     "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
@@ -115,9 +115,9 @@ def load(
     """
     from node.cli.operator.target_node import find_place
     from node.moving.book_summary import describe_book, summarize
-    from node.moving.loading import Stage, find_state, load_book
     from node.moving.opening_book import read_book
-    from node.moving.trial import try_book
+    from node.moving.sending import Stage, find_state, load_book
+    from node.moving.trial_run import try_book
 
     place = find_place()
     book, sender = read_book(folder, place.genesis), open_registrar(place, registrar or RegistrarOptions())
@@ -165,7 +165,7 @@ def find_board(folder: Path, *, is_named: bool) -> "Council | None":
 def _begin(chain: Gateways, book: "OpeningBook", council: "Council") -> None:
     from node.cli.council import send_as_council
     from node.moving.book_summary import describe_book
-    from node.moving.loading import make_begin
+    from node.moving.sending import make_begin
 
     terminal = session.terminal
     terminal.note("\n".join(map(terminal.translate, describe_book(book))))
@@ -175,8 +175,8 @@ def _begin(chain: Gateways, book: "OpeningBook", council: "Council") -> None:
 
 def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> Proposal:
     """Write the call that the board or the members must decide into the folder."""
-    from node.moving.loading import format_call, make_begin
     from node.moving.opening_book import write_decision
+    from node.moving.sending import format_call, make_begin
 
     program = format_call(make_begin(chain, book))
     typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'

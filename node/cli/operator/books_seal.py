@@ -159,7 +159,6 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
 
     from node.cli.operator.books_given import GivenOptions, find_given
     from node.moving.archive import list_open_copies, read_files
-    from node.moving.loading import Stage, find_state
     from node.moving.opening_book import BOOK_FILE, find_opening_folder, read_book
     from node.moving.parallel.balances import has_same_balances
     from node.moving.parallel.export_folder import ANSWER_FILES
@@ -168,6 +167,7 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
     from node.moving.reading.json_form import to_json
     from node.moving.reading.reader import read_books
     from node.moving.reading.reading_summary import describe_reading
+    from node.moving.sending import Stage, find_state
 
     book, language = read_book(folder, place.genesis), session.terminal.language
     if find_state(open_chain(place), book).stage is not Stage.FINISHED:

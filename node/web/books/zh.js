@@ -8,7 +8,7 @@ export const WORDS = {
   comma: '、',
   titleAndCount: '{title}（{count}）',
   nameAndWhy: '{name}：{why}',
-  'no.away': '没有连接。\n命令 coopd books page 已经结束。\n请重新运行，再打开新的链接。文件、回答和已导入的部分都还在。',
+  'no.away': '没有连接。\n命令 coopd books page 已经结束。\n请重新运行，再打开新的网址。文件、回答和已导入的部分都还在。',
   'no.bug': '页面出错了。\n这不是您的问题。\n请刷新页面。',
   'no.begun': '文件没有收下。\n这些账已经开始导入。\n有错请在导入后记账更正。',
   'no.unanswered': '没有保存。\n还没有选择新的回答。\n请至少选一个，其余的可以以后再答。',

@@ -20,12 +20,14 @@ INSTEAD = {
     "(?<!向)您要|无权|拒绝|非法": "say who can do it, and what is missing",
 }  # fmt: skip
 """Words that have another legal meaning, mislead members, or are a second name for one thing."""
+READ_ONLY = ("accounts.toml", "headings.toml")
+"""Words of other programs' files, which are understood and never shown."""
 
 
 def test_no_text_of_the_program_has_a_forbidden_word() -> None:
     found = []
     for path in sorted(path for path in NODE.rglob("*") if path.suffix in (".py", ".js", ".toml", ".html")):
-        if not (text := path.read_text(encoding="utf-8")).isascii():
+        if path.name not in READ_ONLY and not (text := path.read_text(encoding="utf-8")).isascii():
             found += [f"{path.name}: {word} -> {INSTEAD[word]}" for word in INSTEAD if re.search(word, text)]
     assert found == []
 

@@ -28,12 +28,12 @@ from node.founding.answers import Answers
 from node.founding.single_founder import prepare, write_folder
 from node.ipc.messages import Verdict
 from node.messages.message import verbatim
-from node.moving.chain import Registrar
-from node.moving.loading import load_book, make_begin
 from node.moving.making import make_book
 from node.moving.old_books import Given, OldBooks
 from node.moving.opening_book import read_book
+from node.moving.ports import Registrar
 from node.moving.reading.reader import read_books
+from node.moving.sending import load_book, make_begin
 from node.store.opening import found_store
 from node.store.store import Store
 from node.transactions.executor import Executor
@@ -113,7 +113,7 @@ def write_answers(folder: Path, answers) -> None:
 class LocalChain(SmallChain):
     """A lone founder's chain in a real store behind a real gateway; each transaction is a block at once.
 
-    It is a `node.moving.chain.Chain`. `move_in` sets `book`.
+    It is a `node.moving.ports.Chain`. `move_in` sets `book`.
 
     Args:
         terms: tables of founding.toml in the place of the usual ones; products are those of `given`.

@@ -6,11 +6,11 @@ import pytest
 
 from node.errors import OperationError
 from node.messages.message import verbatim
-from node.moving import loading
-from node.moving.chain import Step
-from node.moving.loading import Stage, find_state, load_book
+from node.moving import sending
 from node.moving.old_books import OldDeposit
-from node.moving.trial import try_book
+from node.moving.ports import Step
+from node.moving.sending import Stage, find_state, load_book
+from node.moving.trial_run import try_book
 from protocol.contracts import opening
 from tests.node.moving.invented_books import GIVEN, balance_books, invent_books, invent_loan, invent_member
 from tests.node.moving.moved_in import local_chain
@@ -21,7 +21,7 @@ THREE_PARTS = invent_books(90)
 
 @pytest.fixture
 def chain(tmp_path, monkeypatch):
-    monkeypatch.setattr(loading, "PAUSE_SECONDS", 0)
+    monkeypatch.setattr(sending, "PAUSE_SECONDS", 0)
     with local_chain(tmp_path, GIVEN) as founded:
         yield founded
 
@@ -85,7 +85,7 @@ def test_a_trial_names_the_row_that_the_chain_would_refuse(chain, tmp_path, row,
 
 
 def test_a_load_that_is_killed_after_each_call_goes_on_to_the_same_books(chain, tmp_path, monkeypatch):
-    monkeypatch.setattr(loading, "PARTS_UNDER_WAY", 2)
+    monkeypatch.setattr(sending, "PARTS_UNDER_WAY", 2)
     book = chain.make(tmp_path / "books", THREE_PARTS)
     foretold = try_book(chain, book, chain.registrar.address).balances
     chain.begin(book)
@@ -126,7 +126,7 @@ def test_a_load_outlasts_lost_requests_and_lost_answers(chain, tmp_path, is_appl
 def test_a_load_gives_up_when_nothing_moves(chain, tmp_path, monkeypatch):
     book = chain.make(tmp_path / "books", invent_books(2))
     chain.begin(book)
-    monkeypatch.setattr(loading, "STALL_SECONDS", -1)
+    monkeypatch.setattr(sending, "STALL_SECONDS", -1)
 
     def fail_after_the_start(calls, call):
         if calls > 1:

@@ -7,10 +7,9 @@ import pytest
 
 from node.errors import OperationError
 from node.messages.message import verbatim
+from node.moving.book_parts import PART_GAS_MAX, TakeOver, cut_parts
 from node.moving.book_summary import SUBJECTS_SHOWN_MAX, describe_book, summarize
 from node.moving.claim_codes import erase_codes, open_codes
-from node.moving.conversion import LINE_NAME_BYTES_MAX, MISFITS_SHOWN_MAX, refuse_books
-from node.moving.loading import load_book
 from node.moving.numbering import keep_numbers
 from node.moving.old_books import (
     OldAccount,
@@ -30,7 +29,8 @@ from node.moving.opening_book import (
     read_book,
     write_decision,
 )
-from node.moving.parts import PART_GAS_MAX, TakeOver, cut_parts
+from node.moving.sending import load_book
+from node.moving.take_over_calls import LINE_NAME_BYTES_MAX, MISFITS_SHOWN_MAX, refuse_books
 from node.rpc.values import from_hex, to_hex
 from node.wallet.letters import derive_letter_key
 from node.wallet.register import Entry, read_entry

@@ -34,11 +34,11 @@ ORDER_BYTES_MAX: Final = 1024 * 1024
 
 _HEADERS: Final = {**HEADERS, "Cache-Control": "no-store"}
 _WRONG_LINK: Final = Failure(
-    Bilingual("This link does not open the books.", "这个链接打不开账目。"),
-    Bilingual("it is not the one that the running command has printed.", "它不是正在运行的命令显示的链接。"),
+    Bilingual("This link does not open the books.", "这个网址打不开账目。"),
+    Bilingual("it is not the one that the running command has printed.", "它不是正在运行的命令显示的网址。"),
     Bilingual(
         "copy the whole link from the terminal of: coopd books page",
-        "请从终端复制完整的链接：coopd books page",
+        "请从终端复制完整的网址：coopd books page",
     ),
     "books.link",
 )

@@ -49,7 +49,7 @@ def page(
     text = Bilingual(
         "Open this link in a browser on this computer, and give it to nobody:\n  {link}\n"
         "The files stay in {folder}. Ctrl-C ends the page.",
-        "请在这台电脑的浏览器里打开链接，不要发给别人：\n  {link}\n文件保存在 {folder}。按 Ctrl-C 结束。",
+        "请在这台电脑的浏览器里打开网址，不要发给别人：\n  {link}\n文件保存在 {folder}。按 Ctrl-C 结束。",
         link=server.link,
         folder=folder,
     )

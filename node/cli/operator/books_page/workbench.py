@@ -22,15 +22,15 @@ from node.cli.terminal import Failure, failure_of_bug, failure_of_error
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.moving.book_summary import Holding, count_holdings
-from node.moving.chain import Registrar, Step
-from node.moving.loading import BookState, Stage, find_state, load_book, make_begin
 from node.moving.making import make_book
 from node.moving.opening_book import OpeningBook, has_book, is_proposed, read_book
+from node.moving.ports import Registrar, Step
 from node.moving.reading.answers_file import load_answers, read_answer, save_answers
 from node.moving.reading.reader import read_books
 from node.moving.reading.reading_summary import TotalLine, list_totals
 from node.moving.reading.result import Reading
-from node.moving.trial import try_book
+from node.moving.sending import BookState, Stage, find_state, load_book, make_begin
+from node.moving.trial_run import try_book
 from node.rpc.values import to_hex
 from node.typed_input import read_date
 

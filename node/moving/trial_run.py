@@ -7,8 +7,9 @@ from collections.abc import Mapping
 from typing import Any, Final, NamedTuple
 
 from node.messages.message import Bilingual
-from node.moving.chain import Chain, Progress, Step, ignore_progress
-from node.moving.loading import (
+from node.moving.opening_book import OpeningBook
+from node.moving.ports import Chain, Progress, Step, ignore_progress
+from node.moving.sending import (
     Stage,
     check_cut_over,
     find_state,
@@ -17,7 +18,6 @@ from node.moving.loading import (
     name_step,
     refuse_step,
 )
-from node.moving.opening_book import OpeningBook
 from protocol import codec
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple, TypeVar
 
 from node.errors import OperationError
 from node.messages.message import Bilingual, Template, join_messages
+from node.moving.book_parts import TakeOver, cut_parts
 from node.moving.chain_facts import CoopFacts
 from node.moving.claim_codes import Addressee
 from node.moving.numbering import is_kept, keep_numbers
@@ -21,7 +22,6 @@ from node.moving.opening_book import (
     OpeningBook,
     count_days,
 )
-from node.moving.parts import TakeOver, cut_parts
 from node.rpc.amounts import format_amount
 from node.wallet.letters import derive_letter_key, letter_policy
 from node.wallet.register import Entry

@@ -16,8 +16,8 @@ import msgspec
 from node.catalog import fill
 from node.errors import OperationError
 from node.messages.message import Bilingual, verbatim
-from node.moving.chain import Chain, Progress, Registrar, Step, ignore_progress
 from node.moving.opening_book import OpeningBook, count_days
+from node.moving.ports import Chain, Progress, Registrar, Step, ignore_progress
 from node.rpc.failure import failure_of_receipt
 from node.rpc.values import from_hex, kind_json, to_hex
 from protocol.addresses import HRP_MAIN

@@ -12,7 +12,7 @@ from node.moving.reading.account_classes import AccountClasses
 from node.moving.reading.dates import read_day
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
-from node.moving.reading.known_words import Meaning, fold, get_fields
+from node.moving.reading.known_words import Meaning, describe_fields, fold
 from node.moving.reading.layout import Layout
 from node.moving.reading.numbers import is_damaged, split_number
 from node.moving.reading.sheets import Cell, get_cell, name_cell, show
@@ -224,7 +224,8 @@ class _Candidates:
             {"column": name_cell(at), "heading": column.heading},
         )
         about = (sorted(map(fold, filter(None, self._headings))), fold(column.heading) or at)
-        choices = [Choice(IGNORE), *(Choice(field) for field in get_fields() if field != IGNORE)]
+        choices = [Choice(IGNORE, Bilingual("do not read it", "不读取"))]
+        choices += [Choice(field, usual) for field, usual in describe_fields().items() if field != IGNORE]
         answer = self._inquiry.ask(finding, choices, about)
         if answer is None:
             self.open.add(at)

@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import CORRECT_THE_LINE
 from node.moving.old_books import Given
 from node.terms.toml_file import read_toml_file
@@ -44,9 +44,12 @@ def fold(text: str) -> str:
     return re.sub(r"[^\w%]|_", "", unicodedata.normalize("NFKD", text).casefold().replace("#", "no"))
 
 
-def get_fields() -> tuple[str, ...]:
-    """Return all that a column can be."""
-    return tuple(load_packaged(HEADINGS_FILE)["headings"])
+def describe_fields() -> dict[str, Bilingual]:
+    """Return all that a column can be, each with its most usual heading in both languages."""
+    return {
+        field: verbatim(headings[0], next(one for one in headings if not one.isascii()))
+        for field, headings in load_packaged(HEADINGS_FILE)["headings"].items()
+    }
 
 
 @cache

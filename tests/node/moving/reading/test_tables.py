@@ -57,6 +57,12 @@ def test_a_table_without_headings_asks_for_its_columns(folder):
     assert folder.answer("member.number", "member.name", "savings.balance").totals["savings"] == 1250
 
 
+def test_the_meanings_of_a_column_are_offered_in_words(folder):
+    question, *_ = folder.read("members", m="1,Ada,5.50\n2,Bo,7\n").questions
+    offered = {choice.value: (choice.text, choice.text.zh) for choice in question.choices}
+    assert offered["member.joined"] == ("date joined", "入社日期")
+
+
 def test_a_second_column_of_amounts_is_never_dropped(folder):
     assert is_open(folder.read("members", m="No,Name,Savings 2025,Savings 2026\n1,Ada,5,7\n")) == [
         "column.meaning D1"

@@ -36,8 +36,8 @@ def test_letters_compare_and_seal(tmp_path):
         compare = ("books", "compare", node.folder, "--export", tmp_path / "export")
         report = json.loads(node.coopd(*compare, "--json", check=False).stdout)
         assert report["day"] == "2026-12-01" and not report["faults"]
-        # Nothing was entered, but the chain has run for a night.
-        assert {one["item"] for one in report["differences"]} == {"savings", "penalties"}
+        # Nothing was entered, but late loans have run for a night. November's interest is not paid again.
+        assert {one["item"] for one in report["differences"]} == {"penalties"}
 
         typist = Typist(
             "--home", str(node.home), "books", "seal", str(node.folder), "--as", "wema", environ={}

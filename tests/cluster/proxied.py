@@ -128,7 +128,7 @@ class Proxied:
 
     def proof(self, name: str) -> str:
         """Return the proof that a member shows here."""
-        expires = int(time.time()) + 3_600
+        expires = int(time.time()) + 2 * 3_600
         return sign_proof(demo_key(name), self.genesis.compute_hash(), NAME, demo_address(name), expires)
 
 

@@ -6,6 +6,7 @@ import os
 import signal
 import socket
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import httpx
@@ -16,6 +17,7 @@ from node.cli.operator.check_public import check_public
 from node.cli.operator.finding import Level
 from node.cli.payments import sign_transaction
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
+from node.rpc import subscriptions
 from node.rpc.page_files import load_page
 from protocol.addresses import HRP_MAIN, format_address
 from tests.cluster.proxied import HERE, METRICS_PORT, NAME, PORTS, TOKEN, Proxied, enter, open_proxied
@@ -89,6 +91,17 @@ def pay(proxied: Proxied, door: str) -> None:
 
 @pytest.mark.parametrize("door", OWN)
 def test_streams_outlive_the_silence_that_a_proxy_bears(proxied: Proxied, door: str) -> None:
+    follow_a_quiet_account(proxied, door, signs_of_life=2 * CUT_SECONDS // QUIET_SECONDS)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("door", OWN)
+def test_streams_last_an_hour_with_the_settings_as_shipped(tmp_path: Path, door: str) -> None:
+    with open_proxied(tmp_path, subscriptions.QUIET_SECONDS, cut_seconds=120) as proxied:
+        follow_a_quiet_account(proxied, door, signs_of_life=3_600 // subscriptions.QUIET_SECONDS + 1)
+
+
+def follow_a_quiet_account(proxied: Proxied, door: str, signs_of_life: int) -> None:
     """A page follows a member's account by socket and event source; long nothing happens, then he pays."""
     topic, host, port = f"account:{ADA}", proxied.net.host(HERE), PORTS[door]
     cookie = {"host": NAME, "cookie": f"coop_member={proxied.proof('ada')}"}
@@ -102,7 +115,7 @@ def test_streams_outlive_the_silence_that_a_proxy_bears(proxied: Proxied, door: 
                 async for line in answer.aiter_lines():
                     signs += line.startswith(":")
                     last = line.removeprefix("id: ") if line.startswith("id: ") else last
-                    if line.startswith(":") and signs == 2 * CUT_SECONDS // QUIET_SECONDS:
+                    if line.startswith(":") and signs == signs_of_life:
                         await asyncio.to_thread(pay, proxied, door)
                     if line.startswith("data: "):
                         return last

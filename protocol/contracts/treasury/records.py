@@ -24,6 +24,9 @@ TREASURER: Final = "treasurer"
 FUND_RESERVE: Final = 3030
 SURPLUS: Final = 3050
 COST: Final = 5020
+INCOME_CLOSED: Final = 4990
+COST_CLOSED: Final = 5990
+"""With 4990: what closed years have moved into the surplus, beside the classes, which go on (version 2)."""
 CLOSING_SUB: Final = (1 << 32) - 1
 """`sub` of the account that takes a class to zero when a year is closed."""
 

@@ -54,11 +54,13 @@ class SmallChain:
         load_members: int = 0,
         *,
         is_village: bool = False,
+        more_programs: tuple[Value, ...] = (),
     ) -> None:
         self.operators = make_operators(operators + spare)
         self.genesis = (make_village if is_village else make_genesis)(
             self.operators[:operators], time_ms, load_members=load_members, spare=self.operators[operators:]
         )
+        self.genesis = replace(self.genesis, programs=(*self.genesis.programs, *more_programs))
         self.genesis_hash = self.genesis.compute_hash()
         found_store(path, self.genesis)
         self.store = Store.open(path)

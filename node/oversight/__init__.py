@@ -1,0 +1,1 @@
+"""Oversight: the indicators of the co-op with their limits, and the annual report with its proofs."""

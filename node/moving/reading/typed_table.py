@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import Final
 
-from node.messages.message import Bilingual, verbatim
+from node.messages.message import Bilingual, Template, verbatim
 from node.moving.reading.column_fields import Column, Kind
 from node.moving.reading.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
 from node.moving.reading.findings import Choice, Finding, Place
@@ -28,6 +28,14 @@ from node.moving.reading.sheets import Cell, Row, get_cell, name_cell, show
 from node.typed_input import straighten
 from protocol.params import AMOUNT_MAX
 
+_MIXED_MARKS: Final = Template(
+    "both point and comma stand for decimals in this column (see {other}); write all alike",
+    "这一列中小数点和逗号混用（对照 {other}），请统一写法",
+)
+_MIXED_ORDERS: Final = Template(
+    "the day stands first in some rows and the month in others (see {other}); write all alike",
+    "这一列有的日在前，有的月在前（对照 {other}），请统一写法",
+)
 _RATE_DECIMALS: Final = 4
 """Of a percentage, as parts per million have them."""
 _MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
@@ -275,16 +283,7 @@ class Table:
             if number and number.mark:
                 proofs.setdefault(number.mark, cell)
         if len(proofs) > 1:
-            first, second = (self._locate(column, cells, cell) for cell in proofs.values())
-            text = Bilingual(
-                "both point and comma stand for decimals in this column (see {other}); write all alike",
-                "这一列中小数点和逗号混用（对照 {other}），请统一写法",
-                other=first.cells[0],
-            )
-            shown = show(list(proofs.values())[1])
-            self.inquiry.refuse(
-                "number.mixed", second, text, shown, value=shown, column=name_cell(column.index)
-            )
+            self._refuse_mixed("number.mixed", _MIXED_MARKS, column, cells, *proofs.values())
             self.doubt(column)
         sample = next((cell for cell, number in written.items() if number and number.is_open), None)
         if proofs or sample is None or decimals < 3:
@@ -305,6 +304,14 @@ class Table:
             self.doubt(column)
             self.is_provisional = True
         return str(answer or ".")
+
+    def _refuse_mixed(
+        self, code: str, why: Template, column: Column, cells: list[Cell], first: Cell, second: Cell
+    ) -> None:
+        """Refuse a column in which two cells prove different ways of writing."""
+        text, shown = why(other=self._locate(column, cells, first).cells[0]), show(second)
+        place = self._locate(column, cells, second)
+        self.inquiry.refuse(code, place, text, shown, value=shown, column=name_cell(column.index))
 
     def _locate(self, column: Column, cells: list[Cell], cell: Cell) -> Place:
         return self.sheet.place(
@@ -343,16 +350,7 @@ class Table:
             if len(days) == 1 and CERTAIN not in days:
                 proofs.setdefault(next(iter(days)), cell)
         if len(proofs) > 1:
-            first, second = (self._locate(column, cells, cell) for cell in proofs.values())
-            text = Bilingual(
-                "the day stands first in some rows and the month in others (see {other}); write all alike",
-                "这一列有的日在前，有的月在前（对照 {other}），请统一写法",
-                other=first.cells[0],
-            )
-            shown = show(list(proofs.values())[1])
-            self.inquiry.refuse(
-                "date.mixed", second, text, shown, value=shown, column=name_cell(column.index)
-            )
+            self._refuse_mixed("date.mixed", _MIXED_ORDERS, column, cells, *proofs.values())
             self.is_provisional = True
         sample = next((cell for cell, days in known.items() if len(set(days.values())) > 1), None)
         if proofs or sample is None:

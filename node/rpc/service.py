@@ -58,7 +58,7 @@ class ChainFacts:
     def list_versions(self, contract: int) -> list[Contract]:
         """List all versions of a builtin, first to newest: the books hold calls and events of each."""
         known = (*self.registry.contracts, *self.registry.newer)
-        return [one for one in known if one.id == contract < PLUGIN_ID_MIN]
+        return [one for one in known if one.id == contract] if contract < PLUGIN_ID_MIN else []
 
     @property
     def chain_id(self) -> str:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from node.localnet import demo_coop, demo_genesis
+from node.messages.message import Bilingual, join_messages
 from protocol.chain.genesis import Genesis
 from protocol.codec import Value
 from protocol.contracts.policies import compute_address
@@ -29,7 +30,7 @@ class Scenario:
     board: tuple[str, ...]
     board_policy: Callable[[], Value]
     board_threshold: int
-    people: str
+    people: Bilingual
 
     def addresses(self) -> dict[str, Address]:
         """Return the address of everybody who has a name."""
@@ -45,7 +46,7 @@ SCENARIOS: Final = {
         demo_genesis.BOARD,
         demo_genesis.board_policy,
         demo_genesis.BOARD_THRESHOLD,
-        "ada, bo, cy, and the cashier till",
+        Bilingual("ada, bo, cy, and the cashier till", "ada、bo、cy 和出纳 till"),
     ),
     "village": Scenario(
         demo_coop.make_village,
@@ -54,7 +55,11 @@ SCENARIOS: Final = {
         demo_coop.BOARD,
         demo_coop.board_policy,
         demo_coop.BOARD_THRESHOLD,
-        f"fifty, such as ada, bo, cy; the board {', '.join(demo_coop.BOARD)}; the cashiers till and desk",
+        Bilingual(
+            "fifty, such as ada, bo, cy; the board {board}; the cashiers till and desk",
+            "五十人，如 ada、bo、cy；理事会 {board}；出纳 till 和 desk",
+            board=join_messages(demo_coop.BOARD),
+        ),
     ),
 }
 PLAIN: Final = "plain"

@@ -31,6 +31,7 @@ from node.exports.memo_text import show_line
 from node.messages.vocabulary import reword
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol.addresses import parse_address
+from protocol.builtins import FIRST_VERSIONS
 from protocol.codec import Value
 from protocol.contracts.policies import LeafTag
 from protocol.contracts.voting.records import ProposalState, Vote
@@ -229,6 +230,12 @@ def say_method(contract: str, method: str, doc: str) -> str:
     """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
     sentence = _find_sentence("calls", contract, method)
     return doc if sentence is None else fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)})
+
+
+def say_purpose(contract: Contract) -> str:
+    """Say what a contract is for; the text of a builtin's later version says only what changes."""
+    first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
+    return say("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
 
 
 def _find_sentence(part: str, contract: str, name: str) -> str | None:

@@ -6,7 +6,7 @@ from cyclopts import Parameter
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words, explain_kind, find_contract, find_method
-from node.cli.member.call_words import say_method
+from node.cli.member.call_words import say_method, say_purpose
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.submit import open_actor, open_words
 from node.cli.member.value_words import show_field, show_value
@@ -207,5 +207,5 @@ def _list_queries(contract: str) -> None:
 
 
 def _list_contracts() -> None:
-    rows = [{"contract": found.name, "doc": found.doc} for found in known_contracts().contracts]
+    rows = [{"contract": found.name, "doc": say_purpose(found)} for found in known_contracts().contracts]
     session.terminal.show(rows, "\n".join(f"{row['contract']:<10} {row['doc']}" for row in rows))

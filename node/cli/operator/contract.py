@@ -32,7 +32,10 @@ def contract_check(
 
     report = check(place, programs, python)
     lines = [*report.lines, *[f"FAIL  {problem}" for problem in report.problems]]
-    lines.append("conforms" if not report.problems else f"{len(report.problems)} problems")
+    count = len(report.problems)
+    lines.append(
+        say("{count} problems", "{count} 个问题", count=count) if count else say("conforms", "符合要求")
+    )
     shown = {"conforms": not report.problems, "lines": report.lines, "problems": report.problems}
     session.terminal.show(shown, "\n".join(lines))
     if report.problems:

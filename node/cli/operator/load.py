@@ -53,8 +53,8 @@ def run(
             Exit.USAGE,
         )
     net = LocalNet.open(localnet_home())
-    report = run_load(net, seconds, tps, outstanding, batch, session.terminal.note)
-    session.terminal.show(report, report.to_text)
+    report = run_load(net, seconds, tps, outstanding, batch, _note)
+    session.terminal.show(report, session.terminal.translate(report.to_text()))
 
 
 @load_app.command
@@ -69,5 +69,9 @@ def failover(*, how: Literal["kill", "pause", "cut", "handover"] = "kill", round
     from node.localnet.cluster import LocalNet
     from node.localnet.load.failover import run_failover
 
-    report = run_failover(LocalNet.open(localnet_home()), how, rounds, session.terminal.note)
-    session.terminal.show(report, report.to_text)
+    report = run_failover(LocalNet.open(localnet_home()), how, rounds, _note)
+    session.terminal.show(report, session.terminal.translate(report.to_text()))
+
+
+def _note(progress: str) -> None:
+    session.terminal.note(session.terminal.translate(progress))

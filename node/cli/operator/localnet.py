@@ -8,12 +8,15 @@ import signal
 import sys
 import threading
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.session import session
+from node.cli.columns import pad
+from node.cli.operator.status import ROLES
+from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import DEFAULT_HOME
 from node.messages.message import Bilingual
@@ -28,6 +31,7 @@ localnet_app = App(name="localnet", help="A demo co-operative of several nodes o
 LISTEN_SECONDS = 30.0
 """How long `up` waits for validators that listen for their own keys before they sign."""
 RAFT_NODES = 3
+STATES = {"down": "已停止", "paused": "已暂停", "starting": "启动中", "up": "运行中"}
 NOT_MOVED = Bilingual("The clocks were not moved.", "时钟没有移动。")
 
 
@@ -113,19 +117,8 @@ def up(
 @localnet_app.command
 def status() -> None:
     """Show every node on one line."""
-    net = _open()
-    rows, lines = [], []
-    for node in net.state.nodes:
-        row = _row(node)
-        rows.append(row)
-        first = "proposer" if row["protocol"] == "bft" else "leader"
-        lines.append(
-            f"{row['name']:<4} {row['state']:<8} height {row['height']:>8,}   "
-            f"{row['protocol'].upper() or '-':<4} epoch {row['epoch']}   {row['role']:<9} "
-            f"{first} {row['leader'] or '-':<4} peers {row['peers']}   "
-            f"mempool {row['mempool']:,}   {row['url']}"
-        )
-    session.terminal.show(rows, "\n".join(lines))
+    rows = [_row(node) for node in _open().state.nodes]
+    session.terminal.show(rows, "\n".join(map(_say_row, rows)))
 
 
 @localnet_app.command
@@ -134,7 +127,9 @@ def kill(node: str, /) -> None:
     from node.localnet import faults
 
     faults.kill(_open().node(node))
-    session.terminal.show({"node": node, "killed": True}, f"{node} is killed")
+    session.terminal.show(
+        {"node": node, "killed": True}, say("{node} is killed", "{node} 已强行结束", node=node)
+    )
 
 
 @localnet_app.command
@@ -143,7 +138,7 @@ def pause(node: str, /) -> None:
     from node.localnet import faults
 
     faults.pause(_open().node(node))
-    session.terminal.show({"node": node, "paused": True}, f"{node} is paused")
+    session.terminal.show({"node": node, "paused": True}, say("{node} is paused", "{node} 已暂停", node=node))
 
 
 @localnet_app.command
@@ -152,7 +147,9 @@ def resume(node: str, /) -> None:
     from node.localnet import faults
 
     faults.resume(_open().node(node))
-    session.terminal.show({"node": node, "paused": False}, f"{node} goes on")
+    session.terminal.show(
+        {"node": node, "paused": False}, say("{node} goes on", "{node} 继续运行", node=node)
+    )
 
 
 @localnet_app.command
@@ -175,7 +172,9 @@ def restart(node: str, /, *, gateway: bool = False) -> None:
     if net.state.ahead_ms:
         net.wait(lambda _: found.status(0.5) is not None)
         tell_clock(net, found)
-    session.terminal.show({"node": node, "restarted": True}, f"{node} starts again")
+    session.terminal.show(
+        {"node": node, "restarted": True}, say("{node} starts again", "{node} 正在重新启动", node=node)
+    )
 
 
 @localnet_app.command
@@ -222,7 +221,12 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     shown = format_time(int(header["time"]) // 1_000, offset)
     session.terminal.show(
         {"time": header["time"], "height": header["height"], "steps": taken},
-        f"It is {shown} now, at height {header['height']:,}.",
+        say(
+            "It is {shown} now, at height {height:,}.",
+            "现在是 {shown}，高度 {height:,}。",
+            shown=shown,
+            height=header["height"],
+        ),
     )
 
 
@@ -299,7 +303,9 @@ def cut(*nodes: str) -> None:
 
     net = _open()
     faults.cut(net, [net.node(name) for name in nodes])
-    session.terminal.show({"cut": list(nodes)}, f"cut off: {', '.join(nodes)}")
+    session.terminal.show(
+        {"cut": list(nodes)}, say("cut off: {nodes}", "已断开：{nodes}", nodes=", ".join(nodes))
+    )
 
 
 @localnet_app.command
@@ -308,7 +314,7 @@ def heal() -> None:
     from node.localnet import faults
 
     faults.heal(_open())
-    session.terminal.show({"healed": True}, "all nodes talk to each other")
+    session.terminal.show({"healed": True}, say("all nodes talk to each other", "所有节点已恢复互通"))
 
 
 @localnet_app.command
@@ -317,7 +323,14 @@ def down() -> None:
     net = _open()
     count = len(net.processes)
     net.stop()
-    session.terminal.show({"ended": count}, f"{count} processes ended; go on with: coopd localnet up")
+    session.terminal.show(
+        {"ended": count},
+        say(
+            "{count} processes ended; go on with: coopd localnet up",
+            "已结束 {count} 个进程；继续运行：coopd localnet up",
+            count=count,
+        ),
+    )
 
 
 @localnet_app.command
@@ -325,7 +338,9 @@ def clean() -> None:
     """End all processes and forget the chain."""
     net = _open()
     net.clean()
-    session.terminal.show({"removed": str(net.home)}, f"{net.home} is removed")
+    session.terminal.show(
+        {"removed": str(net.home)}, say("{home} is removed", "已删除 {home}", home=net.home)
+    )
 
 
 @localnet_app.command
@@ -366,6 +381,24 @@ def _row(node: Any) -> dict[str, Any]:
         "mempool": 0 if status is None else status.mempool_txs,
         "url": node.url,
     }
+
+
+def _say_row(row: dict[str, Any]) -> str:
+    first = "proposer" if row["protocol"] == "bft" else "leader"
+    return say(
+        "{name:<4} {state} height {height:>8,}   {engine:<4} epoch {epoch}   {role} {first} {leader:<4} "
+        "peers {peers}   mempool {mempool:,}   {url}",
+        "{name:<4} {state} 高度 {height:>8,}   {engine:<4} 第 {epoch} 届   {role} {first} {leader:<4} "
+        "连接 {peers}   待入账 {mempool:,}   {url}",
+        **row
+        | {
+            "state": pad(say(row["state"], STATES[row["state"]]), 8),
+            "role": pad(say(row["role"], ROLES.get(row["role"], row["role"])), 9),
+            "engine": row["protocol"].upper() or "-",
+            "first": say(first, ROLES[first]),
+            "leader": row["leader"] or "-",
+        },
+    )
 
 
 def _await_first_block(net: "LocalNet") -> None:
@@ -430,42 +463,80 @@ def _screen_json(net: "LocalNet") -> dict[str, Any]:
 
 def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> str:
     from node.localnet.scenarios import SCENARIOS
-    from node.localnet.time_travel import compute_now_ms
 
-    first = net.state.nodes[0]
-    coop = f"{_program('coop')} --home {net.member_home}"
+    first, spare = net.state.nodes[0], _find_spare(net)
     coopd = _program("coopd") + ("" if net.home == _default_home() else f" --home {net.home}")
     status = first.status()
-    spare = _find_spare(net)
     lines = [
-        f"{net.genesis.name}: {_crew(net, status, spare)}, height {status.height if status else 1}, "
-        f"after {took:.1f} s",
+        say("The members' page: {page}", "社员网页：{page}", page=first.page),
+        say(
+            "{name}: {crew}, height {height}, after {took:.1f} s",
+            "{name}：{crew}，高度 {height}，用时 {took:.1f} 秒",
+            name=net.genesis.name,
+            crew=_crew(net, status, spare),
+            height=status.height if status else 1,
+            took=took,
+        ),
+        *_list_surprises(net, wanted_port),
         "",
-        *(f"  {node.name:<9} {node.url}/rpc   log {node.home}/node.log" for node in net.state.nodes),
-        f"  metrics   {first.url}/metrics   ready {first.url}/readyz",
-        f"  data      {net.home}",
-        f"  members   {SCENARIOS[net.state.scenario].people}: public demo keys in {net.member_home}/keys",
-        f"  stop      {f'{coopd} localnet down' if detach else 'Ctrl-C'}; forget: {coopd} localnet clean",
-        "",
-        "Try, in another terminal:",
-        f"  {coop} --as ada device link   # prints where a browser gets in as ada",
-        f"  {coop} --as ada me",
-        f"  {coop} --as ada pay bo 25 --memo seeds",
-        f"  {coop} verify receipt",
-        f"  {coopd} localnet advance 30d",
-        f"  {coopd} localnet kill n2 && sleep 2 && {coopd} localnet status",
+        *(f"  {n.name:<9} {n.url}/rpc   {say('log', '日志')} {n.home}/node.log" for n in net.state.nodes),
+        say(
+            "  metrics   {url}/metrics   ready {url}/readyz\n"
+            "  data      {home}\n"
+            "  members   {people}: public demo keys in {wallet}/keys\n"
+            "  stop      {stop}; forget: {coopd} localnet clean\n\n"
+            "Try, in another terminal:",
+            "  指标      {url}/metrics   就绪 {url}/readyz\n"
+            "  数据      {home}\n"
+            "  社员      {people}：公开的演示密钥在 {wallet}/keys\n"
+            "  停止      {stop}；清除：{coopd} localnet clean\n\n"
+            "请在另一个终端里试试：",
+            url=first.url,
+            home=net.home,
+            people=SCENARIOS[net.state.scenario].people,
+            wallet=net.member_home,
+            stop=f"{coopd} localnet down" if detach else "Ctrl-C",
+            coopd=coopd,
+        ),
+        *_list_examples(f"{_program('coop')} --home {net.member_home}", coopd),
     ]
     if status is not None and status.protocol == "raft" and len(net.state.nodes) >= 4 and spare:
         added = " ".join(f"--add {name}" for name in spare)
         lines.append(
             f"  {coopd} validator ready && {coopd} consensus migrate propose --engine bft {added} --yes"
         )
-    if net.state.ahead_ms:
-        shown = format_time(compute_now_ms(net) // 1_000, net.genesis.utc_offset_seconds)
-        lines.insert(1, f"  It is {shown} there: its clocks are ahead of those of this machine.")
+    return "\n".join(lines)
+
+
+def _list_surprises(net: "LocalNet", wanted_port: int) -> Iterator[str]:
+    """Say where ports and clocks are not what the user expects."""
+    from node.localnet.time_travel import compute_now_ms
+
     if net.state.base_port != wanted_port:
-        lines.insert(1, f"  Ports from {wanted_port} on were busy; these are {net.state.base_port} and up.")
-    return "\n".join([f"The members' page: {first.page}", *lines])
+        yield say(
+            "  Ports from {wanted} on were busy; these are {port} and up.",
+            "  从 {wanted} 起的端口已被占用，改从 {port} 起。",
+            wanted=wanted_port,
+            port=net.state.base_port,
+        )
+    if net.state.ahead_ms:
+        yield say(
+            "  It is {time} there: its clocks are ahead of those of this machine.",
+            "  那里现在是 {time}：它的时钟比本机快。",
+            time=format_time(compute_now_ms(net) // 1_000, net.genesis.utc_offset_seconds),
+        )
+
+
+def _list_examples(coop: str, coopd: str) -> list[str]:
+    link = say("prints where a browser gets in as ada", "显示以 ada 的身份打开网页的网址")
+    return [
+        f"  {coop} --as ada device link   # {link}",
+        f"  {coop} --as ada me",
+        f"  {coop} --as ada pay bo 25 --memo seeds",
+        f"  {coop} verify receipt",
+        f"  {coopd} localnet advance 30d",
+        f"  {coopd} localnet kill n2 && sleep 2 && {coopd} localnet status",
+    ]
 
 
 def _find_spare(net: "LocalNet") -> list[str]:
@@ -481,9 +552,11 @@ def _find_spare(net: "LocalNet") -> list[str]:
 def _crew(net: "LocalNet", status: "Status | None", spare: list[str]) -> str:
     """Say how many nodes certify, by which engine, and how many only follow."""
     if status is None:
-        return f"{len(net.state.nodes)} nodes"
+        return say("{count} nodes", "{count} 个节点", count=len(net.state.nodes))
     engine = {"raft": "Raft", "bft": "BFT"}.get(status.protocol, status.protocol)
-    return f"{len(net.state.nodes) - len(spare)} nodes on {engine}" + f" and {len(spare)} spare" * bool(spare)
+    count = len(net.state.nodes) - len(spare)
+    crew = say("{count} nodes on {engine}", "{count} 个节点运行 {engine}", count=count, engine=engine)
+    return crew + say(" and {count} spare", "，另有 {count} 个备用", count=len(spare)) * bool(spare)
 
 
 def _program(name: str) -> str:
@@ -513,7 +586,7 @@ def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
         reap()
         if not net.home.exists():
             return  # cleaned from another terminal
-    session.terminal.note("stopping")
+    session.terminal.note(say("stopping", "正在停止"))
     LocalNet.open(net.home).stop()
 
 

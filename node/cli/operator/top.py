@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from node.cli.operator.status import ask_network, ask_status, list_warnings, node_json, status_json
+from node.cli.operator.status import ROLES, ask_network, ask_status, list_warnings, node_json, status_json
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.errors import OperationError
@@ -47,12 +47,7 @@ CHINESE: Final = {
     "rtt ms": "延迟 ms",
     "version": "版本",
     "last blocks": "最近区块",
-    "leader": "领导者",
-    "follower": "跟随者",
-    "candidate": "候选者",
-    "proposer": "提议者",
-    "validator": "验证者",
-    "observer": "观察者",
+    **ROLES,
     "away": "未连接",
     "older": "较旧",
     "epoch {epoch}, term {view}": "第 {epoch} 届，任期 {view}",

@@ -23,11 +23,15 @@ from node.localnet.load.http_client import Connection
 from node.localnet.load.run import need_members
 from node.localnet.load.transfers import Transfers
 from node.localnet.time_travel import compute_now_ms, tell_clock
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, Template, join_messages
 from node.messages.stock_phrases import SEE_LOCALNET_STATUS
 
 TRICKLE_TPS: Final = 50
 ROUND_TIMEOUT_SECONDS: Final = 20.0
+_ROUND: Final = Template(
+    "round {number}: {leader} {how}, next commit after {gap:,} ms",
+    "第 {number} 轮：{leader} {how}，{gap:,} ms 后再次入账",
+)
 
 
 class FailoverReport(msgspec.Struct, rename="camel"):
@@ -38,11 +42,15 @@ class FailoverReport(msgspec.Struct, rename="camel"):
     p50_ms: int
     max_ms: int
 
-    def to_text(self) -> str:
+    def to_text(self) -> Bilingual:
         """Write the report for people."""
-        return (
-            f"{self.how}: fault to next commit p50 {self.p50_ms:,} ms, max {self.max_ms:,} ms "
-            f"over {len(self.gaps_ms)} rounds: {', '.join(str(gap) for gap in self.gaps_ms)}"
+        return Bilingual(
+            "{it.how}: fault to next commit p50 {it.p50_ms:,} ms, max {it.max_ms:,} ms "
+            "over {rounds} rounds: {gaps}",
+            "{it.how}：从故障到再次入账 p50 {it.p50_ms:,} ms，最长 {it.max_ms:,} ms，共 {rounds} 轮：{gaps}",
+            it=self,
+            rounds=len(self.gaps_ms),
+            gaps=join_messages(map(str, self.gaps_ms)),
         )
 
 
@@ -63,7 +71,7 @@ def run_failover(net: LocalNet, how: str, rounds: int, note: Callable[[str], Non
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
             gap = runner.run(_measure(net, leader, how, calls, turns))
         gaps.append(round(1_000 * gap))
-        note(f"round {number}: {leader.name} {how}, next commit after {gaps[-1]:,} ms")
+        note(_ROUND(number=number, leader=leader.name, how=how, gap=gaps[-1]))
         _mend(net, leader, how)
     ordered = sorted(gaps)
     return FailoverReport(how, gaps, ordered[len(ordered) // 2], ordered[-1])

@@ -23,7 +23,7 @@ from node.localnet.load.http_client import Connection
 from node.localnet.load.transfers import Transfers
 from node.localnet.processes import Started, cpu_seconds, resident_bytes
 from node.localnet.time_travel import compute_now_ms
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, join_messages, verbatim
 from node.messages.stock_phrases import NOTHING_SENT, SENTENCE_ABOUT
 from node.messages.translation import as_message
 from protocol.contracts.parameters import QUOTA
@@ -68,15 +68,26 @@ class LoadReport(msgspec.Struct, rename="camel"):
     nodes: list[NodeCost]
     refusals: dict[str, int]
 
-    def to_text(self) -> str:
+    def to_text(self) -> Bilingual:
         """Write the report for people."""
-        lines = [
-            f"committed {self.committed:,} transfers in {self.seconds:.1f} s: {self.tps:,.0f} a second, "
-            f"{len(self.nodes)} nodes, {self.protocol.upper()}",
-            f"submit to certified: p50 {self.p50_ms:,.0f} ms, p99 {self.p99_ms:,.0f} ms",
-            f"blocks {self.blocks:,}, {self.txs_per_block:,.0f} transfers each; refused {self.refused:,}, "
-            f"not committed in time {self.lost:,}",
-            f"{'':<10}{'us a transfer':>14}{'gateway us':>12}{'MiB':>8}{'gateway MiB':>13}",
+        lines: list[str] = [
+            Bilingual(
+                "committed {it.committed:,} transfers in {it.seconds:.1f} s: {it.tps:,.0f} a second, "
+                "{nodes} nodes, {engine}\n"
+                "submit to certified: p50 {it.p50_ms:,.0f} ms, p99 {it.p99_ms:,.0f} ms\n"
+                "blocks {it.blocks:,}, {it.txs_per_block:,.0f} transfers each; refused {it.refused:,}, "
+                "not committed in time {it.lost:,}\n"
+                "           us a transfer  gateway us     MiB  gateway MiB",
+                "{it.seconds:.1f} 秒内入账 {it.committed:,} 笔转账：每秒 {it.tps:,.0f} 笔，"
+                "{nodes} 个节点，{engine}\n"
+                "从提交到确认：p50 {it.p50_ms:,.0f} ms，p99 {it.p99_ms:,.0f} ms\n"
+                "{it.blocks:,} 个区块，每个 {it.txs_per_block:,.0f} 笔；未受理 {it.refused:,} 笔，"
+                "未按时入账 {it.lost:,} 笔\n"
+                "                 每笔 us     网关 us     MiB     网关 MiB",
+                it=self,
+                nodes=len(self.nodes),
+                engine=self.protocol.upper(),
+            )
         ]
         for node in self.nodes:
             lines.append(
@@ -84,15 +95,15 @@ class LoadReport(msgspec.Struct, rename="camel"):
                 f"{node.daemon_mib:>8.0f}{node.gateway_mib:>13.0f}"
             )
             lines.append(" " * 12 + "  ".join(f"{phase} {us:.0f}" for phase, us in node.phases.items()))
-        lines.append(f"{'loader':<10}{self.loader_us:>14.0f}")
+        lines.append(Bilingual("loader    {us:>14.0f}", "发送程序  {us:>14.0f}", us=self.loader_us))
         for slug, count in sorted(self.refusals.items()):
-            lines.append(f"refused: {slug}  {count:,}  {by_slug(slug).en.what}")
+            why = verbatim(by_slug(slug).en.what, by_slug(slug).zh.what)
+            lines.append(Bilingual("refused: ", "未受理：") + f"{slug}  {count:,}  " + why)
         if "tx.no_quota" in self.refusals:
             # The new quota counts some blocks later; a day's gas lets the members make them.
-            lines.append(
-                f"for a longer load: coopd params set {QUOTA.name} {QUOTA.high} && coopd localnet advance 1d"
-            )
-        return "\n".join(lines)
+            more = f"coopd params set {QUOTA.name} {QUOTA.high} && coopd localnet advance 1d"
+            lines.append(Bilingual("for a longer load: ", "如需测更久：") + more)
+        return join_messages(lines, "\n", "\n")
 
 
 class _Error(msgspec.Struct):
@@ -128,10 +139,17 @@ def run_load(
     """
     members = need_members(net)
     count = int((tps or FASTEST_TPS) * seconds)
-    note(f"signing {count:,} transfers of {members:,} members")
+    note(
+        Bilingual(
+            "signing {count:,} transfers of {members:,} members",
+            "正在为 {members:,} 位社员的 {count:,} 笔转账签名",
+            count=count,
+            members=members,
+        )
+    )
     now = compute_now_ms(net) // 1_000
     transfers = Transfers(net.genesis, now, members, count, secrets.token_bytes(16), lambda done: None)
-    note("sending")
+    note(Bilingual("sending", "正在发送"))
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         return runner.run(_Load(net, transfers, seconds, tps, outstanding, batch).run())
 

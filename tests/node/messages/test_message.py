@@ -72,7 +72,7 @@ def walk_calls(tree: ast.Module) -> Iterator[tuple[str, ast.Call]]:
 
 
 def gaps_of(text: str) -> set[str]:
-    return {gap for _, gap, _, _ in Formatter().parse(text) if gap is not None}
+    return {gap.partition(".")[0] for _, gap, _, _ in Formatter().parse(text) if gap is not None}
 
 
 def is_sentence(text: str) -> bool:

@@ -51,6 +51,12 @@ def example(kind: Kind, step: int = 0) -> Value:
     return (1, ((0, bytes([2 + step]) * 33, 1),))
 
 
+def test_every_builtin_says_in_chinese_what_it_is_for() -> None:
+    assert {contract.name for contract in BUILTINS + LATER_VERSIONS} <= load_table("contracts")[
+        "purposes"
+    ].keys()
+
+
 def test_every_method_and_event_has_a_sentence_whose_gaps_are_its_fields() -> None:
     table, missing = load_table("contracts"), []
     for contract in (*BUILTINS, *LATER_VERSIONS):

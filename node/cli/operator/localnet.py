@@ -153,7 +153,7 @@ def resume(node: str, /) -> None:
 
 
 @localnet_app.command
-def restart(node: str, /, *, gateway: bool = False) -> None:
+def restart(node: str, /, *, gateway: bool = True) -> None:
     """Start a node anew; ends it first, in order, when it still runs.
 
     Args:

@@ -51,6 +51,7 @@ COMMANDS = {
     "desk": "desk:desk_app",
     "device": "devices:device_app",
     "docs": "votes:docs_app",
+    "draft": "drafts:draft_app",
     "escrow": "cash:escrow_app",
     "explain": "explain:explain_transaction",
     "export": "statements:export_statement",

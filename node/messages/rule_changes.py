@@ -37,6 +37,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
         Saying(
             "Members can sign on the page, with a phone or a browser.", "社员可以在网页上用手机或浏览器签名。"
         ),
+        Saying("An account can declare that it only advises.", "账户可以声明只做顾问，不代任何人办事。"),
     ),
     ("voting", 2): (
         Saying("A quorum counts only votes that can be cast.", "计算总票数时，只算能投出的票。"),
@@ -73,6 +74,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
         ),
     ),
     ("lending", 2): (
+        Saying("A loan product can ask for a finished course.", "贷款品种可以要求先学完一门课程。"),
         Saying(
             "A payoff that comes some days late costs only the interest of those days.",
             "一次还清晚了几天，只需补这几天的利息。",
@@ -124,6 +126,9 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
         Saying("Cash and free balances of old books can be brought in.", "可以导入旧账里的现金和可用余额。"),
     ),
     ("members", 2): (
+        Saying(
+            "A registrar can certify that a member has finished a course.", "登记员可以登记社员学完的课程。"
+        ),
         Saying(
             "Members of old books can be brought in, with their day of joining.",
             "可以导入旧账里的社员，入社日期不变。",

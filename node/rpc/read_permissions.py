@@ -48,7 +48,7 @@ R = TypeVar("R", bound=Record)
 PUBLIC_TOPICS: Final = frozenset({"blocks", "evidence", "migration"})
 
 _PUBLIC_NAMES: Final = """
-assets_asset assets_assets assets_bySymbol auth_fee
+assets_asset assets_assets assets_bySymbol auth_adviser auth_fee lending_course
 chain_getBlocks chain_getCertificate chain_getEpochs chain_getEvidence chain_getGenesis chain_getHeader
 chain_getMigration chain_getValidators chain_submitEvidence coop_signIn coop_unsubscribe credit_bands
 docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product lending_products
@@ -178,6 +178,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         "member",
         _is_member,
         """credit_explain credit_offer credit_score lending_loans members_member members_obligations
+        members_certificate
         members_standingAt savings_accounts security_given shares_exitPlan shares_holdings shares_pledges
         shares_requests voting_ballot voting_delegate voting_delegators voting_mayVote""",
     ),

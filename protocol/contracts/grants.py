@@ -16,6 +16,7 @@ one is refused.
 
 from typing import Annotated, Final, TypeAlias
 
+from protocol.contracts.advisers import check_may_act
 from protocol.contracts.periods import Period
 from protocol.errors import Code, Rejected
 from protocol.params import (
@@ -158,6 +159,8 @@ class Revoked(EventRecord):
 def create(ctx: Context, terms: Inline[Terms]) -> GrantId:
     """Let an account use methods in the grantor's name, within limits; returns the grant."""
     view, grantor, grantee = ctx.view, terms.grantor, terms.grantee
+    if terms.methods and grantee != grantor:
+        check_may_act(view, grantee, "grants.grantee")
     for granted in terms.methods:
         _check_grantable(ctx.registry, granted.contract, granted.method)
     assets = [cap.asset for cap in terms.caps]
@@ -223,6 +226,8 @@ def use(
         fail(Code.GRANT_EXCEEDED, "grants.unknown", None, grant)
     if GrantedMethod(contract, method) not in row.terms.methods:
         fail(Code.GRANT_EXCEEDED, "grants.method", None, grant)
+    if grantee != row.terms.grantor:
+        check_may_act(view, grantee, "grants.grantee")
     uses, expires = row.terms.uses, row.terms.expires
     if expires and time > expires:
         fail(Code.EXPIRED, "grants.expires", expires, time)

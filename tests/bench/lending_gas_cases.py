@@ -3,6 +3,8 @@
 Alice has applied twice, Bob is approved, Carol pays a loan with an instalment a day and has paid ahead once.
 """
 
+import dataclasses
+
 from protocol.builtins import NEWEST, REGISTRY
 from protocol.codec import Value
 from protocol.contracts.lending import records as l
@@ -12,7 +14,7 @@ from protocol.contracts.security.records import get_case, put_case
 from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.bench.gas_cases import Case, by, gov, index_by_method
-from tests.protocol.calls import auth, ledger, lending, security
+from tests.protocol.calls import auth, ledger, lending, members, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, product
 from tests.protocol.contracts.test_elections import Assembly
@@ -117,4 +119,11 @@ def make_later_cases(hall: Assembly) -> dict[tuple[int, int], Case]:
     paid, today = FIRST + 3, int(hall.time) // DAY
     calls = lending.repay(CAROL, paid, amount=100), lending.backdate(paid, event=0, day=today, actor=1)
     actors = CAROL.address, OFFICER.address
-    return index_by_method(Case(calls, actors, after=DAY, contracts=REGISTRY.at(NEWEST)))
+    course = bytes(32)
+    cases = (
+        Case(calls, actors, after=DAY),
+        gov(members.certify(1, course, until=hall.time)),
+        gov(lending.require_course("small", course)),
+        by(CAROL, auth.become_adviser(CAROL)),
+    )
+    return index_by_method(*[dataclasses.replace(case, contracts=REGISTRY.at(NEWEST)) for case in cases])

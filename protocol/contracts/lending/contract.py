@@ -6,6 +6,7 @@ from typing import Final
 from protocol.contracts.lending import (
     applications,
     collection,
+    courses,
     daily_job,
     decisions,
     events,
@@ -130,7 +131,12 @@ CONTRACT: Final = Contract(
         events.PaidBack,
         events.CalledIn,
     ),
-    errors=LendingError.types(without=(LendingError.VALUE_DAY,)),
+    errors=LendingError.types(
+        without=(
+            LendingError.NO_CERTIFICATE,
+            LendingError.VALUE_DAY,
+        )
+    ),
     invariants=(
         Invariant("lending.rows", INSTALMENTS, _are_rows_within, "No row is paid twice."),
         Invariant("lending.totals", TOTALS, _are_totals_sums, "Classes sum to the principal."),
@@ -149,10 +155,11 @@ VERSION_2: Final = dataclasses.replace(
         "taken, and does not handle his own loan. Savings can clear an overdue loan, pledged money pays "
         "ahead of guarantors, and an auction ends with the arrears. "
         "Loans that are running keep their schedules, and what has fallen due stays due. "
-        "An opening book brings in old loans."
+        "An opening book brings in old loans. A product can ask for a course."
     ),
-    tables=(*CONTRACT.tables, SEQUELS),
-    methods=(*CONTRACT.methods, repayments.backdate, take_over.take_over),
+    tables=(*CONTRACT.tables, courses.COURSES, SEQUELS),
+    methods=(*CONTRACT.methods, repayments.backdate, take_over.take_over, courses.require_course),
+    queries=(*CONTRACT.queries, courses.query_course),
     events=(*CONTRACT.events, events.Backdated.TYPE),
     errors=LendingError.types(),
 )

@@ -11,6 +11,7 @@ from protocol.codec import INT_MAX
 from protocol.contracts import auth
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.books import compute_equity, list_balances
+from protocol.contracts.lending.courses import check_course
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Decided
@@ -71,10 +72,11 @@ def check_eligible(ctx: Context, number: int, product: Product, loan: Loan, borr
     """Check what refuses an application, and return what was found out.
 
     Raises:
-        CallFailed: NOT_ELIGIBLE.
+        CallFailed: NOT_ELIGIBLE, NO_CERTIFICATE.
     """
     if borrower.status != MemberStatus.ACTIVE:
         fail(LendingError.NOT_ELIGIBLE, "lending.standing", MemberStatus.ACTIVE, borrower.status)
+    check_course(ctx, product.name, loan.member)
     findings = find_facts(ctx, number, product, loan, borrower)
     refusal = find_refusal(product, findings)
     if refusal is not None:

@@ -50,4 +50,10 @@ class LendingError(ContractError):
         ("The payment cannot count from that day.",
          "Name a day of the last 31, not before the schedule began and not after the payment."),
         ("这笔还款不能从那一天起算。", "请选最近 31 天内的日期，不早于还款计划开始，不晚于这笔还款。"))
+    NO_CERTIFICATE = (3130, Retry.CHANGE,
+        ("This loan is for members who have finished a course.",
+         "no certificate of the course {limit} counts for the member today.",
+         "Finish the course, and ask the registrar for the certificate."),
+        ("这种贷款只借给学完课程的社员。", "这位社员没有课程 {limit} 的有效结业记录。",
+         "请先学完课程，再请登记员登记。"))
     # fmt: on

@@ -11,6 +11,7 @@ away when its term is. Some offices are lost with the active standing (`status.p
 from typing import Annotated
 
 from protocol.contracts import auth
+from protocol.contracts.advisers import check_may_act
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     DUE_PER_BLOCK_MAX,
@@ -113,6 +114,7 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
     terms = row.terms
     if not is_old:
         _check_authority(ctx, terms.admin, "members.role_admin")
+    check_may_act(view, holder, "members.role_holder")
     if terms.term_seconds_max and not 0 < term_seconds <= terms.term_seconds_max:
         fail(MembersError.ROLE_TERM, "members.role_term", terms.term_seconds_max, term_seconds)
     if OFFICES.get(view, OFFICES.key(holder, role)) is not None:

@@ -1,6 +1,7 @@
 """Signers of an account: which policy applies to a program, whom it names, and whether it is met."""
 
 from protocol.contracts import auth, policies
+from protocol.contracts.advisers import check_may_act
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import RULES, UNDER_RULE, Rule, UnderRule
 from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
@@ -90,8 +91,9 @@ def is_met(registry: Registry, view: View, policy: Policy, approvals: tuple[Addr
 
 
 def check_signer(ctx: Context, policy: Policy, signer: Address) -> None:
-    """Check that the policy names the signer, who acts without a grant: NOT_SIGNER."""
+    """Check that the policy names the signer, who acts without a grant: NOT_SIGNER, ADVISER."""
     if ctx.grant:
         fail(MultisigError.NOT_SIGNER, "multisig.signs_itself", None, signer)
+    check_may_act(ctx.view, signer, "multisig.signer")
     if not _is_signer(ctx.registry, ctx.view, policy, signer):
         fail(MultisigError.NOT_SIGNER, "multisig.signer", None, signer)

@@ -1,0 +1,115 @@
+"""`coop draft`: calls that somebody else wrote, put into words, tried, and signed whole or not at all.
+
+A draft is text: one call a line as `coop call` takes it, such as `savings.open 1 300`, and comments after #.
+Comments are never shown, so nothing but the calls can speak for a draft.
+"""
+
+import hashlib
+from pathlib import Path
+from typing import Any, Final
+
+from cyclopts import App
+
+from node.cli.member.actions import act, describe_receipt, show_receipt
+from node.cli.member.arguments import split_call
+from node.cli.member.call_words import describe_call
+from node.cli.member.lookups import try_asking
+from node.cli.member.member_session import say, session
+from node.cli.member.submit import Actor, open_actor
+from node.cli.terminal import Exit, Failure
+from node.exports.memo_text import show_line
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED, SENTENCE
+from node.typed_input import decode_text, read_file
+from protocol.codec import Value
+from protocol.params import PROGRAM_INSTRUCTIONS_MAX
+
+DRAFT_BYTES_MAX: Final = 64 * 1_024
+
+draft_app = App(name="draft", help="What an adviser has written for you: read it, and sign it or not.")
+
+
+@draft_app.command(name="show")
+def show_draft(file: Path, /) -> None:
+    """Put a draft into words and try it on today's books; nothing is signed.
+
+    Args:
+        file: One call a line, as in: savings.open 1 300
+    """
+    actor = open_actor()
+    calls, digest = _read_draft(actor, file)
+    said = _describe(actor, calls, digest)
+    trial = _act(actor, calls, said, dry_run=True)
+    session.terminal.show(
+        {**trial, "digest": digest, "calls": [describe_call(call, actor.words) for call in calls]},
+        lambda: "\n".join(describe_receipt(trial, actor.words)),
+    )
+
+
+@draft_app.command(name="sign")
+def sign_draft(file: Path, /) -> None:
+    """Show a draft once more, and sign all of it as one transaction.
+
+    Args:
+        file: One call a line, as in: savings.open 1 300
+    """
+    actor = open_actor()
+    calls, digest = _read_draft(actor, file)
+    show_receipt(_act(actor, calls, _describe(actor, calls, digest), dry_run=False), actor.words)
+
+
+def _act(actor: Actor, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
+    """Say the calls whatever the flags are, and also when the trial fails: the member has not typed them."""
+    session.terminal.warn(said)
+    return act(actor, calls, dry_run=dry_run, said=say("All of it, or nothing.", "以上各项一起办理。"))
+
+
+def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:
+    """Return the calls of a draft, and the digest of its file.
+
+    Raises:
+        Failure: it has no call or too many, or a line cannot be read.
+    """
+    raw = read_file(file, DRAFT_BYTES_MAX)
+    lines = [(n, line.strip()) for n, line in enumerate(decode_text(raw, file.name).splitlines(), 1)]
+    lines = [(number, line) for number, line in lines if line and not line.startswith("#")]
+    if not 0 < len(lines) <= PROGRAM_INSTRUCTIONS_MAX:
+        why = Bilingual(
+            "a draft has 1 to {most} calls, this one has {count}",
+            "草稿应有 1 至 {most} 项，这份有 {count} 项",
+            most=PROGRAM_INSTRUCTIONS_MAX,
+            count=len(lines),
+        )
+        raise _refused(why)
+    calls = []
+    for number, line in lines:
+        try:
+            calls.append(_read_call(actor, line))
+        except Failure as bad:
+            why = Bilingual("line {number}: ", "第 {number} 行：", number=number) + bad.why
+            raise Failure(bad.what, why, bad.do, bad.label, bad.code) from None
+    return tuple(calls), "0x" + hashlib.sha256(raw).hexdigest()
+
+
+def _read_call(actor: Actor, line: str) -> Value:
+    if "@" in line:
+        raise _refused(
+            Bilingual("a draft names no file of yours, so it has no @", "草稿不能用 @ 读取您的文件")
+        )
+    name, *texts = split_call(line)
+    return actor.words.read_call(name, texts, actor.address)
+
+
+def _describe(actor: Actor, calls: tuple[Value, ...], digest: str) -> str:
+    found = try_asking(actor.client, "docs_find", commitment=digest).get("value")
+    origin = say("Draft {digest}", "草稿 {digest}", digest=digest)
+    if found:
+        who = session.home.name_of(session.home.find_address(found["owner"]))
+        origin += say(", put on record by {who}", "，由 {who} 登记", who=who)
+    said = [show_line(describe_call(call, actor.words, actor.address)) for call in calls]
+    return "\n".join([origin, *[f"{number:>3}. {line}" for number, line in enumerate(said, 1)]])
+
+
+def _refused(why: Bilingual) -> Failure:
+    do = Bilingual("ask its author for another one", "请起草人重写一份")
+    return Failure(NOTHING_SIGNED, SENTENCE(text=why), do, "cli.bad_draft", Exit.USAGE)

@@ -1,0 +1,53 @@
+"""A transcript of `tests/cluster/transcripts/`, typed in this process at the demo village."""
+
+import re
+import shlex
+from pathlib import Path
+
+from node.localnet.demo_coop import NAMES, NEWCOMERS, STAFF, board_policy
+from node.localnet.demo_genesis import demo_key
+from protocol.contracts.policies import compute_address
+from tests.cluster.transcript import ROOT, check_page, read_steps
+from tests.node.cli.member.typing_member import Village
+
+DAY = 86_400
+
+
+def meet_everybody(typed: Village) -> None:
+    """Give the folder the keys and contacts that the folder of the demo has."""
+    for name in (*NAMES[5:20], *STAFF, *NEWCOMERS):
+        typed.home.keyring.save(name, demo_key(name), None)
+    typed.home.save_contacts({"board": typed.home.write_address(compute_address(board_policy()))})
+
+
+def pass_days(typed: Village, days: int) -> None:
+    """Let days pass one by one, so that what is due on each runs in its order."""
+    for _ in range(days):
+        typed.advance(DAY)
+        typed.advance(2)
+
+
+def type_step(typed: Village, command: str) -> str:
+    if loop := re.fullmatch(r"for who in ([a-z ]+); do coop (.*) >/dev/null; done", command):
+        for who in loop[1].split():
+            typed.ok(loop[2].replace("$who", who))
+        return ""
+    match shlex.split(command):
+        case ["coop", *words]:
+            return typed(words).text
+        case ["coopd", "localnet", "advance", days]:
+            pass_days(typed, int(days.removesuffix("d")))
+        case ["printf", text, ">", file]:
+            Path(file).write_text(text.replace("\\n", "\n"), encoding="utf-8")
+        case ["cp", source, file]:
+            Path(file).write_bytes((ROOT / source).read_bytes())
+        case _:
+            raise AssertionError(command)
+    return ""
+
+
+def check_transcript(typed: Village, page: Path) -> None:
+    meet_everybody(typed)
+    steps = read_steps(page.read_text(encoding="utf-8"))
+    assert steps
+    check_page(page, {step.line: type_step(typed, step.command) for step in steps})

@@ -26,7 +26,7 @@ class Payout:
 
     Args:
         rows: ascending by member, then by line.
-        leaves: the canonical bytes of each part.
+        leaves: the root of each part's rows.
     """
 
     rows: tuple[Row, ...]
@@ -99,8 +99,13 @@ def count_samples(line: Line, days: int) -> int:
 
 
 def encode_part(rows: Sequence[Row]) -> bytes:
-    """Return the leaf of a part: the canonical bytes of its rows."""
-    return codec.encode(tuple([to_value(row) for row in rows]))
+    """Return the leaf of a part: the root of its rows, so that one of them is proven without the others."""
+    return list_root([encode_row(row) for row in rows])
+
+
+def encode_row(row: Row) -> bytes:
+    """Return the canonical bytes of a row."""
+    return codec.encode(to_value(row))
 
 
 def verify_part(summary: Summary, part: int, rows: Sequence[Row], proof: tuple[bytes, ...]) -> bool:

@@ -469,6 +469,7 @@ OPERATION_NUMBERS: Final = {
     "books.request": 330, "books.not_now": 331, "books.file_name": 332, "books.too_large": 333,
     "books.too_many": 334,
     "books.no_journal": 370,
+    "privacy.disk": 440, "privacy.secret": 441,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""

@@ -7,6 +7,7 @@ from typing import Final
 
 from protocol.contracts import auth, documents, grants, opening, recovery, sched
 from protocol.contracts.assets import contract as assets
+from protocol.contracts.audit import contract as audit
 from protocol.contracts.credit import contract as credit
 from protocol.contracts.ledger import contract as ledger
 from protocol.contracts.lending import contract as lending
@@ -53,6 +54,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     members.VERSION_2,
     treasury.VERSION_2,
     opening.CONTRACT,
+    audit.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

@@ -16,6 +16,7 @@ from node.terms.products import LOAN, SAVINGS, SHARES
 from protocol.builtins import REGISTRY
 from protocol.chain.validators import EngineKind
 from protocol.contracts import opening
+from protocol.contracts.audit import records as audit
 from protocol.contracts.parameters import BY_NAME
 from protocol.params import (
     ASSET_DECIMALS_MAX,
@@ -38,7 +39,9 @@ _IN_VERSION_2: Final = (
     "security",
 )
 VERSIONS: Final = tuple(
-    sorted([(opening.CONTRACT.id, 1), *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2]])
+    sorted(
+        [(opening.CONTRACT.id, 1), (audit.ID, 1), *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2]]
+    )
 )
 """Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
 MEMBERS_MAX: Final = 1_000_000

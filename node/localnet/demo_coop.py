@@ -15,6 +15,7 @@ from node.localnet.demo_genesis import (
     assemble_genesis,
     demo_address,
     demo_policy,
+    find_contracts,
     load_openings,
     operator_programs,
 )
@@ -23,11 +24,12 @@ from node.terms.form import Form, read_terms
 from node.terms.governance import LEAVING, OFFICE, TIERS, VOTE
 from node.terms.products import LOAN
 from node.terms.products import SAVINGS as SAVINGS_PRODUCT
-from node.terms.templates import list_usual, number_votes
+from node.terms.templates import find_template, list_usual, number_votes
 from protocol.chain.genesis import Genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
 from protocol.contracts.assets.records import AssetKind
+from protocol.contracts.audit.records import SUPERVISORS
 from protocol.contracts.lending.records import LOAN_OFFICER
 from protocol.contracts.members.records import MemberKind
 from protocol.contracts.policies import compute_address
@@ -51,6 +53,7 @@ BOARD_THRESHOLD: Final = 3
 TREASURERS: Final = ("eve", "fay", "gus")
 CREDIT: Final = ("ivo", "jun", "kai")
 """The committee that decides on loans beyond what the policy decides."""
+SUPERVISOR: Final = "sol"
 STAFF: Final = ("till", "desk", "ren", "bank", "audit", "lex", "lou")
 """Two cashiers, the registrar, the custodian, the auditor, the officers of compliance and of loans."""
 NEWCOMERS: Final = ("nia", "otto", "pim", "liv")
@@ -89,9 +92,19 @@ LINES: Final = (
 )
 
 _VOTES: Final = {name: number for name, number in number_votes().items() if name != "books"}
-"""The village brings in no old books, so it can be founded with the first versions of contracts, too."""
+"""The village brings in no old books."""
 COOP: Final = Coop("sacco", (Currency(CURRENCY, "CNY", 2),), PAR, votes=_VOTES)
-OFFICES: Final = ("board", "treasurer", "registrar", "auditor", "compliance", "credit", LOAN_OFFICER, "desk")
+OFFICES: Final = (
+    "board",
+    "treasurer",
+    "registrar",
+    "auditor",
+    "compliance",
+    "credit",
+    LOAN_OFFICER,
+    "desk",
+    SUPERVISORS,
+)
 SAVINGS: Final = (
     {"like": "book", "name": "savings book", "rate": {"0": "2 %", "10,000": "2.5 %"}},
     {"like": "notice", "name": "thirty days"},
@@ -298,6 +311,7 @@ def _offices() -> Value:
             for name in ("till", "desk")
         ),
         call("members.grant_role", demo_address("audit"), "auditor", term_seconds=0),
+        call("members.grant_role", demo_address(SUPERVISOR), SUPERVISORS, term),
         call("members.grant_role", demo_address("lex"), "compliance", term_seconds=0),
         call("auth.open", board),
         call("auth.grant_role", board, COUNCIL),
@@ -308,9 +322,16 @@ def _offices() -> Value:
 
 def _voting() -> list[Value]:
     """The types of votes, each in a program of its own, and over which of them members may leave."""
-    types = [decide(VOTE, {"name": name, "number": number}) for name, number in COOP.votes.items()]
+    votes = [(name, number) for name, number in COOP.votes.items() if _has_contracts(name)]
+    types = [decide(VOTE, {"name": name, "number": number}) for name, number in votes]
     terms = [decide(LEAVING, {"like": like}) for like in list_usual(LEAVING.name, COOP.kind)]
     return [*(_program((), one) for one in types), _program((), *terms)]
+
+
+def _has_contracts(vote: str) -> bool:
+    """Return whether the village begins with all contracts that a type of votes may call."""
+    running = find_contracts()
+    return all(one.partition(".")[0] in running.by_name for one in find_template(VOTE.name, vote)["decides"])
 
 
 def _savings() -> Value:

@@ -12,7 +12,7 @@ from typing import Final
 
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, phrase_of
-from protocol.builtins import NEWEST
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value
@@ -26,6 +26,7 @@ from protocol.contracts.registry.values import set_parameter
 from protocol.crypto import SecretKey, public_key_of
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX, STATE_TREE_BITS_DEFAULT
 from protocol.types import Address, EpochNumber, Height, TimeMs
+from protocol.vm.contract import Registry
 from protocol.vm.program import NO_ACTOR, acted_by
 
 MEMBERS: Final = ("ada", "bo", "cy")
@@ -126,6 +127,11 @@ def assemble_genesis(
     record = EpochRecord(EpochNumber(0), engine, Height(1), order_validators(validators))
     programs = pin_versions(programs, NEWEST)
     return Genesis(name, TimeMs(time_ms), record, STATE_TREE_BITS_DEFAULT, UTC_OFFSET_SECONDS, True, programs)
+
+
+def find_contracts() -> Registry:
+    """Return the contracts with which a demo begins."""
+    return REGISTRY.at(NEWEST) or REGISTRY
 
 
 def operator_programs(operators: tuple[Operator, ...]) -> tuple[Value, ...]:

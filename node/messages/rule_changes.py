@@ -31,6 +31,7 @@ SUBJECTS: Final = {
     "members": Saying("Members", "社员"),
     "treasury": Saying("Treasury", "财务"),
     "opening": Saying("Old books", "旧账导入"),
+    "audit": Saying("Audit", "审计"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
     ("auth", 2): (
@@ -148,6 +149,17 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
             "The books of a branch, with shares, savings and loans, can be brought in by a vote.",
             "可以导入分社的旧账，包括股金、存款和贷款。每次导入都须表决。",
         ),
+    ),
+    ("audit", 1): (
+        Saying(
+            "Supervisors or a vote can let an auditor read the books for a time; you see who read your rows.",
+            "监事会或社员表决可以委托审计员在限期内查账。谁查过您的账，您都能看到。",
+        ),
+        Saying(
+            "What auditors and members find stays on record until it is answered and closed.",
+            "审计员和社员发现的问题都有记录，须答复后才能了结。",
+        ),
+        Saying("Members set the limits at which the board is warned.", "社员可以设定向理事会预警的限度。"),
     ),
 }
 

@@ -26,6 +26,8 @@ PARAM_TEXTS: Final = {
     "decimals": "decimal places of the asset",
     "digest": "the 32 bytes that were signed",
     "evidence": "two signatures of a validator that must not both exist, encoded",
+    "engagement": "number of an engagement of a reader",
+    "finding": "number of a finding",
     "filter": "narrows the topic",
     "first": "sequence of the first row",
     "format": "form of the document, such as csv, camt053 or beancount",

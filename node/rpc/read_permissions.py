@@ -48,7 +48,7 @@ R = TypeVar("R", bound=Record)
 PUBLIC_TOPICS: Final = frozenset({"blocks", "evidence", "migration"})
 
 _PUBLIC_NAMES: Final = """
-assets_asset assets_assets assets_bySymbol auth_adviser auth_fee lending_course
+assets_asset assets_assets assets_bySymbol auth_adviser audit_limits auth_fee lending_course
 chain_getBlocks chain_getCertificate chain_getEpochs chain_getEvidence chain_getGenesis chain_getHeader
 chain_getMigration chain_getValidators chain_submitEvidence coop_signIn coop_unsubscribe credit_bands
 docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product lending_products
@@ -68,7 +68,9 @@ voting_policy voting_program voting_proposal voting_ranking voting_tally
 PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 """Totals, products, rules, proposals and what proves them; and what changes nothing but by a signature."""
 
-FOR_ACCOUNTS: Final = frozenset({"assets_getCashiers", "member_getPayee"})
+FOR_ACCOUNTS: Final = frozenset(
+    {"assets_getCashiers", "audit_engagement", "audit_engagements", "member_getPayee"}
+)
 """For everybody who has an account."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 

@@ -65,6 +65,7 @@ def result_of(instruction: int) -> Value:
 _NEWEST = {contract.name: Calls(contract) for contract in (*BUILTINS, *LATER_VERSIONS)}
 
 assets = _NEWEST["assets"]
+audit = _NEWEST["audit"]
 auth = _NEWEST["auth"]
 credit = _NEWEST["credit"]
 docs = _NEWEST["docs"]

@@ -24,6 +24,7 @@ from protocol.vm.contract import Method, Owner, Role, Signed
 from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
 from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import View
+from tests.bench.audit_gas_cases import make_audit_cases
 from tests.bench.coop_gas_cases import DAN, FAY, GIL, HAL, IDA, JIM, T1, T2, T3, make_coop_cases
 from tests.bench.gas_cases import BANK, CLUB, HIDDEN, NODE, NORTH, PAY_OUT, TWO, Case, make_cases, tagged
 from tests.protocol.calls import assets, sched, voting
@@ -115,7 +116,7 @@ class Drawer:
         random = self._random
         if self._drawn % CASES_EVERY == 0:
             time = int(self._town.time)
-            cases = make_cases(time) | make_coop_cases(self._town)
+            cases = make_cases(time) | make_coop_cases(self._town) | make_audit_cases(self._town)
             self._cases = [c for (contract, _), c in cases.items() for _ in range(self._weight(contract, c))]
         self._drawn += 1
         calls: list[Drawn] = []

@@ -11,7 +11,7 @@ from random import Random
 from typing import Final
 
 from protocol import crypto
-from protocol.builtins import LATER_VERSIONS, REGISTRY
+from protocol.builtins import LATER_VERSIONS, LATEST, REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.codec import decode
@@ -81,7 +81,7 @@ class Report:
         """List the methods that never succeeded."""
         return [
             f"{contract.name}.{method.name}"
-            for contract in REGISTRY.contracts
+            for contract in (*REGISTRY.contracts, LATEST.by_name["audit"])
             for method in contract.methods
             if not self.done[int(contract.id), method.id]
         ]

@@ -28,6 +28,7 @@ from protocol.vm.context import Environment
 from protocol.vm.execute import Outcome, run_program
 from protocol.vm.program import parse_program
 from protocol.vm.view import JournalRow, MemoryState, View
+from tests.bench.audit_gas_cases import found_audit
 from tests.bench.coop_gas_cases import DAN, make_coop_world
 from tests.bench.gas_cases import (
     BANK,
@@ -169,6 +170,7 @@ def found_town() -> Town:
     """Found a town in which every gas case can succeed."""
     town = Town()
     make_coop_world(town)
+    found_audit(town)
     town.gov(registry.set_parameter("quota_gas_per_day", QUOTA_GAS_PER_DAY, from_height=0))
     town.gov(
         *[calls.auth.grant_role(ALICE, role) for role in (COUNCIL, sched.SCHEDULER)],

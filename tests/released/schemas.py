@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from protocol import codec
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATEST, REGISTRY
 from protocol.codec import Value
 from protocol.vm.contract import Contract, Owner, Role, System
 from protocol.vm.keys import KeyField, KeyPart
@@ -131,6 +131,6 @@ def _make_value(kind: Kind, n: int) -> Value:
 
 
 if __name__ == "__main__":
-    found = REGISTRY.find(REGISTRY.by_name[sys.argv[1]].id, int(sys.argv[2]))
+    found = REGISTRY.find(LATEST.by_name[sys.argv[1]].id, int(sys.argv[2]))
     assert found is not None, "no such version"
     sys.stdout.write(describe(found) + "\n")

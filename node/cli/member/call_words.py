@@ -63,6 +63,8 @@ _DAY_FIELDS: Final = (
     "matures",
     "start",
     "due_day",
+    "first_day",
+    "last_day",
 )
 
 

@@ -136,6 +136,7 @@ DECIDED: dict[str, tuple[int, ...]] = {
     "shareholders": (2, 1_000, 2_000, 5_000, 0, 3, 7, 14, 30, 0, False, False, 0),
     "petition": (1, 10_000, 1_000, 5_000, 0, 7, 7, 2, 30, 0, False, False, 3),
     "products": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
+    "audit": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
     "priorities": (1, 10_000, 1_000, 5_000, 0, 3, 7, 0, 1, 0, False, False, 0),
 }
 

@@ -2,6 +2,7 @@
 
 from protocol.builtins import LATEST
 from protocol.errors import Code
+from tests.bench.audit_gas_cases import found_audit, make_audit_cases
 from tests.bench.coop_gas_cases import make_coop_cases, make_coop_world
 from tests.bench.gas_cases import Case, list_missing, make_cases, make_world, prepare, run_case
 from tests.bench.lending_gas_cases import make_later_cases
@@ -19,6 +20,8 @@ def run_all(world: World, cases: dict[tuple[int, int], Case]) -> None:
 def test_every_method_has_a_case_that_succeeds() -> None:
     world, hall = make_world(), make_coop_world()
     cases, of_coop = make_cases(int(world.time)), make_coop_cases(hall) | make_later_cases(hall)
+    found_audit(hall)
+    of_coop |= make_audit_cases(hall)
     newcomer = make_opening_world()
     of_opening = make_opening_cases(newcomer)
     assert list_missing(cases | of_coop | of_opening) == []

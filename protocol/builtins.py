@@ -19,6 +19,7 @@ from protocol.contracts.retirement import find_holding
 from protocol.contracts.savings import contract as savings
 from protocol.contracts.security import contract as security
 from protocol.contracts.shares import contract as shares
+from protocol.contracts.surplus import contract as surplus
 from protocol.contracts.treasury import contract as treasury
 from protocol.contracts.voting import contract as voting
 from protocol.vm.contract import Contract, Registry, Versions
@@ -55,6 +56,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     treasury.VERSION_2,
     opening.CONTRACT,
     audit.CONTRACT,
+    surplus.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

@@ -23,11 +23,12 @@ CURRENCY_NUMBER: Final = 1
 
 @dataclass(frozen=True, slots=True)
 class Calendar:
-    """When no vote ends: weekdays by name, holidays in days since 1970-01-01."""
+    """When no vote ends: weekdays by name, holidays in days since 1970-01-01; when a year begins."""
 
     zone: str
     no_vote_ends_on: tuple[str, ...]
     holidays: tuple[int, ...]
+    year_month: int
 
 
 @dataclass(frozen=True, slots=True)

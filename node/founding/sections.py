@@ -18,6 +18,7 @@ from protocol.chain.validators import EngineKind
 from protocol.contracts import opening
 from protocol.contracts.audit import records as audit
 from protocol.contracts.parameters import BY_NAME
+from protocol.contracts.surplus import records as surplus
 from protocol.params import (
     ASSET_DECIMALS_MAX,
     CHAIN_NAME_BYTES_MAX,
@@ -40,7 +41,12 @@ _IN_VERSION_2: Final = (
 )
 VERSIONS: Final = tuple(
     sorted(
-        [(opening.CONTRACT.id, 1), (audit.ID, 1), *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2]]
+        [
+            (opening.CONTRACT.id, 1),
+            (surplus.ID, 1),
+            (audit.ID, 1),
+            *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2],
+        ]
     )
 )
 """Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
@@ -99,6 +105,7 @@ CALENDAR: Final = _section(
     ("zone", Words(), "where the co-op is"),
     ("no_vote_ends_on", Names(WEEKDAYS), "weekdays"),
     ("holidays", Days(), "on which no vote ends, either"),
+    ("year_month", Number(1, 12), "with which the business year begins"),
 )
 BOARD: Final = _section(
     "board",

@@ -30,6 +30,7 @@ SUBJECTS: Final = {
     "assets": Saying("Cash", "现金"),
     "members": Saying("Members", "社员"),
     "treasury": Saying("Treasury", "财务"),
+    "surplus": Saying("Surplus", "盈余分配"),
     "opening": Saying("Old books", "旧账导入"),
     "audit": Saying("Audit", "审计"),
 }
@@ -142,6 +143,20 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
         ),
         Saying(
             "Funds and accounts of old books can be brought in.", "可以导入旧账里的专项资金和各科目余额。"
+        ),
+        Saying(
+            "A year is closed with the income and cost of its own twelve months, whenever that is done.",
+            "无论何时结账，都只结算这个年度十二个月的收入和支出。",
+        ),
+        Saying(
+            "The board fills funds from closed years alone; the indivisible reserve only covers a loss.",
+            "理事会只能用已结账年度的盈余拨给专项资金；不可分配公积金只能用于弥补亏损。",
+        ),
+    ),
+    ("surplus", 1): (
+        Saying(
+            "A year's surplus can go back to members by shares, savings or use. Each plan needs a vote.",
+            "年度盈余可以按股金、存款或交易量返还给社员。每个分配方案都须表决。",
         ),
     ),
     ("opening", 1): (

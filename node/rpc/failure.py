@@ -21,10 +21,11 @@ MONEY_RULES: Final = frozenset(
         *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),
         *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),
         *("treasury.budget", "treasury.line_used", "treasury.surplus", "treasury.tiers"),
+        *("surplus.business", "surplus.by_use", "surplus.cap_of_pool", "surplus.free", "treasury.loss"),
     }
 )
 """Rules whose limit and actual value are amounts."""
-DAY_RULES: Final = frozenset({"members.kyc_until", "shares.redeem_after"})
+DAY_RULES: Final = frozenset({"members.kyc_until", "shares.redeem_after", "surplus.lapse_day"})
 """Rules whose limit and actual value are days of the co-op's calendar."""
 
 

@@ -58,6 +58,8 @@ registry_convictions registry_parameters registry_paused registry_pending regist
 registry_takenOver registry_upgrades registry_versions rpc.discover
 savings_liquidity savings_product savings_products savings_rates savings_total security_limits
 shares_class shares_classes shares_price shares_year
+surplus_confirmations surplus_declaration surplus_measures surplus_paidParts surplus_plan surplus_plans
+surplus_rules treasury_year treasury_years
 treasury_actuals treasury_budget treasury_cashFlow treasury_closedYear treasury_fund treasury_funds
 treasury_line treasury_report treasury_tiers tx_getSignBytes tx_submit tx_submitAndWait
 claim_offer claim_prepare member_findKey page_getSetup tx_explainFailure
@@ -166,7 +168,8 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         _is_address,
         """assets_balance assets_balances assets_statement audit_export
         gov_getEligibility gov_getPower gov_getVote grants_byGrantee grants_byGrantor loan_list loan_quote
-        assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list""",
+        assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list
+        surplus_claims""",
     ),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
@@ -180,7 +183,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         "member",
         _is_member,
         """credit_explain credit_offer credit_score lending_loans members_member members_obligations
-        members_certificate
+        members_certificate surplus_destination surplus_points
         members_standingAt savings_accounts security_given shares_exitPlan shares_holdings shares_pledges
         shares_requests voting_ballot voting_delegate voting_delegators voting_mayVote""",
     ),

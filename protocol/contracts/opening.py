@@ -6,6 +6,8 @@ them. Only `begin` needs a decision. Anybody may send the parts, since each is p
 *Source*: docs/internals/ledger.md#opening-books.
 """
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Annotated, Final, TypeAlias
 
 from protocol import crypto
@@ -35,6 +37,7 @@ from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.stored import ProgramBytes
+from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.errors import CallFailed, Code, Reason
 from protocol.merkle.proof import ListProof, verify_item
 from protocol.money import compute_midnight
@@ -173,7 +176,8 @@ def put(
     # Whom a transaction has touched may read all of it, and a part holds the balances of many.
     touched, view.touched = view.touched, {}
     inner = ctx.environment.enter(crypto.sha256(program), (), OPENING.name)
-    outcome = run_stored(view, ctx.registry, inner, program, must_pin=False)
+    with _noting_late(ctx, book, row):
+        outcome = run_stored(view, ctx.registry, inner, program, must_pin=False)
     view.touched = touched
     if outcome.code != Code.OK:
         raise CallFailed(outcome.code, outcome.reason or Reason("opening.program"))
@@ -192,7 +196,8 @@ def finish(ctx: Context, book: BookId) -> bool:
     if row.done < row.parts:
         fail(OpeningError.STATE, "opening.parts", row.parts, row.done)
     expected = {total.class_: total.balance for total in row.totals}
-    lending.take_over_provisions(ctx.enter(loans.ID), expected.get(loans.ALLOWANCE, 0))
+    with _noting_late(ctx, book, row):
+        lending.take_over_provisions(ctx.enter(loans.ID), expected.get(loans.ALLOWANCE, 0))
     brought = _list_brought(view, book, row.asset)
     for account_class in sorted(expected.keys() | brought.keys()):
         if expected.get(account_class, 0) != brought.get(account_class, 0):
@@ -263,6 +268,18 @@ def _list_brought(view: View, book: int, asset: int) -> dict[int, int]:
     return found
 
 
+@contextmanager
+def _noting_late(ctx: Context, book: int, row: Book) -> Iterator[None]:
+    """Note what comes in meanwhile as last year's, if the cut-over lies in it: that year ends as it did."""
+    if find_new_year(ctx, row.asset, row.day) is None:
+        yield
+        return
+    before = _list_brought(ctx.view, book, row.asset)
+    yield
+    for account_class, balance in sorted(_list_brought(ctx.view, book, row.asset).items()):
+        note_late(ctx, row.asset, account_class, OPENING_BALANCE, balance - before.get(account_class, 0))
+
+
 # --- what lasts as long as a book is open
 
 
@@ -284,10 +301,7 @@ def _close(ctx: Context, number: int, row: Book, state: int) -> None:
     if ctx.environment.job is None:
         sched.unschedule(ctx, row.job)
     if auth.FEE.get(view, auth.FEE.key()) == auth.Fee(row.asset, price=0):  # else a vote has set one since
-        if row.fee is None:
-            auth.FEE.delete(view, auth.FEE.key())
-        else:
-            auth.FEE.put(view, auth.FEE.key(), row.fee)
+        auth.put_fee(view, row.fee)
     OPEN_BOOK.delete(view, OPEN_BOOK.key())
     BOOKS.put(view, BOOKS.key(number), replace(row, state=state, job=0, fee=None))
     ctx.emit(Turned(number, state))

@@ -18,6 +18,7 @@ from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import ProductKind
 from protocol.contracts.sched import JobState
 from protocol.contracts.security.records import CollateralState, GuaranteeState
+from protocol.contracts.surplus.records import PlanState
 from protocol.contracts.treasury.records import PaymentState
 from protocol.contracts.voting.records import ProposalState
 from protocol.money import date_from_days
@@ -37,6 +38,7 @@ _RULES_OF_STATES: Final = {
     + " ".join(f"members.{step}" for step in STEPS),
     PaymentState: "treasury.approve treasury.pay treasury.reject",
     PendingState: "multisig.open",
+    PlanState: "surplus.state",
     ProposalState: "voting.candidacy voting.close voting.draft voting.leave voting.open voting.opening "
     "voting.veto voting.withdraw",
 }

@@ -62,6 +62,7 @@ from protocol.contracts.lending.records import (
 )
 from protocol.contracts.members.status import unbind
 from protocol.contracts.security import api as security
+from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.errors import Code
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
 from protocol.finance.provisioning import compute_top_up
@@ -352,18 +353,29 @@ def _change_total(ctx: Context, number: int, product: Product, before: State, af
 
 
 def settle_total(ctx: Context, number: int, product: Product) -> Total:
-    """Bring what the loans of a product earn up to today, and into the books."""
+    """Bring what the loans of a product earn up to today, and into the books.
+
+    *Rule*: from version 2 on, what they earn up to a year's last midnight is booked first, as that year's.
+    """
     total, today = read_total(ctx, number), ctx.environment.day
     if total.as_of == today:
         return total
-    exact = total.exact + total.slope * _count_parts(product, total.as_of, today)
+    new_year = find_new_year(ctx, product.asset, total.as_of) if get_version(ctx) > 1 else None
+    if new_year is not None:
+        booked, total = total.booked, _earn(ctx, number, product, total, new_year)
+        note_late(ctx, product.asset, INTEREST_RECEIVABLE, INTEREST_INCOME, total.booked - booked)
+    total = _earn(ctx, number, product, total, today)
+    TOTALS.put(ctx.view, TOTALS.key(number), total)
+    return total
+
+
+def _earn(ctx: Context, number: int, product: Product, total: Total, day: int) -> Total:
+    exact = total.exact + total.slope * _count_parts(product, total.as_of, day)
     earned = max(_floor_interest(exact) - total.booked, 0)
     if earned:
         receivable = ledger_key(INTEREST_RECEIVABLE, product, number)
         leg(ctx, receivable, ledger_key(INTEREST_INCOME, product, number), earned, CODE_EARNED)
-    total = replace(total, exact=exact, as_of=today, booked=total.booked + earned)
-    TOTALS.put(ctx.view, TOTALS.key(number), total)
-    return total
+    return replace(total, exact=exact, as_of=day, booked=total.booked + earned)
 
 
 def _count_parts(product: Product, first_day: int, end_day: int) -> int:

@@ -23,6 +23,7 @@ from protocol.contracts.lending.records import (
     BY_MEMBER,
     CLAIMS,
     ID,
+    INTEREST_INCOME,
     INTEREST_RECEIVABLE,
     LOANS,
     LOANS_OPEN_MAX,
@@ -64,6 +65,7 @@ from protocol.contracts.security import api as security
 from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.security.take_over import take_over as take_over_security
+from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.finance.schedule import ROWS_MAX
 from protocol.money import check_amount
@@ -195,6 +197,11 @@ def _go_on(ctx: Context, number: int, book: Book2, old: State, schedule: OldSche
     book.begin()
     state.notices = len([days for days in NOTICE_DAYS if days <= book.days_late()])
     put_origin(view, number, state)
+    new_year = find_new_year(ctx, book.product.asset, old.as_of)
+    if new_year is not None:
+        book.settle(new_year)
+        earned = state.accrued // ACCRUAL_UNIT - old.accrued // ACCRUAL_UNIT + state.interest_paid
+        note_late(ctx, book.product.asset, INTEREST_RECEIVABLE, INTEREST_INCOME, earned)
     book.settle(today)
     view.charge(FALL_GAS * (state.due_n - len(due)))
     if state.unpaid_n < state.due_n:

@@ -37,6 +37,7 @@ from protocol.contracts.savings.rates import (
 )
 from protocol.contracts.savings.records import (
     ADDRESS_OF,
+    FIXED_RATES_VERSION,
     ID,
     INTEREST_COST,
     INTEREST_PAYABLE,
@@ -45,13 +46,16 @@ from protocol.contracts.savings.records import (
     Account,
     AccountId,
     Basis,
+    Fixed,
     Product,
     ProductKind,
+    Total,
     find_balance,
     get_total,
     ledger_key,
     put_savings,
 )
+from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.money import Rounding, check_amount, date_from_days, days_from_date, mul_div
@@ -171,6 +175,7 @@ def join_total(ctx: Context, number: int, account: Account, product: Product) ->
     plain, fixed = _earn(view, account, product, account.base, today), find_fixed(view, number, account)
     if fixed is not None:
         plain = replace(plain, earned=plain.earned + compute_difference(view, account, product, fixed, today))
+    _note_old_year(ctx, account, product, fixed)
     change = (list_bands(product.floors, plain.base), list_bands(product.floors, account.base))
     _settle_total(ctx, account.product, product, -plain.earned, change)
     if fixed is not None:
@@ -178,6 +183,17 @@ def join_total(ctx: Context, number: int, account: Account, product: Product) ->
     elif find_posting(product, account.as_of, 1) <= today:
         return settle(ctx, number, account, product)
     return plain
+
+
+def _note_old_year(ctx: Context, account: Account, product: Product, fixed: Fixed | None) -> None:
+    """Note as last year's what an account that joins the sum has earned up to the end of that year."""
+    new_year = find_new_year(ctx, product.asset, account.as_of)
+    if new_year is not None:
+        earned = _earn(ctx.view, account, product, account.base, new_year).earned
+        if fixed is not None:
+            earned += compute_difference(ctx.view, account, product, fixed, new_year)
+        more = mul_div(max(earned - account.earned, 0), 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
+        note_late(ctx, product.asset, INTEREST_COST, INTEREST_PAYABLE, more)
 
 
 def _keep_rates(ctx: Context, number: int, before: Account, plain: Account, product: Product) -> Account:
@@ -269,26 +285,45 @@ def _settle_total(
 ) -> None:
     """Let the sum grow up to today, take what is gone of it, and change the bands: what earns, what there is.
 
-    Rules: 1. class 2060 holds the whole units that are owed, never less than nothing.
+    Rules: 1. class 2060 holds the whole units that are owed, never less than nothing. 2. from version 2 on,
+        what has grown up to the last midnight of a year is booked first, as that year's.
     """
-    view, today = ctx.view, ctx.environment.day
-    row = get_total(view, number)
+    row, new_year = get_total(ctx.view, number), None
+    if ctx.contract.version >= FIXED_RATES_VERSION:
+        new_year = find_new_year(ctx, product.asset, row.as_of)
+    if new_year is not None:
+        none, booked = [0] * len(product.floors), row.booked
+        row = _grow_total(ctx, number, product, row, new_year, 0, (none, none))
+        note_late(ctx, product.asset, INTEREST_COST, INTEREST_PAYABLE, row.booked - booked)
+    row = _grow_total(ctx, number, product, row, ctx.environment.day, gone, change)
+    TOTALS.put(ctx.view, TOTALS.key(number), row)
+
+
+def _grow_total(
+    ctx: Context,
+    number: int,
+    product: Product,
+    row: Total,
+    day: int,
+    gone: int,
+    change: tuple[list[int], list[int]],
+) -> Total:
+    view = ctx.view
     bands, balances = list(row.bands), list(row.balances)
     renewed = [0] * len(bands) if product.kind == ProductKind.REGULAR else balances
-    more, is_new = _grow(view, number, product, (bands, renewed), row.as_of, today)
-    earned = row.earned + more + advance_sums(view, number, product, row.as_of, today) - gone
+    more, is_new = _grow(view, number, product, (bands, renewed), row.as_of, day)
+    earned = row.earned + more + advance_sums(view, number, product, row.as_of, day) - gone
     target = check_amount(max(earned // ACCRUAL_UNIT, 0))
     _book(ctx, number, product, target - row.booked)
     earning, lying = change
-    new = replace(
+    return replace(
         row,
         bands=_add(renewed if is_new else bands, earning),
         earned=earned,
-        as_of=today,
+        as_of=day,
         booked=target,
         balances=_add(balances, lying),
     )
-    TOTALS.put(view, TOTALS.key(number), new)
 
 
 def _add(bands: list[int], change: list[int]) -> tuple[int, ...]:

@@ -3,12 +3,13 @@
 What waits because too little is liquid is `exits.py`.
 """
 
+from collections.abc import Callable
 from typing import Annotated, Final
 
 from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account
+from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account, get_member
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import Unit
 from protocol.contracts.registry.records import DECIDERS
@@ -197,14 +198,24 @@ def open_(ctx: Context, from_: Address, product: ProductId, amount: Positive) ->
 @method(ID, 4, Owner("from"), gas=100)
 def deposit(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
     """Put more aside; returns the balance."""
+    saved, product = find_for_deposit(ctx, from_, account)
+    _pay_in(ctx, from_, account, saved, product, amount)
+    return find_balance(ctx.view, account, product)
+
+
+def find_for_deposit(ctx: Context, from_: Address, account: int) -> tuple[Account, Product]:
+    """Return an account of a member that takes deposits, with its product.
+
+    Raises:
+        CallFailed: NO_ACCOUNT, KIND, STANDING.
+    """
     saved, product = _find(ctx, from_, account)
     if product.kind == ProductKind.FOR_A_TERM:
         fail(SavingsError.KIND, "savings.term", None, account)
     _, record = get_by_account(ctx.view, from_)
     if record.status not in (MemberStatus.ACTIVE, MemberStatus.PROBATION, MemberStatus.SUSPENDED):
         fail(SavingsError.STANDING, "savings.deposit", MemberStatus.ACTIVE, record.status)
-    _pay_in(ctx, from_, account, saved, product, amount)
-    return find_balance(ctx.view, account, product)
+    return saved, product
 
 
 @method(ID, 5, Owner("from"), gas=100, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
@@ -430,7 +441,23 @@ def _credit_later(ctx: Context, number: int, after: int) -> None:
     sched.schedule(ctx, program, (), int(ctx.environment.time) + 1)
 
 
-# --- called by security and lending
+# --- called by higher contracts
+
+
+def take_in(ctx: Context, member: int, number: int, amount: int, pay: Callable[[bytes], None]) -> None:
+    """Take a deposit that a higher contract pays for a member; it does not count as regular saving.
+
+    Args:
+        pay: posts the amount to the account that it is given.
+    """
+    inside, view = ctx.enter(ID), ctx.view
+    account, product = find_for_deposit(inside, get_member(view, member).account, number)
+    account = settle(inside, number, account, product)
+    before = find_balance(view, number, product)
+    put_savings(view, number, change_balance(inside, number, account, product, before, before + amount))
+    pay(ledger_key(number, product))
+    start_daily_job(inside, account.product)
+    inside.emit(Moved(number, account.member, paid_in=amount, paid_out=0))
 
 
 def lock(ctx: Context, number: int, amount: int) -> None:

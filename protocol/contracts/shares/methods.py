@@ -3,12 +3,13 @@
 What makes it smaller is `queue.py`.
 """
 
+from collections.abc import Callable
 from typing import Final
 
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account
+from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account, get_member
 from protocol.contracts.members.status import set_shares_paid
 from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
@@ -128,11 +129,41 @@ def pay_instalment(ctx: Context, from_: Address, class_: ClassId, amount: Positi
     """Pay towards shares; returns how many became whole."""
     view = ctx.view
     member, record, row, holding = _find(view, from_, class_)
-    count, rest = divmod(holding.instalment + amount, row.par)
-    _check_buyer(record, row, holding, count + (rest > 0))
+    _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par))
     waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
     open_account(view, waiting)
     leg(ctx, account_key(from_, MEMBER_FREE, row.asset), waiting, amount, CODE_INSTALMENT)
+    return _add_instalment(ctx, member, record, class_, row, holding, amount)
+
+
+def take_in(
+    ctx: Context, member: int, class_: int, amount: int, pay: Callable[[bytes], None], is_kept: bool = False
+) -> None:
+    """Take an instalment that a higher contract pays for a member.
+
+    Args:
+        pay: posts the amount to the account that it is given.
+        is_kept: members have decided it, so it is taken for one who is suspended, too.
+    """
+    view = ctx.view
+    record, row, holding = (
+        get_member(view, member),
+        get_class(view, class_),
+        get_holding(view, member, class_),
+    )
+    _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par), is_kept)
+    waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
+    open_account(view, waiting)
+    pay(waiting)
+    _add_instalment(ctx.enter(ID), member, record, class_, row, holding, amount)
+
+
+def _add_instalment(
+    ctx: Context, member: int, record: Member, class_: int, row: ShareClass, holding: Holding, amount: int
+) -> int:
+    """Make whole shares of an amount that has come into class 2040; returns how many."""
+    view, waiting = ctx.view, account_key(ADDRESS_OF, ESCROW, row.asset, member)
+    count, rest = divmod(holding.instalment + amount, row.par)
     ctx.emit(Instalment(member, class_, amount))
     if count:
         capital = capital_key(member, row.asset)
@@ -161,8 +192,11 @@ def _find(view: View, account: Address, number: int) -> tuple[int, Member, Share
     return member, record, get_class(view, number), get_holding(view, member, number)
 
 
-def _check_buyer(record: Member, row: ShareClass, holding: Holding, count: int) -> None:
-    if record.status not in (MemberStatus.APPLICANT, MemberStatus.PROBATION, MemberStatus.ACTIVE):
+def _check_buyer(
+    record: Member, row: ShareClass, holding: Holding, count: int, is_kept: bool = False
+) -> None:
+    may_buy = record.status in (MemberStatus.APPLICANT, MemberStatus.PROBATION, MemberStatus.ACTIVE)
+    if not (may_buy or (is_kept and record.status == MemberStatus.SUSPENDED)):
         fail(SharesError.STANDING, "shares.buy", None, record.status)
     if holding.count + count > row.terms.maximum:
         fail(SharesError.MAX_HOLDING, "shares.maximum", row.terms.maximum, holding.count + count)

@@ -10,8 +10,9 @@ from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.treasury.records import FundId, Name, Year
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address, ContractId
-from protocol.vm.context import fail
+from protocol.vm.context import Context, fail
 from protocol.vm.contract import compute_contract_address
+from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import data_key, text_key, uint_key
 from protocol.vm.kinds import Choice, Integer, Text
 from protocol.vm.records import AtMost, Inline, Record
@@ -33,6 +34,13 @@ from protocol.vm.view import View
 ID: Final = ContractId(24)
 ADDRESS_OF: Final[Address] = compute_contract_address("surplus")
 RECORDER: Final = "recorder"
+
+CODE_DECLARED: Final = 2402
+CODE_TAX: Final = 2404
+CODE_KEPT: Final = 2406
+CODE_PAID: Final = 2408
+CODE_CLAIMED: Final = 2410
+CODE_LAPSED: Final = 2412
 
 LINES_MAX: Final = 12
 FUNDS_MAX: Final = 16
@@ -356,6 +364,20 @@ class Counter(Record):
 COUNTER: Final = Table(ID, 13, "counter", (), Counter)
 
 
+@event(ID, 2)
+class PlanTurned(EventRecord):
+    """A plan is in another state."""
+
+    plan: PlanId
+    state: Annotated[Uint8, PlanState]
+
+
+def put_plan(ctx: Context, number: int, plan: Plan) -> None:
+    """Write a plan that is in a new state."""
+    PLANS.put(ctx.view, PLANS.key(number), plan)
+    ctx.emit(PlanTurned(number, plan.state))
+
+
 def get_plan(view: View, number: int) -> Plan:
     """Return a plan, or fail with NO_PLAN."""
     return PLANS.need(view, PLANS.key(number), SurplusError.NO_PLAN, "surplus.plan", number)
@@ -375,3 +397,8 @@ def check_undeclared(view: View, year: int, *asset: int) -> None:
 def payable_key(plan: int, asset: int) -> bytes:
     """Return the ledger account of what a plan still owes."""
     return account_key(ADDRESS_OF, PAYABLE, asset, plan)
+
+
+def make_ref(plan: int, member: int, line: int = 0) -> bytes:
+    """Return what the journal says of a leg that pays a member: plan, member and line, 4 + 4 + 1 bytes."""
+    return plan.to_bytes(4, "big") + member.to_bytes(4, "big") + bytes([line])

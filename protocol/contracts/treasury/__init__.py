@@ -11,5 +11,5 @@ it. All sums of a report come from class totals.
 
 *Source*: docs/internals/ledger.md#treasury.
 
-Read `records.py`, `funds.py`, `spending.py`, `queries.py`, `contract.py`.
+Read `records.py`, `funds.py`, `spending.py`, `years.py`, `closing.py`, `queries.py`, `contract.py`.
 """

@@ -11,6 +11,7 @@ from protocol.contracts.ledger.accounts import (
     account_key,
     get_account,
 )
+from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.treasury.errors import TreasuryError
@@ -28,8 +29,8 @@ from protocol.contracts.treasury.records import (
     holds_any,
 )
 from protocol.contracts.treasury.spending import PAY_DUE_GAS, count_approvals_needed
+from protocol.contracts.treasury.years import find_retained, find_year, note_late
 from protocol.errors import Code
-from protocol.money import date_from_days
 from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import GOV, Signed, System
@@ -188,13 +189,19 @@ def _find_key(view: View, asset: int, side: Side) -> bytes:
 
 
 def _check_now(ctx: Context, entry: Entry) -> None:
-    """Check what may change while a booking waits: its year is open, and no debt or claim is overpaid."""
+    """Check what may change while a booking waits: its year is open, the indivisible reserve covers a loss
+    alone, and no debt or claim is overpaid."""
     view = ctx.view
-    last_year = date_from_days(ctx.environment.day)[0] - 1
+    last_year = find_year(ctx) - 1
     if entry.year not in (0, last_year):
         fail(TreasuryError.TERMS, "treasury.booking_year", last_year, entry.year)
     if entry.year and YEARS.get(view, YEARS.key(entry.asset, entry.year)) is not None:
         fail(TreasuryError.YEAR_CLOSED, "treasury.year_closed", None, entry.year)
+    if entry.debit.class_ == GeneralClass.RESERVES:
+        reserve = find_balance(list_balances(view, entry.asset), GeneralClass.RESERVES)
+        loss = -find_retained(view, entry.asset) if entry.credit.class_ == GeneralClass.SURPLUS else 0
+        if entry.amount > min(reserve, loss):
+            fail(TreasuryError.RESERVE, "treasury.loss", max(min(reserve, loss), 0), entry.amount)
     for side, classes, sign in ((entry.debit, _DEBTS, 1), (entry.credit, _CLAIMS, -1)):
         if side.class_ in classes:
             account = get_account(view, general_key(side.class_, entry.asset, side.sub))
@@ -210,6 +217,8 @@ def _post(ctx: Context, number: int, row: Booking) -> int:
     open_general(view, debit)
     open_general(view, credit)
     post(view, ctx.environment, debit, credit, entry.amount, CODE_BOOKED, number.to_bytes(6, "big"))
+    if entry.year:
+        note_late(ctx, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     return _put(ctx, number, replace(row, state=PaymentState.PAID))
 
 

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.treasury import bookings, funds, queries, spending, take_over
+from protocol.contracts.treasury import bookings, closing, funds, queries, spending, take_over, years
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import COUNTER, FUNDS, ID, LINES, PAYMENTS, STREAMS, TIERS, YEARS
 from protocol.vm.contract import Contract
@@ -60,21 +60,30 @@ CONTRACT: Final = Contract(
         spending.Streamed,
     ),
     errors=TreasuryError.types(
-        without=(TreasuryError.UNKNOWN_BOOKING, TreasuryError.CLASS, TreasuryError.NOT_OWED)
+        without=tuple([error for error in TreasuryError if error >= TreasuryError.UNKNOWN_BOOKING])
     ),
 )
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=2,
+    version=years.YEARS_VERSION,
     oldest_pin=1,
     doc=(
+        "A business year closes by its months, and the board appropriates from closed years alone. "
         "Treasurers book equipment, debts, other income and cost by hand, approved like payments. "
         "An opening book brings in old funds, budget lines and general accounts."
     ),
-    tables=(*CONTRACT.tables, bookings.BOOKINGS, bookings.BOOKING_COUNTER),
+    tables=(
+        *CONTRACT.tables,
+        bookings.BOOKINGS,
+        bookings.BOOKING_COUNTER,
+        years.CALENDAR,
+        years.LATE,
+        years.RELEASED,
+        years.CLOSED_BY_MONTHS,
+    ),
     methods=(
-        *CONTRACT.methods,
+        *[closing.close_year if one is funds.close_year else one for one in CONTRACT.methods],
         take_over.take_over_account,
         take_over.take_over_fund,
         take_over.take_over_line,
@@ -82,8 +91,15 @@ VERSION_2: Final = replace(
         bookings.approve_booking,
         bookings.reject_booking,
         bookings.post_booking,
+        closing.set_year_month,
     ),
-    queries=(*CONTRACT.queries, bookings.query_booking, bookings.query_bookings),
+    queries=(
+        *CONTRACT.queries,
+        bookings.query_booking,
+        bookings.query_bookings,
+        closing.query_years,
+        closing.query_year,
+    ),
     events=(*CONTRACT.events, bookings.BookingTurned.TYPE),
     errors=TreasuryError.types(),
 )

@@ -66,4 +66,11 @@ class TreasuryError(ContractError):
     NOT_OWED = (2018, Retry.CHANGE,
         ("Not so much is owed on this account.", "Book at most its balance."),
         ("这个科目没有这么多欠款。", "记账金额不得超过它的余额。"))
+    YEAR_ORDER = (2019, Retry.CHANGE,
+        ("An earlier year is still open.", "Close the years in their order, the oldest first."),
+        ("还有更早的年度没有结账。", "请按顺序结账，从最早的年度开始。"))
+    RESERVE = (2020, Retry.CHANGE,
+        ("The indivisible reserve only covers a loss.",
+         "Book from it to class 3050, and at most what closed years have lost."),
+        ("不可分配公积金只能用于弥补亏损。", "请转入 3050 科目，金额不得超过已结账年度的亏损。"))
     # fmt: on

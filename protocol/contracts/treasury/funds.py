@@ -1,6 +1,6 @@
 """Funds and their budget lines, and the closing of a year: all that moves equity within the co-op.
 
-What leaves it is `spending.py`.
+What leaves it is `spending.py`; version 2 closes in `closing.py`.
 """
 
 from typing import Annotated, Final, TypeAlias
@@ -10,6 +10,7 @@ from protocol.contracts.ledger.books import compute_result, find_balance, list_b
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import RoleName
 from protocol.contracts.treasury.errors import TreasuryError
+from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
     BY_ANYBODY,
@@ -39,6 +40,7 @@ from protocol.contracts.treasury.records import (
     reserve_key,
     surplus_key,
 )
+from protocol.contracts.treasury.years import find_retained, find_year, has_business_years, note_released
 from protocol.money import check_amount, date_from_days
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -55,6 +57,8 @@ CODE_TRANSFER: Final = 2006
 CODE_CLOSE: Final = 2008
 CODE_LOSS: Final = 2014
 CODE_LOSS_BACK: Final = 2016
+
+FIRST_ASSET: Final = 1
 
 Deficit: TypeAlias = Annotated[bool, "allow more than there is; only gov"]
 
@@ -104,17 +108,35 @@ def create_fund(ctx: Context, name: Name, purpose: Purpose, asset: AssetId, rest
 
 @method(ID, 2, *BY_BOARD, gas=60)
 def appropriate(ctx: Context, fund: FundId, amount: Positive, deficit: Deficit) -> Amount:
-    """Move surplus to a fund; returns the amount."""
-    view = ctx.view
-    row = get_fund(view, fund)
+    """Move surplus to a fund; returns the amount.
+
+    Rules, from version 2 on: 1. the board takes from closed years alone. 2. fund 0 is the indivisible reserve
+        in the co-op's first currency.
+    """
+    view, is_by_years = ctx.view, has_business_years(ctx)
+    asset = FIRST_ASSET if is_by_years and not fund else get_fund(view, fund).asset
     check_deficit(ctx, deficit)
-    balances = list_balances(view, row.asset)
-    surplus = find_balance(balances, SURPLUS) + compute_result(balances)
+    if is_by_years and ctx.environment.system != GOV.name:
+        surplus = find_retained(view, asset)
+    else:
+        balances = list_balances(view, asset)
+        surplus = find_balance(balances, SURPLUS) + compute_result(balances)
     if amount > surplus and not deficit:
         fail(TreasuryError.NO_SURPLUS, "treasury.surplus", max(0, surplus), amount)
-    leg(ctx, surplus_key(row.asset), reserve_key(fund, row.asset), amount, CODE_APPROPRIATE)
+    if not fund:
+        open_account(view, surplus_key(asset))
+    leg(ctx, surplus_key(asset), open_fund(view, fund, asset), amount, CODE_APPROPRIATE)
     ctx.emit(Funded(fund, amount))
     return amount
+
+
+def open_fund(view: View, fund: int, asset: int) -> bytes:
+    """Return the ledger account of a fund; that of fund 0 is opened on first use."""
+    if fund:
+        return reserve_key(fund, asset)
+    account = general_key(GeneralClass.RESERVES, asset)
+    open_general(view, account)
+    return account
 
 
 @method(ID, 3, Owner("from"), gas=40)
@@ -149,6 +171,7 @@ def bear_loss(ctx: Context, number: int, amount: int) -> int:
     part = min(amount, max(fund_balance(ctx.view, number, fund) - fund.allotted, 0))
     if part:
         leg(ctx.enter(ID), reserve_key(number, fund.asset), surplus_key(fund.asset), part, CODE_LOSS)
+        note_released(ctx, fund.asset, part)
     return part
 
 
@@ -159,6 +182,7 @@ def restore_loss(ctx: Context, number: int, amount: int) -> None:
     """
     fund = get_fund(ctx.view, number)
     leg(ctx.enter(ID), surplus_key(fund.asset), reserve_key(number, fund.asset), amount, CODE_LOSS_BACK)
+    note_released(ctx, fund.asset, -amount)
     ctx.emit(Funded(number, amount))
 
 
@@ -207,7 +231,7 @@ def lapse(ctx: Context, line: LineId) -> Amount:
     """Give back what a line of a past year has left, unless it carries over; returns it. For anybody."""
     view = ctx.view
     row = get_line(view, line)
-    this_year = date_from_days(ctx.environment.day)[0]
+    this_year = find_year(ctx)
     if row.carry or row.year >= this_year:
         fail(TreasuryError.TOO_EARLY, "treasury.line_year", None if row.carry else row.year + 1, this_year)
     left = row.left

@@ -207,14 +207,16 @@ def query_report(ctx: QueryContext, asset: AssetId) -> Report:
     assets, liabilities = sum_leading(balances, 1), sum_leading(balances, 2)
     equity = compute_equity(balances)
     return Report(
-        assets=_bound(assets),
-        liabilities=_bound(liabilities),
-        equity=_bound(equity),
-        income=_bound(sum_leading(balances, 4)),
-        cost=_bound(sum_leading(balances, 5)),
-        result=_bound(compute_result(balances)),
+        assets=bound_balance(assets),
+        liabilities=bound_balance(liabilities),
+        equity=bound_balance(equity),
+        income=bound_balance(sum_leading(balances, 4)),
+        cost=bound_balance(sum_leading(balances, 5)),
+        result=bound_balance(compute_result(balances)),
         is_balanced=assets == liabilities + equity,
-        classes=tuple([ClassBalance(class_, _bound(total)) for class_, total in balances[:QUERY_ITEMS_MAX]]),
+        classes=tuple(
+            [ClassBalance(class_, bound_balance(total)) for class_, total in balances[:QUERY_ITEMS_MAX]]
+        ),
     )
 
 
@@ -233,13 +235,15 @@ def query_cash_flow(
     others = sum_leading(changes, 1) + change
     members = sum_leading(changes, 2)
     return CashFlow(
-        opening=_bound(opening),
-        results=_bound(results),
-        members=_bound(members),
-        assets=_bound(others),
-        capital=_bound(capital),
-        rest=_bound(change - results - members - others - capital),  # memoranda balance among themselves
-        closing=_bound(opening + change),
+        opening=bound_balance(opening),
+        results=bound_balance(results),
+        members=bound_balance(members),
+        assets=bound_balance(others),
+        capital=bound_balance(capital),
+        rest=bound_balance(
+            change - results - members - others - capital
+        ),  # memoranda balance among themselves
+        closing=bound_balance(opening + change),
     )
 
 
@@ -257,6 +261,6 @@ def query_actuals(ctx: QueryContext, fund: FundId, after: Annotated[LineId, _AFT
     return tuple(found)
 
 
-def _bound(balance: int) -> int:
+def bound_balance(balance: int) -> int:
     """Return a sum as far as a balance can say it; one beyond 2^63-1 is beyond every supply cap."""
     return max(-AMOUNT_MAX, min(AMOUNT_MAX, balance))

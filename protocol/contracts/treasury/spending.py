@@ -40,8 +40,9 @@ from protocol.contracts.treasury.records import (
     reserve_key,
     surplus_key,
 )
+from protocol.contracts.treasury.years import find_year, note_released
 from protocol.errors import Code
-from protocol.money import check_amount, date_from_days
+from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Signed, System
@@ -111,7 +112,7 @@ def _check_payee(view: View, payee: Address) -> None:
 
 
 def _check_line(ctx: Context, row: Line, amount: int) -> None:
-    year = date_from_days(ctx.environment.day)[0]
+    year = find_year(ctx)
     if year < row.year or (year > row.year and not row.carry):
         fail(TreasuryError.LINE_YEAR, "treasury.line_year", row.year, year)
     if amount > row.left:
@@ -217,6 +218,7 @@ def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
     open_account(view, cost)
     open_account(view, claim)
     leg(ctx, reserve_key(line.fund, asset), surplus_key(asset), amount, CODE_FREE)
+    note_released(ctx, asset, amount)
     leg(ctx, cost, claim, amount, CODE_PAY)
     LINES.put(
         view, LINES.key(number), replace(line, spent=line.spent + amount, committed=line.committed - amount)

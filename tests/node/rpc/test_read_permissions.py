@@ -35,7 +35,7 @@ TRUSTED_ALONE = """
     docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
     members_members net_getPeers opening_newest sched_due sched_history
     shares_position treasury_booking treasury_payment treasury_stream voting_leaving
-    voting_objections
+    voting_objections surplus_noted
 """
 
 

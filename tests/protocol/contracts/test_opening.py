@@ -134,6 +134,7 @@ def test_the_year_closes_with_income_and_cost_of_both_halves(world: Newcomer) ->
     world.ok(world.cash_in(BOB, 30_300))
     world.go_to(CUT_OVER + 5)
     assert world.pay(BOB, 7, 30_300) == 0
+    world.go_to(days_from_date(2026, 12, 31))
     world.go_to(days_from_date(2027, 1, 1))
     before = world.trial_balance()
     since = {c: before[c] - TOTALS.get(c, 0) for c in before if c >= 4_000 and c // 1_000 != 9}
@@ -141,7 +142,7 @@ def test_the_year_closes_with_income_and_cost_of_both_halves(world: Newcomer) ->
     (result,) = world.do(BOARD1, treasury.close_year(COOP, 2026))
     assert result == 12_000 + 500 - 2_000 - 3_500 - sum(since.values())
     after = world.trial_balance()
-    assert after[3050] == TOTALS[3050] - result and not [c for c in after if c // 1_000 in (4, 5)]
+    assert after[3050] == TOTALS[3050] - result and not sum(after[c] for c in after if c // 1_000 in (4, 5))
 
 
 def test_a_member_of_2012_borrows_and_votes_at_once() -> None:

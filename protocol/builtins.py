@@ -22,6 +22,7 @@ from protocol.contracts.shares import contract as shares
 from protocol.contracts.surplus import contract as surplus
 from protocol.contracts.treasury import contract as treasury
 from protocol.contracts.voting import contract as voting
+from protocol.modules import MODULES
 from protocol.vm.contract import Contract, Registry, Versions
 
 BUILTINS: Final[tuple[Contract, ...]] = (
@@ -65,6 +66,8 @@ FIRST_VERSIONS: Final = (*BUILTINS, *[later for later in LATER_VERSIONS if later
 """Of every builtin."""
 NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))
 
-REGISTRY: Final = Registry(BUILTINS, auth.has_role, grants, paused_until, LATER_VERSIONS, find_holding)
+REGISTRY: Final = Registry(
+    BUILTINS, auth.has_role, grants, paused_until, (*LATER_VERSIONS, *MODULES), find_holding
+)
 LATEST: Final = REGISTRY.at(NEWEST) or REGISTRY
 """Every builtin in its newest version: it has all names, whichever versions a chain runs."""

@@ -66,6 +66,11 @@ def split_by_weight(total: int, weights: tuple[int, ...]) -> tuple[int, ...]:
     assert total >= 0 and all(weight >= 0 for weight in weights)
     if len(weights) > SPLIT_ITEMS_MAX:
         raise CallFailed(Code.LIMIT, Reason("money.split", SPLIT_ITEMS_MAX, len(weights)))
+    return split_by_largest_remainder(total, weights)
+
+
+def split_by_largest_remainder(total: int, weights: tuple[int, ...]) -> tuple[int, ...]:
+    """Split as `split_by_weight` does, for a caller who bounds the number of weights himself."""
     whole = sum(weights)
     if whole == 0:
         raise CallFailed(Code.MALFORMED, Reason("money.split_of_nothing", 1, 0))

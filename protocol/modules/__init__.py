@@ -1,0 +1,15 @@
+"""The modules that ship with the product. Each is off until a co-op decides it (`registry.adopt`).
+
+A module is a folder with one file for each version, `first.py`, `second.py`, and `words.py`; `campaigns/` is
+the one to copy. Its stories are `node/plugins/stories/NAME.py`. A version in `released.txt` never changes.
+"""
+
+from typing import Final
+
+from protocol.modules.campaigns import first as campaigns
+from protocol.plugin.v2 import Module
+
+MODULES: Final[tuple[Module, ...]] = (
+    # Every version of every module, the older one first.
+    campaigns.MODULE,
+)

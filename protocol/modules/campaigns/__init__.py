@@ -1,0 +1,1 @@
+"""Campaigns: money for a purpose, all or nothing."""

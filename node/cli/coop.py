@@ -52,6 +52,7 @@ COMMANDS = {
     "device": "devices:device_app",
     "docs": "votes:docs_app",
     "draft": "drafts:draft_app",
+    "due": "due_list:show_due",
     "escrow": "cash:escrow_app",
     "explain": "explain:explain_transaction",
     "export": "statements:export_statement",

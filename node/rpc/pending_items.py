@@ -5,8 +5,10 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Any, Final, NamedTuple
 
+from node.due.matter import Shared
 from node.rpc.failure import RpcFailure
 from node.wallet.letters import Claim
+from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan
 from protocol.types import Address
 from protocol.vm.tables import Table
 from protocol.vm.view import View
@@ -47,11 +49,17 @@ class Undecided:
 
 @dataclass(slots=True)
 class WaitingRoom:
-    """Claims by account, applicants, and applications for loans."""
+    """Claims by account, applicants, applications for loans, and what is due for several accounts."""
 
     offers: dict[Address, Offer] = field(default_factory=dict)
     applicants: Undecided = field(default_factory=Undecided)
     loans: Undecided = field(default_factory=Undecided)
+    shared: list[Shared] = field(default_factory=list)
+    shared_read_at: object = None
+
+    def list_applications(self, view: View) -> list[int]:
+        """List the loans that are applied for, in the newest state."""
+        return self.loans.renew(view, LOANS, lambda one: get_loan(view, one).status == LoanStatus.APPLIED)
 
     def add(self, offer: Offer) -> None:
         """Take an offer, in the place of an earlier one of its account.

@@ -8,6 +8,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.due.shared_matters import count_needed, may_approve, may_decide
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
@@ -25,9 +26,8 @@ from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
 from protocol.contracts.ledger.holds import get_hold
-from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import APPROVALS, LOANS, LoanStatus, get_loan
+from protocol.contracts.lending.records import APPROVALS, get_loan
 from protocol.contracts.members.records import (
     BOARD,
     MEMBERS,
@@ -36,9 +36,8 @@ from protocol.contracts.members.records import (
     find_member,
     get_member,
 )
-from protocol.contracts.treasury.queries import query_tiers, query_waiting
-from protocol.contracts.treasury.records import TREASURER, PaymentState, get_fund, get_line
-from protocol.contracts.treasury.spending import count_approvals_needed
+from protocol.contracts.treasury.queries import query_waiting
+from protocol.contracts.treasury.records import PaymentState, get_fund, get_line
 from protocol.money import compute_day
 from protocol.types import Address
 from protocol.vm.view import StateReader, View
@@ -305,13 +304,10 @@ def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
 
 def _list_applications(call: Call, view: View, officer: Address, asset: int) -> Iterator[Application]:
     today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
-    for number in call.service.waiting.loans.renew(
-        view, LOANS, lambda one: get_loan(view, one).status == LoanStatus.APPLIED
-    ):
+    for number in call.service.waiting.list_applications(view):
         loan = get_loan(view, number)
         product, borrower = get_product(view, loan.product), get_member(view, loan.member)
-        decides = auth.holds_role(view, officer, product.committee) and borrower.account != officer
-        if decides and product.asset == asset and not is_for_members(view, product, borrower):
+        if product.asset == asset and may_decide(view, officer, loan):
             cover, guarantors = find_security(view, number, today)
             yield Application.of(
                 loan,
@@ -326,14 +322,9 @@ def _list_applications(call: Call, view: View, officer: Address, asset: int) -> 
 
 def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:
     view = View(state)
-    roles, tiers = auth.list_roles(view, officer), read_query(call, state, query_tiers.question(asset))
-    first, second = (0, 0) if tiers is None else (tiers.first, tiers.second)
     for one in read_query(call, state, query_waiting.question(PaymentState.REQUESTED, after=None)):
         payment, line = one.record, get_line(view, one.record.line)
-        needed = count_approvals_needed(payment.amount, first, second)
-        approves = TREASURER in roles or (needed == 1 and line.owner in roles)
-        is_party = officer in (payment.requester, payment.payee)
-        if approves and not is_party and get_fund(view, line.fund).asset == asset:
+        if may_approve(view, officer, payment) and get_fund(view, line.fund).asset == asset:
             yield Payment(
                 member=find_by_account(view, payment.payee),
                 address=call.name(payment.payee),
@@ -341,7 +332,7 @@ def _list_payments(call: Call, state: StateReader, officer: Address, asset: int)
                 line=line.name,
                 amount=str(payment.amount),
                 approvals=len(payment.approvals),
-                needed=needed,
+                needed=count_needed(view, payment),
                 has_approved=officer in payment.approvals,
             )
 

@@ -13,6 +13,7 @@ from node.rpc.methods import (
     chain,
     claims,
     credit_score,
+    due,
     epochs,
     evidence,
     gov,
@@ -83,6 +84,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *audit.METHODS,
         *tools.METHODS,
         *members.METHODS,
+        *due.METHODS,
         *claims.METHODS,
         *officers.METHODS,
         Method(

@@ -1,0 +1,37 @@
+"""`coop due`: what is due for an account, as the gateway lists it."""
+
+from pathlib import Path
+from typing import Any
+
+from node.cli.member.member_session import say, session
+from node.cli.member.submit import Actor, open_actor
+from node.exports.memo_text import show_line
+from node.files import write_whole
+
+
+def show_due() -> None:
+    """List what is due: instalments, votes, ballots to open, and the work of your offices."""
+    actor = open_actor()
+    file = session.home.path / f"key-version-{actor.account}"
+    seen = _load_version(file)
+    answer = actor.client.call("member_getDue", address=actor.account, keyVersion=seen)
+    lines = "\n".join(map(write_matter, answer["items"]))
+    session.terminal.show(answer["items"], lines or say("Nothing is due.", "没有到期或待办的事。"))
+    if answer["keyVersion"] != seen:
+        write_whole(file, str(int(answer["keyVersion"])).encode())
+
+
+def ask_due(actor: Actor) -> list[dict[str, Any]]:
+    """Ask what is due."""
+    return list(actor.client.call("member_getDue", address=actor.account)["items"])
+
+
+def write_matter(item: dict[str, Any]) -> str:
+    """Write a matter as one line, with its command last."""
+    return show_line(say(": ", "：").join(filter(None, (item["text"], item["command"]))))
+
+
+def _load_version(file: Path) -> int:
+    """Return the version of the account's keys that was shown here last; without a note, the first."""
+    text = file.read_bytes()[:9] if file.exists() else b""
+    return int(text) if text.isdigit() else 0

@@ -31,6 +31,7 @@ from node.cli.operator.status import health, status
 from node.cli.operator.systemd_unit import service
 from node.cli.operator.top import top
 from node.cli.operator.validator import validator_app
+from node.cli.operator.watch import watch
 from node.cli.session import say, session
 from node.cli.terminal import QUIET, Exit, Terminal, check_utf8, default_language, peek_options, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render
@@ -47,6 +48,7 @@ validator_app.command(validator_ls, name="ls")
 app.command(status)
 app.command(health)
 app.command(top)
+app.command(watch)
 app.command(proxy)
 app.command(check)
 app.command(service)

@@ -57,3 +57,17 @@ DAEMON_METRICS: Final = (
     Metric("backup_age_seconds", "gauge", "Time since this node made its last backup."),
     Metric("snapshot_age_seconds", "gauge", "Time since the newest snapshot was made."),
 )
+
+_OF_AN_INDICATOR: Final = ("currency", "indicator")
+INDICATOR: Final = Metric(
+    "indicator_ratio",
+    "gauge",
+    "As `coopd watch` shows it; left out when it tells of fewer than 5.",
+    _OF_AN_INDICATOR,
+)
+LIMIT_CROSSED: Final = Metric(
+    "limit_crossed_since_seconds",
+    "gauge",
+    "Midnight of the day since which a limit is crossed.",
+    _OF_AN_INDICATOR,
+)

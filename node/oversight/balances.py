@@ -6,22 +6,24 @@ journal rows after it, so it costs at most the rows of one month, and today cost
 
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterator
-from typing import NamedTuple, TypeAlias
+from collections.abc import Callable, Iterator
+from typing import Final, NamedTuple, TypeAlias
 
 from node.errors import OperationError
-from node.exports.postings import format_day
+from node.exports.postings import Posting, decode_posting, format_day, read_record
 from node.messages.message import Bilingual
 from node.store.state import StateView
 from node.store.store import Store
 from protocol import codec
-from protocol.contracts.ledger.accounts import TOTAL, Side
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Side
 from protocol.contracts.ledger.months import find_closing
 from protocol.money import compute_day, compute_midnight, date_from_days, days_from_date, days_in_month
 from protocol.vm.view import View
 
 Balances: TypeAlias = dict[int, int]
 """By class: debits less credits for 1xxx, 5xxx and 9xxx, else the reverse. So 1190 is below 0."""
+
+_PAGE_ROWS: Final = 1_000
 
 
 class Sums(NamedTuple):
@@ -40,13 +42,16 @@ class Sums(NamedTuple):
 class Books:
     """The books of a node at one block; valid as long as the state is open.
 
+    Args:
+        pulse: is called often in a long walk, and may raise to end it.
+
     Attributes:
         last_day: of that block.
         first_day: of the founding, or of the snapshot with which this node began.
     """
 
-    def __init__(self, store: Store, state: StateView) -> None:
-        self.store, self.state, self.view = store, state, View(state)
+    def __init__(self, store: Store, state: StateView, pulse: Callable[[], None] = lambda: None) -> None:
+        self.store, self.state, self.view, self.pulse = store, state, View(state), pulse
         self.genesis, self._base = store.genesis(), store.base()
         self.first_day, self.last_day = self.find_day(self._base), self.find_day(state.height)
 
@@ -54,7 +59,11 @@ class Books:
         """Return the day of a block."""
         header = self.store.header(height) if height else None
         time_ms = self.genesis.time_ms if header is None else header.time_ms
-        return compute_day(time_ms // 1_000, self.genesis.utc_offset_seconds)
+        return self.day_of(time_ms // 1_000)
+
+    def day_of(self, time: int) -> int:
+        """Return the day of a time."""
+        return compute_day(time, self.genesis.utc_offset_seconds)
 
     def find_height(self, day: int) -> int:
         """Return the first height of a day or after it; above the newest when there is none."""
@@ -105,6 +114,14 @@ class Books:
             sums[account_class][side] += amount
         return {account_class: Sums(*sides) for account_class, sides in sums.items()}
 
+    def walk_back(self, account: bytes) -> Iterator[Posting]:
+        """Walk the postings of an account that this node has, newest first."""
+        before = read_record(account, self.state.get(ACCOUNT.prefix + account)).sequence + 1
+        while rows := self.store.journal(account, before, _PAGE_ROWS):
+            self.pulse()
+            yield from (decode_posting(account, row.sequence, row.row) for row in rows)
+            before = rows[-1].sequence
+
     def check_journal(self, day: int) -> None:
         """Check that this node has all journal rows after a day.
 
@@ -131,6 +148,7 @@ class Books:
         the other side of its leg."""
         wanted = asset.to_bytes(4, "big")
         for height in range(self.find_height(first_day), self.find_height(last_day + 1)):
+            self.pulse()
             for raw in self.store.journal_rows(height):
                 row: tuple[int, int, int, bytes, int, int] = codec.decode_own(raw)[:6]  # type: ignore[assignment,index]
                 _, _, _, contra, side, amount = row

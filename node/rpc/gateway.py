@@ -156,6 +156,7 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     finally:
         for task in beside:
             task.cancel()
+        service.lookout.close()
     log.info("gateway_stopped")
 
 

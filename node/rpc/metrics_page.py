@@ -19,7 +19,10 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metri
 
 from node.config import VERSION
 from node.ipc.messages import MICRO, Status
-from node.monitoring.metrics import DAEMON_METRICS, PREFIX
+from node.monitoring.metrics import DAEMON_METRICS, INDICATOR, LIMIT_CROSSED, PREFIX
+from node.rpc.lookout import Look
+from protocol.finance.provisioning import WHOLE_BP
+from protocol.money import compute_midnight
 
 _SECONDS: Final = (0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30)
 
@@ -32,6 +35,7 @@ class Exposition:
         self._registry = CollectorRegistry()
         self._registry.register(self)
         self._status: Status | None = None
+        self._look: Look | None = None
         self._calls: defaultdict[tuple[str, int], int] = defaultdict(int)
         self._seconds = Histogram(
             f"{PREFIX}rpc_seconds", "Time to answer one body.", buckets=_SECONDS, registry=self._registry
@@ -51,9 +55,9 @@ class Exposition:
         """Note how long one body took."""
         self._seconds.observe(seconds)
 
-    def write(self, status: Status | None) -> bytes:
+    def write(self, status: Status | None, look: Look | None = None) -> bytes:
         """Write everything; without the status of the daemon its numbers are left out."""
-        self._status = status
+        self._status, self._look = status, look
         return generate_latest(self._registry)
 
     def collect(self) -> Iterable[Metric]:
@@ -67,6 +71,8 @@ class Exposition:
         for (method, code), count in self._calls.items():
             calls.add_metric([method, str(code)], count)
         yield calls
+        if self._look is not None:
+            yield from _collect_indicators(self._look)
         status = self._status
         if status is None:
             return
@@ -97,3 +103,17 @@ class Exposition:
                 labels = dict(sample.labels)
                 family.add_metric([labels.get(name, "") for name in metric.labels], sample.micro / MICRO)
             yield family
+
+
+def _collect_indicators(look: Look) -> Iterable[Metric]:
+    values, crossed = [
+        GaugeMetricFamily(f"{PREFIX}{one.name}", one.doc, labels=list(one.labels))
+        for one in (INDICATOR, LIMIT_CROSSED)
+    ]
+    for (_, currency), watch in look.watches.items():
+        for name, ratio in watch.reading.ratios.items():
+            if ratio.bp is not None and name not in watch.reading.of_few:
+                values.add_metric([currency, name], ratio.bp / WHOLE_BP)
+        for name, alarm in watch.alarms.items():
+            crossed.add_metric([currency, name], compute_midnight(alarm.since, look.utc_offset_seconds))
+    return values, crossed

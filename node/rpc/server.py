@@ -338,7 +338,9 @@ class Web:
         return await self._write_metrics(request)
 
     async def _write_metrics(self, request: Request) -> Response:
-        return Response(self._numbers.write(await self._status()), media_type="text/plain; version=0.0.4")
+        look = await self._service.lookout.glance()
+        text = self._numbers.write(await self._status(), look)
+        return Response(text, media_type="text/plain; version=0.0.4")
 
     async def _version(self, request: Request) -> Response:
         return _json(

@@ -19,6 +19,7 @@ from node.messages.message import Bilingual
 from node.messages.translation import as_message
 from node.rpc.access import Caller
 from node.rpc.failure import RpcFailure, failure_of_rejection
+from node.rpc.lookout import Lookout
 from node.rpc.page_files import Site
 from node.rpc.pending_items import WaitingRoom
 from node.rpc.request_resources import Work
@@ -97,6 +98,7 @@ class Service:
         self.news = news
         self.site = site
         self.waiting = WaitingRoom()
+        self.lookout = Lookout(store)
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0
         self._unjudged_bytes = 0

@@ -147,3 +147,10 @@ groups:
         annotations:
           summary: "The last backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
           do: "coopd backup run FOLDER; look why the timer did not"
+
+      - alert: CoopdLimitCrossed
+        expr: coopd_limit_crossed_since_seconds
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.indicator }} is beyond its limit since {{ $value | humanizeTimestamp }}"
+          do: "coopd watch, and tell the board; only a vote changes a limit"

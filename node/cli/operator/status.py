@@ -23,6 +23,7 @@ ROLES: Final = {
     "observer": "观察者",
 }
 """The Chinese of what a node can be."""
+_ALARMS_SECONDS: Final = 3
 
 
 def status() -> None:
@@ -32,9 +33,15 @@ def status() -> None:
         nodes = ask_network().nodes
     except Failure:
         nodes = ()
+    alarms = _ask_alarms()
+    lines = [
+        status_text(answer),
+        *([_write_programs(nodes)] if len(nodes) > 1 else []),
+        *_write_alarms(alarms),
+    ]
     session.terminal.show(
-        {**status_json(answer), "nodes": [node_json(node) for node in nodes]},
-        lambda: "\n".join([status_text(answer), *([_write_programs(nodes)] if len(nodes) > 1 else [])]),
+        {**status_json(answer), "nodes": [node_json(node) for node in nodes], "limits_crossed": alarms},
+        "\n".join(lines),
     )
 
 
@@ -94,6 +101,31 @@ def ask_network() -> "Network":
         ) from None
     assert isinstance(answer, Network)
     return answer
+
+
+def _ask_alarms() -> list[dict[str, Any]] | None:
+    """Ask the gateway which limits of the books are crossed; None when it does not say so soon."""
+    from node.cli.operator.target_node import client_of
+
+    client = client_of(load(session.home))
+    client.timeout = _ALARMS_SECONDS
+    try:
+        return list(client.call("watch_get")["alarms"])
+    except Failure:
+        return None
+
+
+def _write_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
+    if alarms is None:
+        return [
+            say(
+                "limits: the gateway does not tell; see coopd watch",
+                "限值：网关没有答复，请查看：coopd watch",
+            )
+        ]
+    return [
+        say("limit crossed, {currency}: {text}", "超出限值（{currency}）：{text}", **one) for one in alarms
+    ]
 
 
 def list_warnings(status: "Status", language: str) -> list[str]:

@@ -21,6 +21,7 @@ from node.rpc.methods import (
     members,
     node,
     officers,
+    oversight,
     savings_accounts,
     tools,
     tx,
@@ -87,6 +88,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *due.METHODS,
         *claims.METHODS,
         *officers.METHODS,
+        *oversight.METHODS,
         Method(
             "coop_getEvents",
             EventsParams,

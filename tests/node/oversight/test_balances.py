@@ -13,7 +13,7 @@ def test_each_past_day_is_what_the_state_said_then(tmp_path):
     for text in ("2025-01-20", "2025-01-30", "2025-01-31", "2025-02-01", "2025-02-21", "2025-04-02"):
         village.go_to(text)
         village.do("ada", savings.open(demo_address("ada"), 1, 70_000))
-        village.pay_due("lin", loan)
+        village.pay_due({"lin": loan})
         with village.books() as books:
             seen[day_of(text)] = dict(list_balances(books.view, 1))
     with village.books() as books:

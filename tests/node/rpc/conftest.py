@@ -173,5 +173,6 @@ def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: boo
     bugs: list[BaseException] = []
     web = Web(service, build_methods(REGISTRY), policy, Exposition(), lambda name, bug: bugs.append(bug))
     yield Caller(web, chain, daemon, service)
+    service.lookout.close()
     chain.store.close()
     assert not bugs, bugs

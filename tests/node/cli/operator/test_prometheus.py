@@ -32,6 +32,7 @@ HEALTHY = {
     "coopd_backup_age_seconds": "0+60xN",
     "coopd_last_signed_height{operator='salt'}": "0+1xN",
     "coopd_last_signed_height{operator='hill'}": "0+1xN",
+    "coopd_limit_crossed_since_seconds{currency='CNY',indicator='L1'}": "_xN",
     **{f"coopd_warnings{{kind='{kind}'}}": "0" for kind in KINDS},
 }
 """A node that leads, with all it serves; a number alone stays as it is."""
@@ -57,6 +58,7 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdRestartUnknown": {"coopd_warnings{kind='restart_unknown'}": "1"},
     "CoopdJobsLate": {"coopd_warnings{kind='jobs_late'}": "1"},
     "CoopdBackupOld": {"coopd_warnings{kind='backup_old'}": "1"},
+    "CoopdLimitCrossed": {"coopd_limit_crossed_since_seconds{currency='CNY',indicator='L1'}": "1790000000"},
 }
 
 

@@ -1,0 +1,84 @@
+"""The gateway's thread for oversight: walks of loans and of the journal stay out of the loop that serves."""
+
+import asyncio
+from collections.abc import Callable
+from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
+from dataclasses import dataclass
+from typing import Final, TypeVar
+
+from node.oversight.balances import Books
+from node.oversight.watcher import Watch, Watcher
+from node.store.store import Store
+from protocol.contracts.assets.records import ASSETS
+
+SCRAPE_WAIT_SECONDS: Final = 2
+"""For which /metrics waits; then it has the indicators of the look before."""
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """What was seen at a height, by the number and the symbol of each currency."""
+
+    height: int
+    utc_offset_seconds: int
+    watches: dict[tuple[int, str], Watch]
+
+
+class Lookout:
+    """Read the books for one caller after the other."""
+
+    def __init__(self, store: Store) -> None:
+        self._store, self._is_closed = store, False
+        self._thread = ThreadPoolExecutor(1, "lookout")
+        self._watchers: dict[int, Watcher] = {}
+        self._newest: Look | None = None
+        self._scraping: Future[Look] | None = None
+
+    async def run(self, work: Callable[[Books], T]) -> T:
+        """Do something with the newest books."""
+        return await asyncio.wrap_future(self._thread.submit(self._open, work))
+
+    async def look(self, day: int | None = None) -> Look:
+        """Return the indicators of a day; without one, of the newest block.
+
+        Raises:
+            OperationError: books.no_journal.
+        """
+        return await self.run(lambda books: self._look(books, day))
+
+    async def glance(self) -> Look | None:
+        """Return the newest indicators that can be had without a long wait; the look goes on."""
+        if self._scraping is None or self._scraping.done():
+            self._scraping = self._thread.submit(self._open, self._look)
+        done, _ = await asyncio.wait([asyncio.wrap_future(self._scraping)], timeout=SCRAPE_WAIT_SECONDS)
+        return done.pop().result() if done else self._newest
+
+    def find_watcher(self, asset: int) -> Watcher:
+        """Return the watcher of a currency; for work in the thread."""
+        return self._watchers.setdefault(asset, Watcher(asset))
+
+    def close(self) -> None:
+        """End what runs; then the store may be closed."""
+        self._is_closed = True
+        self._thread.shutdown(cancel_futures=True)
+
+    def _open(self, work: Callable[[Books], T]) -> T:
+        with self._store.view() as state:
+            return work(Books(self._store, state, self._pulse))
+
+    def _pulse(self) -> None:
+        if self._is_closed:
+            raise CancelledError
+
+    def _look(self, books: Books, day: int | None = None) -> Look:
+        if day is None and self._newest is not None and self._newest.height == books.state.height:
+            return self._newest
+        assets = [(ASSETS.parts(key)[0], row.symbol) for key, row in ASSETS.scan(books.view)]
+        asked = books.last_day if day is None else day
+        watches = {one: self.find_watcher(one[0]).look(books, asked) for one in assets}
+        look = Look(books.state.height, books.genesis.utc_offset_seconds, watches)
+        if day is None:
+            self._newest = look
+        return look

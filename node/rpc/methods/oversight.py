@@ -1,0 +1,120 @@
+"""`watch_get`: the indicators of the co-op with their limits, and since when a limit is crossed."""
+
+from typing import Any
+
+from node.errors import OperationError
+from node.exports.postings import format_day
+from node.messages.message import Bilingual
+from node.messages.translation import translate
+from node.oversight.indicator_words import MEANINGS, write_alarm
+from node.oversight.indicators import Limit
+from node.oversight.watcher import Watch
+from node.rpc.dispatch import Method
+from node.rpc.failure import RpcFailure
+from node.rpc.forms import Form
+from node.rpc.methods.books import Day, read_day
+from node.rpc.methods.param_types import Params
+from node.rpc.service import Call
+from protocol.money import compute_day, days_from_date
+
+
+class WatchParams(Params):
+    """A day of the co-op's calendar."""
+
+    day: Day | None = None
+
+
+class IndicatorForm(Form):
+    """An indicator in basis points; nil when there is nothing to divide by, or it `isOfFew` members."""
+
+    asset: int
+    currency: str
+    name: str
+    meaning: str
+    bp: int | None
+    is_of_few: bool
+    low_bp: int | None
+    high_bp: int | None
+
+
+class AlarmForm(Form):
+    """A limit that has been crossed at the end of each day from `since` on; `isOlder`: perhaps longer."""
+
+    asset: int
+    currency: str
+    name: str
+    side: str
+    limit_bp: int
+    since: str
+    is_older: bool
+    text: str
+
+
+class WatchForm(Form):
+    """The indicators of all currencies, and those beyond their limits."""
+
+    height: int
+    indicators: list[IndicatorForm]
+    alarms: list[AlarmForm]
+
+
+async def get_watch(call: Call, params: WatchParams) -> WatchForm:
+    """Hold the indicators of a day against the limits of today."""
+    day = None if params.day is None else days_from_date(*read_day(params.day).timetuple()[:3])
+    if day is not None and day > compute_day(call.now(), call.facts.genesis.utc_offset_seconds):
+        raise RpcFailure(
+            "rpc.bad_params", detail=Bilingual("{day} is yet to come", "{day} 还没有到", day=params.day)
+        )
+    try:
+        look = await call.service.lookout.look(day)
+    except OperationError as lack:
+        raise RpcFailure("chain.no_journal", detail=lack.why.without_stop()) from None
+    form = WatchForm(look.height, [], [])
+    for (asset, currency), watch in look.watches.items():
+        form.indicators.extend(list_indicators(asset, currency, watch, call.language))
+        form.alarms.extend(list_alarms(asset, currency, watch, call.language))
+    return form
+
+
+def list_indicators(
+    asset: int, currency: str, watch: Watch, language: str, *, is_private: bool = False
+) -> list[IndicatorForm]:
+    """List the indicators of a currency; those of few members have their value only in private."""
+    found = []
+    for name, ratio in watch.reading.ratios.items():
+        is_of_few, limit = name in watch.reading.of_few, watch.limits.get(name, Limit())
+        bp = None if is_of_few and not is_private else ratio.bp
+        found.append(
+            IndicatorForm(asset, currency, name, translate(MEANINGS[name], language), bp, is_of_few, *limit)
+        )
+    return found
+
+
+def list_alarms(asset: int, currency: str, watch: Watch, language: str) -> list[AlarmForm]:
+    """List the limits of a currency that are crossed."""
+    return [
+        AlarmForm(
+            asset,
+            currency,
+            name,
+            alarm.side,
+            alarm.limit_bp,
+            format_day(alarm.since),
+            alarm.is_older,
+            translate(write_alarm(watch, name), language),
+        )
+        for name, alarm in watch.alarms.items()
+    ]
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "watch_get",
+        WatchParams,
+        WatchForm,
+        "The indicators with their limits, and since when a limit is crossed.",
+        get_watch,
+        ("chain.no_journal",),
+        param_texts={"day": "at whose end; that of the newest block when left out"},
+    ),
+)

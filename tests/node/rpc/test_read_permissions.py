@@ -38,6 +38,7 @@ TRUSTED_ALONE = """
     voting_objections surplus_noted
     voting_objections
     notify_getChanges notify_listDue
+    watch_get
 """
 
 

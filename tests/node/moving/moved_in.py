@@ -4,6 +4,7 @@ The clock of this process and of its children is shifted to the day after the sa
 on any date.
 """
 
+import copy
 import json
 import os
 import shutil
@@ -148,15 +149,24 @@ class LocalChain(SmallChain):
         self.genesis = self.sitting.founding.genesis
         self.genesis_hash = self.genesis.compute_hash()
         found_store(folder / "store", self.genesis)
-        self.store = Store.open(folder / "store")
-        self.executor = Executor(self.store)
         self._by_key = {keys[CONSENSUS_KEY].public_key: keys[CONSENSUS_KEY]}
         own = self.sitting.own
         self.registrar = Registrar(address_of_key(own.public_key), own, Vault(folder / "papers", own))
+        self._open(folder / "store")
         self.commit()
+
+    def _open(self, path: Path) -> None:
+        self._path, self.store = path, Store.open(path)
+        self.executor = Executor(self.store)
         self._opened = open_gateway(self)
         self.gateway = next(self._opened)
         self.gateway.daemon.submit = self._submit
+
+    def fork(self, path: Path) -> "LocalChain":
+        """Return a chain with the same past, which goes on by itself."""
+        twin = copy.copy(self)
+        twin._open(shutil.copytree(self._path, path))
+        return twin
 
     def close(self) -> None:
         next(self._opened, None)

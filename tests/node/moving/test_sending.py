@@ -1,5 +1,6 @@
 """An opening book on its way into a chain: tried first, stopped anywhere, and never twice."""
 
+from contextlib import closing
 from datetime import date
 
 import pytest
@@ -49,6 +50,12 @@ def report(chain):
     }
 
 
+def find_root_of_next_day(chain):
+    """Until a transaction expires, the state keeps the time at which it was signed."""
+    chain.pass_days(1)
+    return chain.store.header(chain.executor.head.height).state_root
+
+
 def test_a_trial_sends_nothing_and_foretells_the_books(chain, tmp_path):
     book, height = chain.make(tmp_path / "books", THREE_PARTS), chain.executor.head.height
     trial = try_book(chain, book, chain.registrar.address)
@@ -90,6 +97,9 @@ def test_a_load_that_is_killed_after_each_call_goes_on_to_the_same_books(chain, 
     foretold = try_book(chain, book, chain.registrar.address).balances
     chain.begin(book)
     height, stages = chain.executor.head.height, set()
+    with closing(chain.fork(tmp_path / "undisturbed")) as undisturbed:
+        load_book(undisturbed, book, chain.registrar)
+        root = find_root_of_next_day(undisturbed)
 
     def kill_once_a_block_is_made(calls, call):
         before, answer = chain.executor.head.height, call()
@@ -103,7 +113,7 @@ def test_a_load_that_is_killed_after_each_call_goes_on_to_the_same_books(chain, 
             load_book(Disturbed(chain, kill_once_a_block_is_made), book, chain.registrar)
     load_book(chain, book, chain.registrar)
     assert stages == {0, 1, 2, 3} and chain.executor.head.height == height + 4
-    assert report(chain) == foretold
+    assert report(chain) == foretold and find_root_of_next_day(chain) == root
 
 
 @pytest.mark.parametrize("is_applied", [False, True])

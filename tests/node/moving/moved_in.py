@@ -313,28 +313,20 @@ class FoundedNode:
 
 
 @contextmanager
-def founded_node(folder: Path, *options: str) -> Iterator[FoundedNode]:
-    """Found the co-op of sample 02 by `coopd found` and run its node; no books are in yet.
+def founded_node(folder: Path, *options: str, sample=SACCO) -> Iterator[FoundedNode]:
+    """Found the co-op of a sample by `coopd found` and run its node; no books are in yet.
 
     Args:
         options: of `coopd found`; with --try the node's clock can be moved ahead.
     """
-    node, base = FoundedNode(folder / "coopd", copy_sample(folder / "books")), own_port()
+    node, base = FoundedNode(folder / "coopd", copy_sample(folder / "books", sample)), own_port()
     with shifted_clock():
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("COOPD_LISTEN_PORT", str(base + 1))
             patch.setenv("COOPD_GATEWAY_PORT", str(base + 51))
-            answers = (
-                "--name",
-                "Lakeside",
-                "--currency",
-                "KES",
-                "--zone",
-                "Africa/Nairobi",
-                "--who",
-                FOUNDER,
-            )
-            node.coopd("found", *answers, "--plain", *options)
+            currency = given_of(sample).asset
+            answers = f"--name Lakeside --currency {currency} --zone Africa/Nairobi --who {FOUNDER} --plain"
+            node.coopd("found", *answers.split(), *options)
         try:
             node.start()
             yield node

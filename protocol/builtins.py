@@ -55,6 +55,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     assets.VERSION_2,
     members.VERSION_2,
     treasury.VERSION_2,
+    registry.VERSION_2,
     opening.CONTRACT,
     audit.CONTRACT,
     surplus.CONTRACT,

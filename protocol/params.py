@@ -150,6 +150,8 @@ UPGRADES_MAX: Final = 64
 # --- format: plugins (docs/internals/ledger.md#versions)
 PLUGIN_ID_MIN: Final = 1_000
 """Numbers of contracts below are the program's own."""
+MODULE_IDS: Final = range(1_040, 1_060)
+"""Numbers of the modules that ship with the program."""
 PLUGIN_LAYER_MIN: Final = 4
 PACKAGE_BYTES_MAX: Final = 64
 PLUGIN_SCAN_MAX: Final = 1_000

@@ -30,6 +30,7 @@ FORM: Final = 1
 """Version of the keys, and of the programs that they give."""
 _IN_VERSION_2: Final = (
     "auth",
+    "registry",
     "assets",
     "members",
     "treasury",

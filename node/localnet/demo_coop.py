@@ -329,9 +329,9 @@ def _voting() -> list[Value]:
 
 
 def _has_contracts(vote: str) -> bool:
-    """Return whether the village begins with all contracts that a type of votes may call."""
-    running = find_contracts()
-    return all(one.partition(".")[0] in running.by_name for one in find_template(VOTE.name, vote)["decides"])
+    """Return whether the village begins with all methods that a type of votes may call."""
+    running = {f"{one.name}.{method.name}" for one in find_contracts().contracts for method in one.methods}
+    return running.issuperset(find_template(VOTE.name, vote)["decides"])
 
 
 def _savings() -> Value:

@@ -22,6 +22,7 @@ class Saying(NamedTuple):
 
 SUBJECTS: Final = {
     "auth": Saying("Signing", "签名"),
+    "registry": Saying("Modules", "模块"),
     "voting": Saying("Votes", "表决"),
     "shares": Saying("Shares", "股金"),
     "savings": Saying("Savings", "存款"),
@@ -40,6 +41,15 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
             "Members can sign on the page, with a phone or a browser.", "社员可以在网页上用手机或浏览器签名。"
         ),
         Saying("An account can declare that it only advises.", "账户可以声明只做顾问，不代任何人办事。"),
+    ),
+    ("registry", 2): (
+        Saying(
+            "One vote switches a module, such as campaigns, on or off.", "一次表决即可启用或停用众筹等模块。"
+        ),
+        Saying(
+            "The board cannot change or take out a module or plugin that members decide from now on.",
+            "今后由社员表决启用的模块和插件，理事会不能改版，也不能停用。",
+        ),
     ),
     ("voting", 2): (
         Saying("A quorum counts only votes that can be cast.", "计算总票数时，只算能投出的票。"),

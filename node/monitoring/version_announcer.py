@@ -1,4 +1,4 @@
-"""Announce on the chain that this validator has a decided version of a builtin contract.
+"""Announce on the chain that this validator has a decided version of a builtin or a module.
 
 That can be said only once the version is decided, weeks after it was proposed, and a decision lapses within
 days without it. So no operator has to be there: installing the release is enough. A plugin is other people's
@@ -26,13 +26,12 @@ from protocol.chain.transaction import (
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.upgrades import installed, query_upgrades
 from protocol.crypto import SecretKey
-from protocol.params import PLUGIN_ID_MIN
 from protocol.types import Gas, Seconds
 
 EXPIRY_SECONDS: Final = 120
 """Life of an announcement; one that no block took is made again after it."""
-CALL_GAS: Final = 5_000
-"""Above what one call takes with its signature."""
+CALL_GAS: Final = 15_000
+"""Above what one call takes with its signature, also the one that puts a module in force."""
 
 
 async def announce_versions(executor: Executor, intake: Intake, clock: Clock, node_key: SecretKey) -> None:
@@ -67,7 +66,7 @@ def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> Sign
     calls = [
         installed.instruction(address, public, one.contract, one.upgrade.version, one.upgrade.fingerprint)
         for one in upgrades
-        if one.contract < PLUGIN_ID_MIN
+        if _is_own(one.contract, one.upgrade.version)
         and me.consensus_key not in one.installed
         and REGISTRY.has(one.contract, one.upgrade.version, one.upgrade.fingerprint)
     ]
@@ -77,3 +76,8 @@ def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> Sign
     tx = Transaction(rules.chain_name, (address,), 0, UNORDERED, now, until, gas, 0, ((), tuple(calls)))
     signature = make_signature(node_key, compute_tx_id(tx.encode(), rules.genesis_hash))
     return assemble(tx, rules.genesis_hash, (signature,))
+
+
+def _is_own(contract: int, version: int) -> bool:
+    found = REGISTRY.find(contract, version)
+    return found is not None and not found.code_hash

@@ -104,7 +104,7 @@ START: Final = 1_767_258_000
 CNY: Final = 1
 MONEY: Final = 10**9
 """Minor units of CNY with which a member begins."""
-CASH_MAX: Final = 10**17
+PLENTY: Final = 10**17
 CALLS_A_PROGRAM: Final = 30
 
 
@@ -182,8 +182,8 @@ class Coop:
 
     def currency(self, symbol: str) -> int:
         """Create a currency with two decimals; returns the asset."""
-        asset = self.vote(issue.create, symbol, symbol, decimals=2, kind=AssetKind.FIAT_CLAIM, cap=CASH_MAX)
-        self.vote(issue.set_cashier, self.officer, asset, CASH_MAX, CASH_MAX, CASH_MAX)
+        asset = self.vote(issue.create, symbol, symbol, decimals=2, kind=AssetKind.FIAT_CLAIM, cap=PLENTY)
+        self.vote(issue.set_cashier, self.officer, asset, PLENTY, PLENTY, PLENTY)
         return asset
 
     def stranger(self, name: str) -> Address:
@@ -231,7 +231,8 @@ class Coop:
 
     def set_parameter(self, module: Module, parameter: Parameter, value: int) -> None:
         """Let a vote give a parameter of a module another value."""
-        self.decide((module.id, SET_PARAMETER, 0, (parameter.name, value)))
+        setter: Any = next(one for one in module.methods if one.id == SET_PARAMETER)
+        self.vote(setter, parameter.name, value)
 
     # --- calls and time
 

@@ -26,6 +26,7 @@ from node.typed_input import read_text_file
 from protocol import codec, crypto
 from protocol.builtins import BUILTINS, REGISTRY
 from protocol.crypto import Domain
+from protocol.params import PLUGIN_ID_MIN
 from protocol.plugin.schema import with_code
 from protocol.vm.contract import Contract
 
@@ -65,7 +66,7 @@ def install_plugins(names: tuple[str, ...]) -> None:
         OperationError: plugin.missing, plugin.version, plugin.malformed, plugin.refused, plugin.clash.
     """
     contracts = [contract for name in names for contract in load(find_installed(name))]
-    known = {(c.id, c.version) for c in REGISTRY.newer}
+    known = {(c.id, c.version) for c in REGISTRY.newer if c.code_hash}
     fresh = tuple(contract for contract in contracts if (contract.id, contract.version) not in known)
     _check_apart(fresh)
     REGISTRY.install(fresh)
@@ -327,7 +328,7 @@ def _check_apart(contracts: tuple[Contract, ...]) -> None:
     Raises:
         OperationError: plugin.clash.
     """
-    taken = {c.id: c.name for c in (*BUILTINS, *REGISTRY.newer)}
+    taken = {c.id: c.name for c in (*BUILTINS, *REGISTRY.newer) if c.code_hash or c.id < PLUGIN_ID_MIN}
     versions: set[tuple[int, int]] = set()
     for contract in contracts:
         other = taken.get(contract.id)

@@ -195,6 +195,10 @@ class Contract:
     def __post_init__(self) -> None:
         object.__setattr__(self, "address", compute_contract_address(self.name))
 
+    def find_unsettled(self, view: View) -> Reason | None:
+        """Return what its records say against taking it out, or None."""
+        return None
+
     def compute_fingerprint(self) -> Hash32:
         """Compute the digest of number, name, version and all signatures: what an upgrade is decided for.
 
@@ -320,9 +324,14 @@ class Registry:
     def install(self, plugins: tuple[Contract, ...]) -> None:
         """Add what the plugins of this machine have to what a chain may come to use.
 
-        *Rule*: once, as the process starts and before any block runs.
+        Rules: 1. once, as the process starts and before any block runs. 2. a plugin takes the place of a
+            module of this program that has its number or its name: its chain may be older than the module.
         """
-        self.newer = (*self.newer, *plugins)
+        taken = [mark for plugin in plugins if plugin.code_hash for mark in (plugin.id, plugin.name)]
+        kept = [c for c in self.newer if c.code_hash or (c.id not in taken and c.name not in taken)]
+        if len(kept) < len(self.newer):
+            self._at, self._fingerprints = {}, {}
+        self.newer = (*kept, *plugins)
 
     def find(self, contract: int, version: int) -> Contract | None:
         """Return a version of a contract that this software has, or None; RETIRED: what reads its records."""

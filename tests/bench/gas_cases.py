@@ -212,6 +212,7 @@ def _kernel_cases(time: int) -> list[Case]:
         Case((registry.set_parameter("block_gas", value=20_000_000, from_height=0),)),
         Case((upgrade,)),
         Case((upgrade, registry.cancel_upgrade(assets.id))),
+        Case(as_vote(registry.adopt(1_047, 1, bytes(32), type=3)), (), "gov", contracts=REGISTRY.at(NEWEST)),
         Case((registry.lift("south"),)),
         Case((upgrade, registry.installed(*installed, actor=1)), (ALICE.address, NORTH.address)),
         Case((grant,)),

@@ -207,9 +207,10 @@ def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:
     """List what a chain can decide to run, each with its package; empty: it comes with this program."""
     from node.plugins.loading import find_installed, load
     from protocol.builtins import LATER_VERSIONS
+    from protocol.modules import MODULES
 
     of_plugins = [(one, source.package) for source in map(find_installed, plugins) for one in load(source)]
-    return [*[(one, "") for one in LATER_VERSIONS], *of_plugins]
+    return [*of_plugins, *[(one, "") for one in (*LATER_VERSIONS, *MODULES)]]
 
 
 def _find(plugins: tuple[str, ...], number: int, version: int) -> tuple[bytes, str]:

@@ -1,9 +1,19 @@
 """The contract registry: its tables, methods, queries, events, errors and parameters."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.parameters import NEXT_VALUES, PARAMETERS, VALUES
-from protocol.contracts.registry import authority, conduct, epochs, pauses, records, upgrades, values
+from protocol.contracts.registry import (
+    adoption,
+    authority,
+    conduct,
+    epochs,
+    pauses,
+    records,
+    upgrades,
+    values,
+)
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
     ID,
@@ -87,6 +97,18 @@ CONTRACT: Final = Contract(
         records.TakenOverEvent,
         conduct.SuspensionLifted,
     ),
-    errors=RegistryError.types(),
+    errors=RegistryError.types(without=(RegistryError.NOT_A_MODULE,)),
     parameters=PARAMETERS,
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=records.MODULES_VERSION,
+    oldest_pin=1,
+    doc="One vote switches a module on or off. The council changes no module or plugin that members decided.",
+    tables=(*CONTRACT.tables, records.ADOPTIONS),
+    methods=(*CONTRACT.methods, adoption.adopt),
+    queries=(*CONTRACT.queries, adoption.query_modules),
+    events=(*CONTRACT.events, records.Adopted.TYPE),
+    errors=RegistryError.types(),
 )

@@ -167,4 +167,11 @@ class RegistryError(ContractError):
         ("这件事由社员决定，不归理事会。",
          "社员已收回这项权限，或者这项决议由社员表决通过。",
          "请向社员提案：coop propose"))
+    NOT_A_MODULE = (425, Retry.NEVER,
+        ("Nothing was decided: that is no module of this program.",
+         "Contract {actual} is built in, or comes from a plugin.",
+         "See the modules: coop modules. Anything else takes a vote on registry.upgrade."),
+        ("未作决定：这不是本程序自带的模块。",
+         "合约 {actual} 是内置合约，或者来自插件。",
+         "查看模块：coop modules。其他合约须对 registry.upgrade 进行表决。"))
     # fmt: on

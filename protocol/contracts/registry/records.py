@@ -11,10 +11,12 @@ from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Integer, Text
 from protocol.vm.records import AtMost, Inline, Record, shape_of
 from protocol.vm.tables import Table
-from protocol.vm.values import BlockHeight, Time, Uint16, Uint63
+from protocol.vm.values import BlockHeight, Time, Uint8, Uint16, Uint63
 
 ID: Final = ContractId(4)
 COUNCIL: Final = "council"
+MODULES_VERSION: Final = 2
+"""From this version on there is `adopt`, and the council leaves alone what members have decided."""
 
 DECIDERS: Final = (GOV, Role(COUNCIL))
 """Members by a vote, or the board, inside what a method allows: parameters, and the terms of products."""
@@ -47,6 +49,7 @@ SealTime: TypeAlias = Annotated[Time, "earliest time of that block; 0: any"]
 DecidedBy: TypeAlias = Annotated[Hash32, "id of the program that decided"]
 ByMembers: TypeAlias = Annotated[bool, "by a vote, so it takes a vote to cancel it"]
 Fingerprint: TypeAlias = Annotated[Hash32, "of the schema of that version, and of the source of a plugin"]
+CallingType: TypeAlias = Annotated[Uint8, "of the proposals that may call it; 0: none"]
 
 
 class Ready(Record):
@@ -146,6 +149,13 @@ class TakenOver(Record):
     """Methods of this contract that the council has no part in any more."""
 
 
+class Adoption(Record):
+    """Modules and plugins that members have decided: their versions and their end are for members alone."""
+
+    type: CallingType = 0
+    since: Annotated[Time, "when its version came into force, or it was taken out; 0: not yet"] = 0
+
+
 READY: Final = Table(ID, 1, "ready", (data_key("consensus_key", 33),), Ready)
 PENDING: Final = Table(ID, 2, "pending", (), PendingChange)
 NEXT: Final = Table(ID, 3, "next_validator", (data_key("consensus_key", 33),), NextValidator)
@@ -162,6 +172,7 @@ INSTALLED: Final = Table(
 
 RUNNING: Final = Table(ID, 10, "running", (uint_key("contract", 16),), Running)
 TAKEN_OVER: Final = Table(ID, 11, "taken_over", (uint_key("method", 16),), TakenOver)
+ADOPTIONS: Final = Table(ID, 17, "adoption", (uint_key("contract", 16),), Adoption)
 
 
 @event(ID, 1)
@@ -246,3 +257,12 @@ class TakenOverEvent(EventRecord):
     """From now on members alone decide what a method does."""
 
     method: Uint16
+
+
+@event(ID, 17)
+class Adopted(EventRecord):
+    """Members have decided a version of a module; version 0 switches it off."""
+
+    contract: Uint16
+    version: Uint16
+    type: CallingType

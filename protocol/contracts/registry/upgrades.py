@@ -20,11 +20,14 @@ from protocol.contracts.registry.authority import check_may_cancel, council_meth
 from protocol.contracts.registry.epochs import check_own_key
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.records import (
+    ADOPTIONS,
     ID,
     INSTALLED,
+    MODULES_VERSION,
     RUNNING,
     UPGRADES,
     VERSIONS,
+    Adoption,
     ContractVersion,
     ContractVersions,
     Fingerprint,
@@ -39,7 +42,7 @@ from protocol.contracts.registry.records import (
     VersionsInForce,
 )
 from protocol.contracts.registry.values import check_height
-from protocol.errors import Code
+from protocol.errors import Code, Reason
 from protocol.params import (
     PLUGIN_ID_MIN,
     UPGRADE_AHEAD_BLOCKS_MAX,
@@ -68,6 +71,26 @@ def upgrade(
     first_height: Annotated[BlockHeight, "first block that runs it; 0: as soon as may be"],
 ) -> BlockHeight:
     """Decide that a contract is to run another version when enough validators have it, or is taken out."""
+    if ctx.contract.version >= MODULES_VERSION and contract >= PLUGIN_ID_MIN:
+        if is_by_members(ctx):
+            note_members(ctx.view, contract)
+        elif ADOPTIONS.get(ctx.view, ADOPTIONS.key(contract)) is not None:
+            fail(RegistryError.FOR_MEMBERS, "registry.decided_by_members")
+    return decide(ctx, contract, version, fingerprint, package, first_height)
+
+
+def note_members(view: View, contract: int, calling_type: int | None = None) -> None:
+    """Write that members decide about a module or plugin, and which type of proposals may call it."""
+    row = ADOPTIONS.get(view, ADOPTIONS.key(contract)) or Adoption()
+    ADOPTIONS.put(
+        view, ADOPTIONS.key(contract), row if calling_type is None else replace(row, type=calling_type)
+    )
+
+
+def decide(
+    ctx: Context, contract: int, version: int, fingerprint: Hash32, package: str, first_height: int
+) -> int:
+    """Write an upgrade that waits; returns its first height."""
     view, running = ctx.view, ctx.registry.by_id.get(contract)
     if version == RETIRED:
         _check_retirement(ctx, contract, running)
@@ -104,10 +127,14 @@ def _check_newer(
 def _check_retirement(ctx: Context, number: int, running: Contract | None) -> None:
     if number < PLUGIN_ID_MIN or running is None or running.version == RETIRED:
         fail(RegistryError.NOT_A_PLUGIN, "registry.plugin", PLUGIN_ID_MIN, number)
-    find = ctx.registry.find_holding
-    holding = None if find is None else find(ctx.view, running.address)
+    holding = _find_holding(ctx.view, ctx.registry, running)
     if holding is not None:
         fail(RegistryError.STILL_HOLDS, holding.rule, holding.limit, holding.actual)
+
+
+def _find_holding(view: View, registry: Registry, running: Contract) -> Reason | None:
+    find = registry.find_holding
+    return (None if find is None else find(view, running.address)) or running.find_unsettled(view)
 
 
 @council_method(8, gas=40)
@@ -144,6 +171,10 @@ def installed(
         fail(RegistryError.NO_UPGRADE, "registry.upgrade", None if row is None else row.version, version)
     INSTALLED.put(ctx.view, INSTALLED.key(contract, version, consensus_key), Installed(fingerprint))
     ctx.emit(InstalledEvent(consensus_key, contract, version))
+    # What `adopt` has decided waits for no height; nothing else waits for a time before its first try.
+    is_adopted = row.not_before > 0 and not row.tries
+    if is_adopted and record is not None and _may_begin(ctx.view, contract, row, record, ctx.registry):
+        begin(ctx.view, contract, row, ctx.environment.time)
     return True
 
 
@@ -183,6 +214,15 @@ def put_in_force(view: View, contract: int, version: int, fingerprint: Hash32, p
         RUNNING.put(view, RUNNING.key(contract), Running(version, fingerprint, package))
 
 
+def begin(view: View, contract: int, row: Upgrade, time: int) -> None:
+    """Let a decided version run from the next block on."""
+    put_in_force(view, contract, row.version, row.fingerprint, row.package)
+    _clear(view, contract)
+    adoption = ADOPTIONS.peek(view, ADOPTIONS.key(contract))
+    if adoption is not None:
+        ADOPTIONS.put(view, ADOPTIONS.key(contract), replace(adoption, since=time))
+
+
 def settle_upgrades(view: View, height: int, time: int, record: EpochRecord, registry: Registry) -> None:
     """Put upgrades whose height is next in force, if enough validators have them."""
     for key, pending in list(UPGRADES.scan(view)):
@@ -191,8 +231,7 @@ def settle_upgrades(view: View, height: int, time: int, record: EpochRecord, reg
             continue
         contract = _of(key)
         if _may_begin(view, contract, row, record, registry):
-            put_in_force(view, contract, row.version, row.fingerprint, row.package)
-            _clear(view, contract)
+            begin(view, contract, row, time)
         elif row.tries == UPGRADE_RETRIES_MAX:
             _clear(view, contract)
         else:
@@ -203,8 +242,7 @@ def settle_upgrades(view: View, height: int, time: int, record: EpochRecord, reg
 def _may_begin(view: View, contract: int, row: Upgrade, record: EpochRecord, registry: Registry) -> bool:
     if row.version == RETIRED:
         running = registry.by_id.get(contract)
-        find = registry.find_holding
-        return running is None or find is None or find(view, running.address) is None
+        return running is None or _find_holding(view, registry, running) is None
     have = _count_installed(view, contract, row, record)
     return have >= record.quorum and 3 * have >= 2 * len(record.validators)
 

@@ -2,9 +2,12 @@
 
 from typing import Final
 
+from protocol.contracts.registry.adoption import adopt
 from protocol.contracts.registry.authority import take_over
 from protocol.contracts.registry.contract import CANCELLED_BY, RETURN_METHODS
+from protocol.contracts.registry.records import ADOPTIONS
 from protocol.contracts.registry.records import ID as REGISTRY_ID
+from protocol.contracts.registry.upgrades import upgrade
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.voting.deadlines import set_calendar
 from protocol.contracts.voting.dissent import set_retention
@@ -24,11 +27,12 @@ from protocol.contracts.voting.records import (
     get_proposal,
 )
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV
+from protocol.vm.contract import GOV, Method
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.records import Inline, from_value, to_value
 from protocol.vm.values import Uint32
+from protocol.vm.view import View
 
 
 @event(ID, 1)
@@ -80,6 +84,21 @@ _CANCELS: Final = {
     AllowedMethod(REGISTRY_ID, cancel): AllowedMethod(REGISTRY_ID, decide)
     for decide, cancel in CANCELLED_BY.items()
 }
+
+
+def may_call(view: View, proposal_type: int, policy: PolicyTerms, contract: int, called: Method) -> bool:
+    """Return whether a type of proposals may call a method; it counts no gas.
+
+    Rules: 1. what its policy lists. 2. who may upgrade any contract may decide a module. 3. what a module has
+        for votes, when its adoption names the type and each member has one vote.
+    """
+    if AllowedMethod(contract, called.id) in policy.methods:
+        return True
+    if called is adopt:
+        return AllowedMethod(REGISTRY_ID, upgrade.id) in policy.methods
+    adoption = ADOPTIONS.peek(view, ADOPTIONS.key(contract))
+    is_named = adoption is not None and adoption.type == proposal_type
+    return is_named and GOV in called.capabilities and policy.weight != Weight.SHARES
 
 
 def _check(ctx: Context, policy: PolicyTerms) -> None:

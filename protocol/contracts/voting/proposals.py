@@ -21,6 +21,7 @@ from protocol.contracts.voting.dissent import begin_leaving, carry_terms, freeze
 from protocol.contracts.voting.elections import CandidateId, ElectionTerms, open_election
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.hearings import check_hearing, keep_hearing
+from protocol.contracts.voting.policies import may_call
 from protocol.contracts.voting.priorities import OPTIONS_MAX, Credits, OptionName, open_priorities
 from protocol.contracts.voting.records import (
     ADDRESS_OF,
@@ -268,7 +269,7 @@ def _propose(
     count = sum([1 for _ in PROPOSALS.scan_index(view, BY_PROPOSER, member)])
     if count >= OPEN_PER_MEMBER_MAX:
         fail(VotingError.OPEN_PROPOSALS, "voting.open_proposals", OPEN_PER_MEMBER_MAX, count + 1)
-    calls = _check_program(ctx, policy, program)
+    calls = _check_program(ctx, proposal_type, policy, program)
     check_cooldown(ctx, calls, policy.cooldown)
     snapshot = int(environment.height) - 1
     proposal = Proposal(
@@ -309,7 +310,7 @@ def _add(ctx: Context, proposal: Proposal, policy: Policy, program: bytes) -> in
     return number
 
 
-def _check_program(ctx: Context, policy: Policy, program: bytes) -> tuple[bytes, ...]:
+def _check_program(ctx: Context, proposal_type: int, policy: Policy, program: bytes) -> tuple[bytes, ...]:
     """Check what a program may call; returns a digest of each of its calls."""
     if not program:
         return ()
@@ -319,7 +320,7 @@ def _check_program(ctx: Context, policy: Policy, program: bytes) -> tuple[bytes,
     for step in template.program:
         if not isinstance(step, Call):
             continue
-        if AllowedMethod(step.contract.id, step.method.id) not in policy.methods:
+        if not may_call(ctx.view, proposal_type, policy, step.contract.id, step.method):
             fail(VotingError.NOT_ALLOWED, "voting.method", step.contract.name, step.method.name)
         for field, value in zip(step.method.arguments, step.arguments, strict=True):
             if policy.weight == Weight.SHARES and field.kind is CLASS and value != policy.share_class:

@@ -14,21 +14,24 @@ from typing import Annotated, Any, Concatenate, Final, ParamSpec, TypeAlias, Typ
 
 from protocol.codec import Value
 from protocol.contracts.registry.errors import RegistryError
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.errors import Code, Reason
 from protocol.params import PAUSE_SECONDS_MAX, PLUGIN_LAYER_MIN, QUERY_ITEMS_MAX, STATE_KEY_BYTES_MAX
 from protocol.plugin import schema
 from protocol.plugin.v2.reading import QueryCtx
-from protocol.plugin.v2.tables import NUMBER_MAX, Kept, Setting, Table
+from protocol.plugin.v2.tables import NUMBER_MAX, Kept, Lookup, Setting, Table
 from protocol.plugin.v2.words import INTERFACE_WORDS, Movement, Words, decode_reference
 from protocol.plugin.v2.writing import Ctx
 from protocol.types import ContractId
 from protocol.vm import declare as core
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import GOV, Capability, Contract, Parameter, System
+from protocol.vm.contract import GOV, RETIRED, Capability, Contract, Parameter, System
 from protocol.vm.errors import ContractError
 from protocol.vm.events import EventRecord, event_types
 from protocol.vm.kinds import Data, Many, Text
 from protocol.vm.records import Record
 from protocol.vm.values import Page, Uint63
+from protocol.vm.view import View
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -169,6 +172,15 @@ class Module(Contract):
     needs: tuple[str, ...]
     records: tuple[Table[Any], ...]
     kept: Kept
+    unsettled: tuple[tuple[Table[Any], Lookup], ...]
+    vote_type: str
+
+    def find_unsettled(self, view: View) -> Reason | None:
+        """Return a record that keeps the module from being taken out, or None."""
+        for records, lookup in self.unsettled:
+            for _ in records.table.scan_index(view, records.lookups[lookup.name]):
+                return Reason("registry.retired_record", None, records.table.name)
+        return None
 
     def find_movement(self, ref: bytes) -> tuple[Movement, int] | None:
         """Return why money moved, and its purse, by the `ref` of a row of the journal."""
@@ -191,7 +203,9 @@ def module(
     objects: tuple[Object, ...] = (),
     parameters: tuple[Parameter, ...] = (),
     begin: Callable[[Ctx, bytes], bytes | None] | None = None,
+    unsettled: tuple[tuple[Table[Any], Lookup], ...] = (),
     needs: tuple[str, ...] = (),
+    vote_type: str = "budget",
     layer: int = PLUGIN_LAYER_MIN,
 ) -> Module:
     """Make one version of a module.
@@ -201,7 +215,10 @@ def module(
         parameters: with them it gets the method `set_parameter`, for votes, and the query `parameters`.
         begin: run by jobs as this version comes into force, first with an empty cursor, then with what it
             returned, until that is None. Other calls may come between two parts.
+        unsettled: lookups of claims that have neither money in a purse nor a job, such as debts. While one of
+            them finds a record, the module cannot be taken out.
         needs: names of the modules that it calls or asks.
+        vote_type: the usual type of proposals that call it; only one that may spend can take from a fund.
         layer: 4 to 9; it may call and ask those of lower layers.
 
     Raises:
@@ -242,6 +259,8 @@ def module(
         needs=needs,
         records=tables,
         kept=kept,
+        unsettled=unsettled,
+        vote_type=vote_type,
     )
     return made
 
@@ -258,6 +277,8 @@ def _plain_method(one: ModuleMethod[..., Any]) -> schema.Method:
 
 
 def _run(one: ModuleMethod[..., Any], given: Context, *arguments: Value) -> Value:
+    if (one.contract, RETIRED) in get_versions(given.view):  # taken out earlier in this very block
+        fail(Code.UNKNOWN_METHOD, "module.off", None, one.contract)
     ctx = Ctx(given, cast(Module, given.contract), one.id)
     result: Value = one.signature.run(ctx, *arguments)
     ctx._check_purses()

@@ -17,6 +17,7 @@ _LOAN_MOVED: Final = 3106
 _LOAN_REF_BYTES: Final = 5
 _LOAN_CODES: Final = range(3100, 3400)
 """Of lending and security, whose reference is the number of a loan."""
+_SURPLUS_CODES: Final = range(2400, 2500)
 _PRINCIPAL, _INTEREST_DUE, _PENALTY_DUE, _ALLOWANCE, _SET_ASIDE = 1110, 1120, 1130, 1190, 2040
 SAVINGS_CLASSES: Final = (2020, 2030)
 
@@ -49,6 +50,12 @@ CODES: Final = {
     2310: ("loss borne by shares", "股金分担亏损"),
     2312: ("shares refunded", "退还股金"),
     2314: ("redeemed shares paid out", "领取退股款"),
+    2402: ("surplus of the year declared", "年度盈余分配"),
+    2404: ("tax on the surplus", "盈余返还代扣税"),
+    2406: ("surplus kept as shares", "盈余返还转为股金"),
+    2408: ("surplus paid", "盈余返还"),
+    2410: ("surplus claimed", "领取盈余返还"),
+    2412: ("unclaimed surplus handed on", "转出逾期未领的盈余返还"),
     3002: ("interest on savings accrued", "计提存款利息"),
     3004: ("accrued interest on savings taken back", "冲回存款利息"),
     3006: ("interest", "利息"),
@@ -157,5 +164,6 @@ def tell_memo(posting: Posting, place: Place) -> str:
 def tell_purpose(posting: Posting, place: Place) -> str:
     """Return the one text for a form that has room for one: the memo, else what it was with its slip."""
     is_loan = posting.code in _LOAN_CODES and len(posting.ref) == _LOAN_REF_BYTES
-    slip = f" ({show_ref(posting.ref)})" if posting.ref and not is_loan else ""
+    has_slip = posting.ref and not is_loan and posting.code not in _SURPLUS_CODES
+    slip = f" ({show_ref(posting.ref)})" if has_slip else ""
     return tell_memo(posting, place).strip() or describe(posting, place) + slip

@@ -27,7 +27,8 @@ from protocol.vm.view import View
 from tests.bench.audit_gas_cases import make_audit_cases
 from tests.bench.coop_gas_cases import DAN, FAY, GIL, HAL, IDA, JIM, T1, T2, T3, make_coop_cases
 from tests.bench.gas_cases import BANK, CLUB, HIDDEN, NODE, NORTH, PAY_OUT, TWO, Case, make_cases, tagged
-from tests.protocol.calls import assets, sched, voting
+from tests.bench.surplus_gas_cases import list_next_steps
+from tests.protocol.calls import assets, sched, surplus, voting
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, REGISTRAR
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER
 from tests.protocol.contracts.voting_world import PEOPLE, SECRET, stored
@@ -61,6 +62,8 @@ HASHES: Final = (HASH, HASH, bytes(32), sha256(b"another"))
 KEPT_MAX: Final = 24
 """Numbers remembered of each kind: the newest, so that what programs name mostly exists."""
 CASES_EVERY: Final = 16
+STEP_EVERY: Final = 6
+"""Cases for each one that brings a year on: its steps need each other, so chance alone never gets far."""
 OPENING_CASES: Final = 16
 GAS: Final = (400_000, 400_000, 400_000, 60_000, 3_000)
 
@@ -118,6 +121,8 @@ class Drawer:
             time = int(self._town.time)
             cases = make_cases(time) | make_coop_cases(self._town) | make_audit_cases(self._town)
             self._cases = [c for (contract, _), c in cases.items() for _ in range(self._weight(contract, c))]
+            if surplus.id in self._town.running.by_id:
+                self._cases += list_next_steps(self._town) * (len(self._cases) // STEP_EVERY)
         self._drawn += 1
         calls: list[Drawn] = []
         for _ in range(random.choice((1, 1, 1, 1, 2, 3))):

@@ -81,7 +81,7 @@ class Report:
         """List the methods that never succeeded."""
         return [
             f"{contract.name}.{method.name}"
-            for contract in (*REGISTRY.contracts, LATEST.by_name["audit"])
+            for contract in (*REGISTRY.contracts, LATEST.by_name["audit"], LATEST.by_name["surplus"])
             for method in contract.methods
             if not self.done[int(contract.id), method.id]
         ]
@@ -255,7 +255,7 @@ class History:
             assert row is not None
             try:
                 program = decode(sched.get_program(view, number), 1 << 15)
-                template = parse_template(program, REGISTRY, 1, must_pin=False)
+                template = parse_template(program, self.town.running, 1, must_pin=False)
             except Rejected:
                 continue
             calls = [s for s in template.program if hasattr(s, "method")]

@@ -7,6 +7,7 @@ from tests.bench.coop_gas_cases import make_coop_cases, make_coop_world
 from tests.bench.gas_cases import Case, list_missing, make_cases, make_world, prepare, run_case
 from tests.bench.lending_gas_cases import make_later_cases
 from tests.bench.opening_gas_cases import make_opening_cases, make_opening_world
+from tests.bench.surplus_gas_cases import make_calendar_case, make_surplus_cases, make_surplus_world
 from tests.protocol.ledger_world import World
 
 
@@ -21,13 +22,16 @@ def test_every_method_has_a_case_that_succeeds() -> None:
     world, hall = make_world(), make_coop_world()
     cases, of_coop = make_cases(int(world.time)), make_coop_cases(hall) | make_later_cases(hall)
     found_audit(hall)
-    of_coop |= make_audit_cases(hall)
+    of_coop |= make_audit_cases(hall) | make_calendar_case()
     newcomer = make_opening_world()
     of_opening = make_opening_cases(newcomer)
-    assert list_missing(cases | of_coop | of_opening) == []
+    sharing = make_surplus_world()
+    of_surplus = make_surplus_cases(sharing)
+    assert list_missing(cases | of_coop | of_opening | of_surplus) == []
     run_all(world, cases)
     run_all(hall, of_coop)
     run_all(newcomer, of_opening)
+    run_all(sharing, of_surplus)
 
 
 def test_a_method_without_a_case_is_seen() -> None:

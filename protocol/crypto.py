@@ -77,6 +77,8 @@ class Domain(Enum):
     PAPERS = "coopd/papers/1"
     REGISTER_COPY = "coopd/register_copy/1"
     SIGN_IN = "coopd/sign_in/1"
+    NOTICE_REQUEST = "coopd/notice_request/1"
+    NOTICE_BOX = "coopd/notice_box/1"
     FOUNDING_CARD = "coopd/founding_card/1"
     FOUNDING_SLIP = "coopd/founding_slip/1"
 

@@ -65,6 +65,7 @@ COMMANDS = {
     "memo": "memos:memo_app",
     "multisig": "board:multisig_app",
     "nodes": "connecting:show_nodes",
+    "notify": "notices:notify_app",
     "order": "cash:order_app",
     "papers": "papers:papers_app",
     "pay": "paying:pay",

@@ -20,6 +20,7 @@ from node.cli.operator.init import init, make_token
 from node.cli.operator.keys import keys_seal, keys_show, keys_unseal
 from node.cli.operator.load import load_app
 from node.cli.operator.localnet import localnet_app
+from node.cli.operator.notify_commands import notify_app
 from node.cli.operator.params import params_app
 from node.cli.operator.prometheus import prometheus_app
 from node.cli.operator.proxy import proxy
@@ -66,6 +67,7 @@ for group in (
     snapshot_app,
     backup_app,
     books_app,
+    notify_app,
     localnet_app,
     load_app,
     prometheus_app,

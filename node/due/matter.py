@@ -26,7 +26,7 @@ class Matter:
         stage: a notifier tells each stage of a matter once; empty: it is listed, and too early to be told.
         command: what to type about it; may be empty.
         time: by when, Unix seconds; 0: now.
-        is_urgent: somebody may be taking the account, so quiet hours do not hold it back.
+        is_urgent: quiet hours do not hold it back: somebody may be taking the account, or a node is down.
         facts: for programs.
     """
 

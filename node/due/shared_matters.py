@@ -9,6 +9,7 @@ from node.due.vote_matters import list_votes
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
 from protocol.contracts import auth, policies, sched
+from protocol.contracts.audit import records as audit
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, Loan, get_loan
@@ -137,6 +138,33 @@ def _list_signers(at: Moment, policy: policies.Policy) -> Iterator[Address]:
                 yield from _list_signers(at, leaf)
 
 
+def _list_findings(at: Moment) -> Iterator[Shared]:
+    """List an open finding for its owner, an answered one for who raised it, an overdue one for all."""
+    for *_, number in audit.FINDINGS.scan_index(at.view, audit.UNSETTLED):
+        finding = audit.FINDINGS.get(at.view, audit.FINDINGS.key(number))
+        assert finding is not None, "the index names it"
+        command, day = f"coop query audit finding {number}", at.say_day_of(finding.due)
+        if finding.state == audit.FindingState.ANSWERED:
+            text = Bilingual("Finding {n} is answered", "{n} 号审计问题已有答复", n=number)
+            stage = f"answered {finding.changed}"
+            matter = Matter("finding", str(number), stage, text, command, facts={"finding": number})
+            yield Shared(matter, frozenset({finding.raised_by}))
+        elif finding.is_overdue(at.now):
+            text = Bilingual(
+                "Finding {n} is overdue since {day}",
+                "{n} 号审计问题应在 {day} 前答复，已逾期",
+                n=number,
+                day=day,
+            )
+            told = at.list_holders(finding.owner, BOARD) | {finding.raised_by}
+            yield _make_work(at, "overdue", number, text, command, told)
+        else:
+            text = Bilingual(
+                "Answer finding {n} by {day}", "请在 {day} 前答复 {n} 号审计问题", n=number, day=day
+            )
+            yield _make_work(at, "finding", number, text, command, at.list_holders(finding.owner))
+
+
 def _list_offices(at: Moment) -> Iterator[Shared]:
     for key, office in OFFICES.scan(at.view):
         if office.in_effect and at.now < office.term_end <= at.now + OFFICE_SECONDS:
@@ -172,8 +200,8 @@ def _list_jobs(at: Moment) -> Iterator[Shared]:
 def _list_missing(at: Moment, operators: Iterable[str]) -> Iterator[Shared]:
     for name in operators:
         text = Bilingual("The node of {name} is missing", "连不上 {name} 的节点", name=show_line(name))
-        matter = Matter("operator", name, f"day {at.today}", text, "coopd status")
+        matter = Matter("operator", name, f"day {at.today}", text, "coopd status", is_urgent=True)
         yield Shared(matter, frozenset({OPERATORS}))
 
 
-_SOURCES: Final = (list_votes, _list_payments, _list_pending, _list_offices, _list_jobs)
+_SOURCES: Final = (list_votes, _list_payments, _list_pending, _list_findings, _list_offices, _list_jobs)

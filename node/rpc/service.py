@@ -20,6 +20,7 @@ from node.messages.translation import as_message
 from node.rpc.access import Caller
 from node.rpc.failure import RpcFailure, failure_of_rejection
 from node.rpc.lookout import Lookout
+from node.rpc.notice_relay import Relay
 from node.rpc.page_files import Site
 from node.rpc.pending_items import WaitingRoom
 from node.rpc.request_resources import Work
@@ -99,6 +100,7 @@ class Service:
         self.site = site
         self.waiting = WaitingRoom()
         self.lookout = Lookout(store)
+        self.relay = Relay()
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0
         self._unjudged_bytes = 0

@@ -40,6 +40,24 @@ TimeoutStopSec=1min
 WatchdogSec=5min
 KillMode=mixed
 LimitNOFILE=65536
+"""
+
+NOTIFIER_UNIT: Final = """\
+# Made by `coopd notify service`; make it again when program or data folder have moved.
+[Unit]
+Description=coopd notifier
+Wants=network-online.target
+After=network-online.target time-sync.target coopd.service
+StartLimitIntervalSec=0
+
+[Service]
+User={user}
+ExecStart=:{command} --home {home} notify
+Restart=on-failure
+RestartSec=10s
+"""
+
+_SANDBOX: Final = """\
 # No key may lie in a memory dump.
 LimitCORE=0
 UMask=0077
@@ -120,14 +138,26 @@ def make_unit(config: Config, command: Sequence[str], user: str) -> str:
     Args:
         command: what starts `coopd`.
     """
-    paths = (config.home, Path(sys.prefix), Path(sys.base_prefix), Path(config.passphrase_file or "/"))
+    operator = " ".join(config.operator.split()).replace("%", "%%") or "a co-operative"
+    return _fill(
+        UNIT, command, config.home, Path(config.passphrase_file or "/"), user=user, operator=operator
+    )
+
+
+def make_notifier_unit(home: Path, user: str) -> str:
+    """Return the unit of the notifier whose settings lie in a folder; without a user, for its owner."""
+    return _fill(NOTIFIER_UNIT, _find_command(), home, user=user or _owner_of(home))
+
+
+def _fill(unit: str, command: Sequence[str], folder: Path, *read: Path, **values: str) -> str:
+    """Return a unit in the sandbox, which writes to its folder alone and reads some files beside."""
+    paths = (folder, Path(sys.prefix), Path(sys.base_prefix), *read)
     is_in_home = any(path.is_relative_to(home) for path in paths for home in HOMES)
-    return UNIT.format(
-        operator=" ".join(config.operator.split()).replace("%", "%%") or "a co-operative",
-        user=user,
+    return (unit + _SANDBOX).format(
         command=" ".join(map(quote, command)),
-        home=quote(str(config.home)),
+        home=quote(str(folder)),
         protect_home="read-only" if is_in_home else "yes",
+        **values,
     )
 
 

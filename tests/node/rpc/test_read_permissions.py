@@ -39,6 +39,7 @@ TRUSTED_ALONE = """
     voting_objections
     notify_getChanges notify_listDue
     watch_get
+    notify_exchange notify_getChanges notify_listDue
 """
 
 

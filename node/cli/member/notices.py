@@ -1,0 +1,211 @@
+"""`coop notify`: give a notifier your address, take it back, and see what it holds."""
+
+import csv
+import io
+import time
+from pathlib import Path
+from time import sleep
+from typing import Any, Final, Literal
+
+import msgspec
+from cyclopts import App
+
+from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.submit import Actor, open_actor
+from node.cli.terminal import Exit, Failure
+from node.exports.memo_text import show_line
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE, SENTENCE_ABOUT
+from node.typed_input import BadInput, read_number, read_text_file, straighten
+from node.wallet.notice_request import (
+    CONTACTS_MAX,
+    Channel,
+    Contact,
+    Holding,
+    Reply,
+    Request,
+    Wish,
+    draw_key,
+    open_box,
+    seal_box,
+)
+from protocol.types import PublicKey
+
+ANSWER_POLLS: Final = 120
+POLL_SECONDS: Final = 0.5
+_COLUMNS: Final = ("member", "channel", "address", "language")
+
+notify_app = App(name="notify", help="Letters by mail or phone when something is due.")
+
+
+@notify_app.command(name="on")
+def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
+    """Give your address to the notifier of this node, sealed; it never goes into the books.
+
+    Args:
+        channel: mail, or webhook for what the operator has set up, such as text messages.
+        address: Your mail address or phone number.
+        detail: Let letters say amounts and titles; others may read them.
+    """
+    actor = open_actor()
+    contact = _make_contact(channel, address, "zh" if is_chinese() else "en", has_detail=detail)
+    _show(actor, _ask(actor, "on", {actor.account: contact}).holding)
+
+
+@notify_app.command(name="off")
+def turn_off() -> None:
+    """Let the notifier delete your address."""
+    actor = open_actor()
+    _show(actor, _ask(actor, "off").holding)
+
+
+@notify_app.command(name="show")
+def show_holding() -> None:
+    """Show all that the notifier holds about you."""
+    actor = open_actor()
+    _show(actor, _ask(actor, "show").holding)
+
+
+def ask_holding(actor: Actor) -> Any:
+    """Ask the notifier, by a signed request, for all that it holds about an account; returns it as JSON.
+
+    Raises:
+        Failure: notify.no_notifier, notify.no_answer.
+    """
+    return msgspec.to_builtins(_ask(actor, "show").holding)
+
+
+@notify_app.command(name="hand-over")
+def hand_over(file: Path, /) -> None:
+    """As a registrar, give the notifier the addresses of members who agreed; a member's own word stands.
+
+    Args:
+        file: CSV with the columns member, channel, address, and language if you like.
+    """
+    actor, contacts = open_actor(), {}
+    for member, contact in _read_contacts(file).items():
+        found = actor.client.call("desk_findMember", officer=actor.account, member=member)
+        contacts[found["address"]] = contact
+    question = Bilingual("Have these {n:,} members agreed?", "这 {n:,} 位社员都同意了吗？", n=len(contacts))
+    session.terminal.confirm(question)
+    listed, kept = list(contacts.items()), []
+    for first in range(0, len(listed), CONTACTS_MAX):
+        kept += _ask(actor, "on", dict(listed[first : first + CONTACTS_MAX])).kept
+    taken = len(contacts) - len(kept)
+    said = say(
+        "The notifier took {taken:,} addresses; {n:,} members have decided for themselves.",
+        "通知程序收下 {taken:,} 个地址；{n:,} 位社员已自己设置，没有改动。",
+        taken=taken,
+        n=len(kept),
+    )
+    session.terminal.show({"taken": taken, "kept": kept}, said)
+
+
+def _read_contacts(file: Path) -> dict[int, Contact]:
+    text = read_text_file(file)
+    delimiter = max(",;\t", key=text.partition("\n")[0].count)
+    reader, contacts = csv.reader(io.StringIO(text, newline=None), delimiter=delimiter, strict=True), {}
+    rows = ([straighten(cell).strip() for cell in row] for row in reader if "".join(row).strip())
+    try:
+        head = [name.lower() for name in next(rows, [])]
+        if any(head.count(name) != 1 for name in _COLUMNS[:3]):
+            raise _bad_row(
+                Bilingual("it names {names}, once each", "须各有一列 {names}", names=", ".join(_COLUMNS[:3]))
+            )
+        for row in rows:
+            if any(row[len(head) :]):
+                raise _bad_row(Bilingual("it has more cells than the heading", "格数比表头多"))
+            cells = dict(zip(head, row, strict=False))
+            number, channel, address, language = (cells.get(name, "") for name in _COLUMNS)
+            member = read_number(number, 1, (1 << 32) - 1)
+            if member in contacts:
+                raise _bad_row(Bilingual("member {n} is here twice", "{n} 号社员出现两次", n=member))
+            language = language.lower() or session.terminal.language
+            contacts[member] = _make_contact(channel.lower(), address, language)
+    except (Failure, BadInput, csv.Error) as bad:
+        place = Bilingual("{name}, line {line}", "{name} 第 {line} 行", name=file.name, line=reader.line_num)
+        why = str(bad) if isinstance(bad, csv.Error) else bad.why.without_stop()
+        raise _bad_row(SENTENCE_ABOUT(subject=place, text=why).without_stop()) from None
+    return contacts
+
+
+def _make_contact(channel: str, address: str, language: str, *, has_detail: bool = False) -> Contact:
+    address = straighten(address).strip()
+    if channel == "webhook":
+        address = address.replace(" ", "")
+    try:
+        fields = {"channel": channel, "address": address, "language": language, "has_detail": has_detail}
+        contact = msgspec.convert(fields, Contact)
+    except msgspec.ValidationError:
+        why = Bilingual(
+            "a channel is mail or webhook, a language en or zh", "方式是 mail 或 webhook，语言是 en 或 zh"
+        )
+        raise _bad_row(why) from None
+    if not contact.is_valid:
+        why = Bilingual(
+            "{text!r} is no address for {way}", "{text!r} 不是 {way} 的地址", text=address[:60], way=channel
+        )
+        raise _bad_row(why)
+    return contact
+
+
+def _bad_row(why: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("No address was handed over.", "没有登记地址。"),
+        SENTENCE(text=why),
+        Bilingual("correct it", "请更正"),
+        "notify.bad_address",
+        Exit.USAGE,
+    )
+
+
+def _ask(
+    actor: Actor, verb: Literal["on", "off", "show"], contacts: dict[str, Contact] | None = None
+) -> Reply:
+    """Hand a request to the notifier, and wait for its answer."""
+    notifier, given = actor.client.call("notify_getNotifier"), list((contacts or {}).values())
+    if any(one.channel not in notifier["channels"] for one in given):
+        ways = ", ".join(notifier["channels"])
+        raise _bad_row(Bilingual("this notifier sends by {ways} alone", "这里只能用 {ways} 发信", ways=ways))
+    secret, reply_key, accounts = session.load_key(actor.name), draw_key(), list(contacts or [actor.account])
+    key = PublicKey(bytes.fromhex(notifier["key"].removeprefix("0x")))
+    request = Request(
+        actor.genesis.compute_hash(),
+        key,
+        actor.address,
+        secret.public_key,
+        int(time.time() * 1_000),
+        tuple(map(session.home.find_address, accounts)),
+        seal_box(Wish(verb, reply_key.public_key, given), key, actor.account, *accounts),
+    )
+    digest = actor.client.call("notify_handOver", request="0x" + request.sign(secret).hex())
+    for _ in range(ANSWER_POLLS):
+        sleep(POLL_SECONDS)
+        if box := actor.client.call("notify_getAnswer", address=actor.account, digest=digest):
+            reply = open_box(bytes.fromhex(box.removeprefix("0x")), Reply, reply_key, actor.account)
+            if reply is not None and not reply.is_outdated:
+                return reply
+            break
+    raise Failure(
+        Bilingual("The notifier has not confirmed it.", "通知程序没有确认。"),
+        Bilingual("it is silent, or has a later request of yours.", "它没有应答，或已收到您更晚的请求。"),
+        Bilingual("check your clock, and type the same again", "请核对本机时钟，再输入一次"),
+        "notify.no_answer",
+        Exit.UNKNOWN,
+    )
+
+
+def _show(actor: Actor, holding: Holding | None) -> None:
+    holding = holding or Holding()
+    if holding.contact is None:
+        lines = [say("The notifier holds no address of yours.", "通知程序没有保存您的地址。")]
+    else:
+        lines = [say("Letters go to {to}", "通知将发到 {to}", to=show_line(holding.contact.address))]
+        if holding.contact.has_detail:
+            lines.append(say("They say amounts and titles.", "信中会写明金额和事由。"))
+        if holding.is_from_registrar:
+            lines.append(say("A registrar gave this address.", "这个地址由登记员代为登记。"))
+    lines += [
+        show_line(f"  {actor.words.show_time(at)}  {name}  {state}") for name, state, at in holding.letters
+    ]
+    session.terminal.show(msgspec.to_builtins(holding), "\n".join(lines))

@@ -1,0 +1,168 @@
+"""`coopd notify`: run the notifier, try it, and see what did not arrive."""
+
+from collections.abc import Callable
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from cyclopts import App
+
+from node.cli.session import say, session
+from node.cli.terminal import Exit, Failure, slug_of
+from node.config import find_home, load
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import SENTENCE
+
+if TYPE_CHECKING:
+    from node.cli.rpc_client import RpcClient
+    from node.notify.notice_words import Letter
+    from node.notify.notify_settings import NotifySettings
+
+PAUSE_SECONDS: Final = 2
+"""Between two rounds when nothing waits."""
+
+notify_app = App(name="notify", help="Tell members by mail or webhook what is due; settings in notify.toml.")
+
+
+@notify_app.default
+def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
+    """Run the notifier in the foreground.
+
+    Args:
+        once: Do what waits now, and end.
+        dry_run: Show the letters that wait; send and note nothing.
+    """
+    import time
+
+    from node.cli.rpc_client import ASK_ANOTHER
+    from node.log import get_logger, set_up
+    from node.notify.channels import deliver
+    from node.notify.notice_book import open_notice_book
+    from node.notify.notifier import Notifier
+
+    settings = _load_settings()
+    if dry_run:
+        _show_waiting(settings)
+        return
+    set_up()
+    with open_notice_book(settings.folder) as book:
+        notifier = Notifier(settings, book, _connect(settings), partial(deliver, settings))
+        is_reached = True
+        while True:
+            try:
+                while notifier.run_round():
+                    pass
+                is_reached = True
+            except Failure as failure:
+                if once or slug_of(failure) not in ASK_ANOTHER:
+                    raise
+                if is_reached:
+                    get_logger("notify").warning("gateway_unreachable", why=str(failure.why))
+                is_reached = False
+            if once:
+                return
+            time.sleep(PAUSE_SECONDS)
+
+
+def _show_waiting(settings: "NotifySettings") -> None:
+    import sys
+    from dataclasses import replace
+
+    from node.notify.notice_book import open_notice_book
+    from node.notify.notifier import Notifier
+
+    letters: list[dict[str, str]] = []
+
+    def collect(letter: "Letter", _: Callable[[], None]) -> None:
+        letters.append({"channel": letter.to.channel, "subject": letter.subject})
+
+    unbounded = replace(settings, quiet=(0, 0), letters_a_minute=sys.maxsize)
+    with open_notice_book(settings.folder, is_copy=True) as book:
+        notifier = Notifier(unbounded, book, _connect(settings), collect)
+        while notifier.run_round(answers=False):
+            pass
+    total = say(
+        "Letters that wait: {n:,}. Nothing was sent.", "有 {n:,} 封信待发；没有发送。", n=len(letters)
+    )
+    session.terminal.show(
+        letters, "\n".join([*[f"{one['channel']:8}{one['subject']}" for one in letters], total])
+    )
+
+
+@notify_app.command(name="test")
+def send_test(address: str, /) -> None:
+    """Send one letter now, to see that the settings work.
+
+    Args:
+        address: With @ it goes by mail, else to the webhook.
+    """
+    import secrets
+
+    from node.notify.channels import Undelivered, deliver
+    from node.notify.notice_words import write_test
+    from node.notify.notify_settings import guess_channel
+    from node.wallet.notice_request import Contact
+
+    contact = Contact(guess_channel(address), address, "zh" if session.terminal.language == "zh" else "en")
+    try:
+        if not contact.is_valid:
+            raise Undelivered(Bilingual("{text!r} is no address", "{text!r} 不是收信地址", text=address[:60]))
+        deliver(_load_settings(), write_test(secrets.token_hex(16), contact), lambda: None)
+    except Undelivered as failure:
+        raise Failure(
+            Bilingual("The letter was not delivered.", "信没有送到。"),
+            SENTENCE(text=failure.args[0]),
+            Bilingual(
+                "check the address, notify.toml and the server", "请核对地址、notify.toml 和对方服务器"
+            ),
+            "notify.undelivered",
+        ) from None
+    session.terminal.show(
+        {"channel": contact.channel}, say("The server took the letter.", "对方服务器已收下这封信。")
+    )
+
+
+@notify_app.command(name="status")
+def show_status() -> None:
+    """Count addresses and letters, and list what may not have arrived; then exit with 1."""
+    from node.notify.notice_book import open_notice_book
+
+    with open_notice_book(_load_settings().folder, is_copy=True) as book:
+        found = book.summarise()
+    head = say(
+        "addresses {addresses:,}   waiting {waiting:,}   told {told:,}   undelivered {undelivered:,}   "
+        "unsure {unsure:,}",
+        "地址 {addresses:,}   待发 {waiting:,}   已通知 {told:,}   未送达 {undelivered:,}   "
+        "不确定 {unsure:,}",
+        **found,
+    )
+    session.terminal.show(found, "\n".join([head, *["   ".join(one.values()) for one in found["failed"]]]))
+    if found["failed"]:
+        raise SystemExit(Exit.REFUSED)
+
+
+@notify_app.command(name="service")
+def show_service(*, user: str = "") -> None:
+    """Print the systemd unit of the notifier, for /etc/systemd/system/coopd-notify.service.
+
+    Args:
+        user: Who runs it; without it the owner of the data folder.
+    """
+    from node.cli.operator.systemd_unit import make_notifier_unit
+
+    text = make_notifier_unit(_load_settings().folder.parent, user)
+    session.terminal.show({"unit": text}, text)
+
+
+def _load_settings() -> "NotifySettings":
+    from node.notify.notify_settings import SETTINGS_FILE, load_notify_settings
+
+    return load_notify_settings((session.home or find_home("coopd")).expanduser().absolute() / SETTINGS_FILE)
+
+
+def _connect(settings: "NotifySettings") -> "RpcClient":
+    from node.cli.operator.target_node import client_of
+    from node.cli.rpc_client import RpcClient
+
+    if settings.gateway:
+        return RpcClient(settings.gateway, settings.token, session.terminal.language)
+    return client_of(load(session.home))

@@ -1,8 +1,15 @@
 """The entry point of `coopd` and of `python -m node`."""
 
-from node.cli.main import main
+from node.process.garbage_collection import start_without_collecting
 
-__all__ = ["main"]
+
+def main() -> None:
+    """Run `coopd`."""
+    start_without_collecting()
+    from node.cli.main import main as run
+
+    run()
+
 
 if __name__ == "__main__":
     main()

@@ -4,8 +4,6 @@ It never loads the database or the network, and it never believes a node about m
 against the chain that was pinned at `coop connect`.
 """
 
-import atexit
-import gc
 import hashlib
 import os
 import sys
@@ -31,6 +29,7 @@ from node.config import VERSION
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import CHECK_THE_FILE, SENTENCE
 from node.messages.translation import as_message
+from node.process.garbage_collection import start_without_collecting
 from node.wallet.home import find_wallet
 
 PLUGINS = "COOP_PLUGINS"
@@ -194,9 +193,7 @@ def choose_language(words: list[str]) -> None:
 
 def main() -> None:
     """Run `coop`."""
-    # Looking for cycles among the modules, as they load and at the exit, takes a fifth of a short command.
-    gc.set_threshold(100_000)
-    atexit.register(gc.freeze)
+    start_without_collecting()
     if not any(word in app or word == "balance" for word in sys.argv[1:] if not word.startswith("-")):
         _add_summaries()
     choose_language(sys.argv[1:])

@@ -1,10 +1,17 @@
 """Tune the garbage collector to skip objects without cycles: modules, transactions and records."""
 
+import atexit
 import gc
 from typing import Final
 
 THRESHOLDS: Final = (50_000, 20, 100)
 """Objects between two runs, and how rarely older ones are looked at. The default is 700."""
+
+
+def start_without_collecting() -> None:
+    """Seek no cycles among modules, as they load or at the exit: that takes a fifth of a short command."""
+    gc.set_threshold(100_000)
+    atexit.register(gc.freeze)
 
 
 def calm_collector() -> None:

@@ -3,7 +3,8 @@
 Each version runs the same random programs in processes of their own, under two hash seeds, plainly and with
 `-O`, on each interpreter that is named; every block must end with the same root. Nothing but a failed program
 may come out of a method, no invariant may break, the books must balance, every method must be seen to
-succeed, and its gas must be near that of a transfer. What it cannot see is in docs/plugins.md.
+succeed, and its gas must be near that of a transfer. A module of version 2 of the interface runs its stories
+and programs drawn from them instead (`story_trial.py`). What it cannot see is in docs/plugins.md.
 """
 
 import json
@@ -11,8 +12,8 @@ import os
 import statistics
 import subprocess
 import sys
-from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import zip_longest
 from pathlib import Path
 from typing import Any, Final
 
@@ -20,8 +21,10 @@ from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SENTENCE
 from node.plugins.lint import lint
-from node.plugins.loading import Source, load, read_modules
+from node.plugins.loading import find_shipped, read_modules, read_shipped
+from node.plugins.story_trial import load_versions
 from node.plugins.trial import open_source
+from protocol.plugin.v2 import Module
 
 PROGRAMS: Final = 800
 SEEDS: Final = ("0", "4294967295")
@@ -45,7 +48,7 @@ class Report:
 
 
 def check(place: str, programs: int = PROGRAMS, pythons: tuple[str, ...] = ()) -> Report:
-    """Check a plugin: the folder of its project, or name==version of an installed one.
+    """Check a plugin by the folder of its project or as name==version, or a shipped module by its name.
 
     Args:
         programs: random programs of each run.
@@ -54,46 +57,61 @@ def check(place: str, programs: int = PROGRAMS, pythons: tuple[str, ...] = ()) -
     Raises:
         OperationError: plugin.missing, plugin.version, plugin.malformed.
     """
-    source = open_source(place)
-    breaches = [str(breach) for module, _ in source.entries for breach in lint(read_modules(source, module))]
+    shipped = find_shipped(place)
+    source, read = shipped or open_source(place), read_shipped if shipped else read_modules
+    breaches = [str(breach) for module, _ in source.entries for breach in lint(read(source, module))]
+    package = source.package.strip()
     if breaches:
-        return Report((f"{source.package}: the source breaks rules",), tuple(dict.fromkeys(breaches)))
-    sys.path.insert(0, str(source.root))
-    contracts = load(source)
-    lines, problems = [f"{source.package}: the source keeps the rules"], list[str]()
-    for contract in contracts:
+        return Report((f"{package}: the source breaks rules",), tuple(dict.fromkeys(breaches)))
+    lines, problems = [f"{package}: the source keeps the rules"], list[str]()
+    for contract in load_versions(place):
         title = f"contract {contract.id} {contract.name} version {contract.version}"
         lines += [title, f"  fingerprint {contract.compute_fingerprint().hex()}"]
-        told, found = _compare(source, place, contract.version, programs, pythons)
+        compare = _compare_stories if isinstance(contract, Module) else _compare
+        told, found = compare(place, contract.version, programs, pythons)
         lines += [f"  {line}" for line in told]
         problems += [f"{title}: {problem}" for problem in found]
     return Report(tuple(lines), tuple(problems))
 
 
-def _compare(
-    source: Source, place: str, version: int, programs: int, pythons: tuple[str, ...]
-) -> tuple[list[str], list[str]]:
-    """Run the same trial in different processes; returns what to tell, and the problems."""
+def _run_everywhere(
+    trial: str, place: str, version: int, programs: int, pythons: tuple[str, ...]
+) -> tuple[list[dict[str, Any]], list[str], list[str]]:
+    """Run the same trial in different processes; returns what each found, what to tell, and the problems."""
+    runs: list[dict[str, Any]] = []
     lines, problems = [], list[str]()
-    first: dict[str, Any] = {}
-    ratios: dict[str, list[float]] = {}
     for python in dict.fromkeys((sys.executable, *pythons)):
         for seed in SEEDS:
             for flags in ((), ("-O",)):
                 name = f"{Path(python).name if python != sys.executable else 'this Python'}, seed {seed}"
                 name += " -O" if flags else ""
-                found = _run(python, flags, seed, place, version, programs)
-                first = first or found
-                same = next((n for n, pair in enumerate(_pairs(first, found)) if pair[0] != pair[1]), None)
+                runs.append(_run(python, (*flags, "-m", trial, place, str(version), str(programs)), seed))
+                pairs = zip_longest(runs[0]["roots"], runs[-1]["roots"])
+                same = next((n for n, (one, other) in enumerate(pairs) if one != other), None)
                 if same is not None:
                     problems.append(f"{name}: block {same + 1} has another root")
-                problems += found["problems"]
-                for method, told in found["methods"].items():
-                    ratios.setdefault(method, []).extend([] if told["ratio"] is None else [told["ratio"]])
-        lines.append(f"{python}: {len(first['roots'])} blocks, {len(SEEDS)} hash seeds, plain and -O")
-    for name, told in first["methods"].items():
+                problems += runs[-1]["problems"]
+        lines.append(f"{python}: {len(runs[0]['roots'])} blocks, {len(SEEDS)} hash seeds, plain and -O")
+    return runs, lines, problems
+
+
+def _compare_stories(
+    place: str, version: int, programs: int, pythons: tuple[str, ...]
+) -> tuple[list[str], list[str]]:
+    """Compare the runs of a module's stories; returns what to tell, and the problems."""
+    runs, lines, problems = _run_everywhere("node.plugins.story_trial", place, version, programs, pythons)
+    return [*runs[0]["lines"], *lines], list(dict.fromkeys(problems))
+
+
+def _compare(
+    place: str, version: int, programs: int, pythons: tuple[str, ...]
+) -> tuple[list[str], list[str]]:
+    """Compare the runs of random programs; returns what to tell, and the problems."""
+    runs, lines, problems = _run_everywhere("node.plugins.trial", place, version, programs, pythons)
+    for name, told in runs[0]["methods"].items():
         # What else the machine does makes one run of several slow, so it is their median that counts.
-        ratio: float | None = statistics.median(ratios[name]) if ratios[name] else None
+        ratios = [run["methods"][name]["ratio"] for run in runs if run["methods"][name]["ratio"] is not None]
+        ratio: float | None = statistics.median(ratios) if ratios else None
         failed = sum(told["codes"].values())
         gas = "no gas measured" if ratio is None else f"gas x {ratio:.2f} of a transfer"
         lines.append(f"{name:<20} {told['ok']:>6} succeeded {failed:>6} failed   {gas}")
@@ -107,18 +125,11 @@ def _compare(
     return lines, list(dict.fromkeys(problems))
 
 
-def _pairs(one: dict[str, Any], other: dict[str, Any]) -> Iterator[tuple[str, str]]:
-    return zip(one["roots"], other["roots"], strict=True)
-
-
-def _run(
-    python: str, flags: tuple[str, ...], seed: str, place: str, version: int, programs: int
-) -> dict[str, Any]:
+def _run(python: str, arguments: tuple[str, ...], seed: str) -> dict[str, Any]:
     here = Path(__file__).resolve().parents[2]
     paths = [str(here), *[path for path in os.environ.get("PYTHONPATH", "").split(os.pathsep) if path]]
-    command = [python, *flags, "-m", "node.plugins.trial", place, str(version), str(programs)]
     done = subprocess.run(
-        command,
+        [python, *arguments],
         capture_output=True,
         text=True,
         timeout=RUN_TIMEOUT_SECONDS,

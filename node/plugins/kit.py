@@ -126,18 +126,29 @@ def expect(found: object, wanted: object) -> None:
         raise StoryFailed(f"found {found!r}, wanted {wanted!r}")
 
 
+@dataclass(frozen=True, slots=True)
+class Act:
+    """A program that has succeeded; `by` is None for a vote."""
+
+    time: int
+    by: Signers | None
+    instructions: tuple[Any, ...]
+    results: tuple[Value, ...]
+
+
 class Coop:
     """A co-op with one currency, `CNY`, an `officer` who holds every office, and some modules switched on.
 
     Attributes:
         succeeded: how often each (contract, method) did, in calls, votes and jobs.
         refusals: how often each code came.
+        acts: the programs that have succeeded.
         jobs: the receipts of all runs of jobs.
-        digest: of all writes and receipts so far.
+        digests: for each block, of all writes and receipts up to it.
     """
 
     def __init__(self, *contracts: Contract, name: str = "kit-1") -> None:
-        self._keys: dict[Address, PublicKey] = {}
+        self.keys: dict[Address, PublicKey] = {}
         self._people: dict[str, Address] = {}
         self._brought: Counter[tuple[Address, int]] = Counter()
         self._sequence = 0
@@ -147,6 +158,8 @@ class Coop:
         self.state, self.height, self.time, self.digest = MemoryState(), 0, START, b""
         self.succeeded: Counter[tuple[int, int]] = Counter()
         self.refusals: Counter[int] = Counter()
+        self.acts: list[Act] = []
+        self.digests: list[bytes] = []
         self.jobs: list[Receipt] = []
         self.journal: list[JournalRow] = []
         self._write(apply_genesis(self.genesis).writes)
@@ -267,6 +280,7 @@ class Coop:
         """Run a program in a block of its own; returns its receipt or raises `Refused`."""
         (receipt,) = self.block(self.sign(by, *instructions))
         self._note(instructions, receipt.code, receipt.reason)
+        self.acts.append(Act(self.time, by, instructions, receipt.results))
         return receipt
 
     def decide(self, *instructions: Value) -> tuple[Value, ...]:
@@ -281,16 +295,21 @@ class Coop:
         self._note(instructions, outcome.code, outcome.reason)
         self._write(view.collect_writes())
         self.journal += view.journal
+        self.acts.append(Act(self.time, None, instructions, outcome.results))
         return outcome.results
 
     def sign(self, by: Signers, *instructions: Value) -> SignedTransaction:
         """Make a transaction for `block`."""
-        actors = by if isinstance(by, tuple) else (by,)
+        signers = by if isinstance(by, tuple) else (by,)
+        actors = tuple(sorted(signers))
+        first = actors.index(signers[0])
+        calls: Any = instructions
+        instructions = tuple([acted_by(first, call) if call[2] == 0 else call for call in calls])
         self._sequence += 1
         until, gas, program = Seconds(self.time + 1), Gas(TX_GAS_MAX // 4), ((), instructions)
-        tx = Transaction(self.genesis.name, actors, 0, UNORDERED, self._sequence, until, gas, 0, program)
+        tx = Transaction(self.genesis.name, actors, first, UNORDERED, self._sequence, until, gas, 0, program)
         blank = Signature(bytes(64))
-        signatures = [TxSignature(at, self._keys[who], SCHEME_ECDSA, blank) for at, who in enumerate(actors)]
+        signatures = [TxSignature(at, self.keys[who], SCHEME_ECDSA, blank) for at, who in enumerate(actors)]
         return assemble(tx, self.rules.genesis_hash, tuple(signatures))
 
     def block(self, *transactions: SignedTransaction) -> tuple[Receipt, ...]:
@@ -308,6 +327,7 @@ class Coop:
             self._note_job(receipt)
         self.height += 1
         self._write(done.writes, *done.receipt_bytes, *done.job_receipt_bytes)
+        self.digests.append(self.digest)
         self.journal += done.journal
         return done.receipts
 
@@ -372,11 +392,11 @@ class Coop:
     def _key(self, name: str) -> Address:
         public = crypto.SecretKey(hashlib.sha256(b"kit " + name.encode()).digest()).public_key
         address = self._people[name] = address_of_key(public)
-        self._keys[address] = public
+        self.keys[address] = public
         return address
 
     def _make_genesis(self, name: str) -> Genesis:
-        public = self._keys[self.officer]
+        public = self.keys[self.officer]
         record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (Validator("kit", public, public),))
         calls = (
             auth.open_.instruction(self.officer),

@@ -11,11 +11,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from node.plugins import scope
+from node.plugins import declarations, scope
 from node.plugins.scope import API, Unit, is_hidden
 
 CURES: Final = {
-    "import": f"import names from {API}, from a few of typing and collections.abc, or from the plugin itself",
+    "import": f"import names from {API} or v2, a few of typing and collections.abc, or the plugin itself",
     "name": "use what docs/plugins.md lists",
     "attribute": "use what docs/plugins.md lists; names that begin with _ belong to others",
     "float": "count in minor units and parts per million",
@@ -30,7 +30,7 @@ CURES: Final = {
     "range": "bound it by a constant: range(min(n, LIMIT)), or walk the list itself",
     "recursion": "write a loop with a bound",
     "call": "call a function by its name",
-    "class": "use tuples and functions",
+    "class": "use tuples and functions; with v2, a record that has fields and nothing else",
     "statement": "leave it out; require() and fail() stop a program",
     "identity": "compare with ==; `is` is for None, True and False",
     "syntax": "correct it",
@@ -66,9 +66,13 @@ def lint(sources: Mapping[str, str]) -> tuple[Breach, ...]:
             line = wrong.lineno if isinstance(wrong, SyntaxError) else None
             found.append(Breach(module, line or 1, "syntax", f"is no Python: {str(wrong)[:80]}"))
     units = {module: Unit.read(module, tree, frozenset(sources)) for module, tree in trees.items()}
+    if declarations.is_used(trees.values()):
+        attributes = declarations.list_attributes(trees.values())
+        units = {module: unit.widen(trees[module], attributes) for module, unit in units.items()}
     for module, tree in trees.items():
         for node, rule, what in _walk(tree, units[module]):
-            found.append(Breach(module, getattr(node, "lineno", 1), rule, what))
+            if (node, rule) not in units[module].excused:
+                found.append(Breach(module, getattr(node, "lineno", 1), rule, what))
     for module, line, names in scope.find_cycles(units):
         found.append(Breach(module, line, "recursion", f"{names} calls itself"))
     return tuple(sorted(dict.fromkeys(found), key=lambda b: (b.module, b.line, b.rule, b.what)))
@@ -218,7 +222,7 @@ def _texts(node: ast.AST) -> Found:
 
 def _names(node: ast.AST, unit: Unit, is_annotation: bool) -> Found:
     if isinstance(node, ast.Attribute):
-        if node.attr not in scope.ATTRIBUTES:
+        if node.attr not in unit.attributes:
             yield node, "attribute", f"the attribute {node.attr}"
         if not isinstance(node.ctx, ast.Load):
             yield node, "global", f"the attribute {node.attr} is given a value"

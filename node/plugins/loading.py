@@ -17,6 +17,7 @@ from importlib import metadata
 from pathlib import Path
 from typing import Any, Final, NoReturn
 
+import protocol
 from node.errors import OperationError
 from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import SENTENCE
@@ -26,6 +27,7 @@ from node.typed_input import read_text_file
 from protocol import codec, crypto
 from protocol.builtins import BUILTINS, REGISTRY
 from protocol.crypto import Domain
+from protocol.modules import MODULES
 from protocol.params import PLUGIN_ID_MIN
 from protocol.plugin.schema import with_code
 from protocol.vm.contract import Contract
@@ -35,6 +37,7 @@ MODULES_MAX: Final = 100
 MODULE_BYTES_MAX: Final = 256 * 1024
 BREACHES_SHOWN: Final = 20
 PROJECT_FILE: Final = "pyproject.toml"
+VERSION_FILES: Final = ("first", "second", "third", "fourth", "fifth")
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,6 +148,13 @@ def find_project(folder: Path) -> Source:
         )
     root = folder / "src" if (folder / "src").is_dir() else folder
     return _source(name, version, root.absolute(), entries)
+
+
+def find_shipped(name: str) -> Source | None:
+    """Find a module that ships with the product by its name, with an entry for each version."""
+    versions = [one.version for one in MODULES if one.name == name]
+    entries = tuple([(f"protocol.modules.{name}.{VERSION_FILES[n - 1]}", "MODULE") for n in versions])
+    return Source(name, "", Path(protocol.__file__).parents[1], entries) if entries else None
 
 
 def _source(name: str, version: str, root: Path, entries: list[tuple[str, str]]) -> Source:
@@ -287,6 +297,20 @@ def read_modules(source: Source, module: str) -> dict[str, str]:
         parent = name.rpartition(".")[0]
         waiting += [parent] if parent else []
         waiting += _list_imports(source, name, path, found[name])
+    return dict(sorted(found.items()))
+
+
+def read_shipped(source: Source, module: str) -> dict[str, str]:
+    """Read a version of a shipped module and the files of modules that it reaches by imports, by name."""
+    found: dict[str, str] = {}
+    waiting = [module]
+    while waiting:
+        name = waiting.pop()
+        path = find_file(source, name)
+        if name not in found:
+            found[name] = path.read_text("utf-8")
+            imported = _list_imports(source, name, path, found[name])
+            waiting += [one for one in imported if one.startswith("protocol.modules.")]
     return dict(sorted(found.items()))
 
 

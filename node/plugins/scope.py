@@ -3,10 +3,11 @@
 import ast
 import inspect
 from collections import Counter
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from typing import Final
 
+from node.plugins import declarations
 from protocol.money import Rounding
 from protocol.plugin import v1
 
@@ -97,6 +98,9 @@ class Unit:
         dicts: names that hold a dict somewhere.
         inner: names that are given a value inside a function or a list that is made.
         constants: names of the module that are plain numbers.
+        attributes: that it may use.
+        classes: its own; none unless the plugin imports version 2 of the interface.
+        excused: nodes, each with a rule that does not count for it.
     """
 
     module: str
@@ -108,6 +112,10 @@ class Unit:
     dicts: frozenset[str]
     inner: frozenset[str]
     constants: Mapping[str, int]
+    attributes: frozenset[str] = ATTRIBUTES
+    classes: frozenset[str] = frozenset()
+    excused: frozenset[tuple[ast.AST, str]] = frozenset()
+    is_second: bool = False
 
     @classmethod
     def read(cls, module: str, tree: ast.Module, modules: frozenset[str]) -> "Unit":
@@ -138,6 +146,21 @@ class Unit:
             dict(_list_constants(tree)),
         )
 
+    def widen(self, tree: ast.Module, attributes: frozenset[str]) -> "Unit":
+        """Return it as a module of a plugin that imports version 2 of the interface."""
+        classes = [declared.name for declared in declarations.list_classes(tree)]
+        bodies = {node for declared in declarations.list_classes(tree) for node in ast.walk(declared)}
+        return replace(
+            self,
+            names=self.names | frozenset(classes),
+            counts=self.counts + Counter(classes),
+            inner=frozenset(_list_inner(tree, bodies)),
+            attributes=self.attributes | attributes,
+            classes=frozenset(classes),
+            excused=frozenset(declarations.list_excused(tree)),
+            is_second=True,
+        )
+
     def resolve(self, node: ast.ImportFrom) -> str:
         """Return the module that an import names."""
         return _resolve(self.module, node, self.modules)
@@ -146,6 +169,8 @@ class Unit:
         """Return the names that may be imported of a module; none: all of them; None: it may not be."""
         if module in self.modules:
             return frozenset()
+        if self.is_second and module in declarations.IMPORTABLE:
+            return declarations.IMPORTABLE[module] | IMPORTABLE.get(module, frozenset())
         return IMPORTABLE.get(module)
 
     def knows(self, name: str) -> bool:
@@ -178,7 +203,7 @@ class Unit:
             return False
         if name in BUILTINS:
             return name not in NOT_CALLED
-        return name in self.functions or name in self.imported
+        return name in self.functions or name in self.imported or name in self.classes
 
 
 def _resolve(module: str, node: ast.ImportFrom, modules: frozenset[str]) -> str:
@@ -204,8 +229,9 @@ def _list_dicts(tree: ast.Module) -> Iterator[str]:
                     yield name
 
 
-def _list_inner(tree: ast.Module) -> Iterator[str]:
+def _list_inner(tree: ast.Module, beside: Iterable[ast.AST] = ()) -> Iterator[str]:
     top = {t for n in tree.body if isinstance(n, ast.Assign | ast.AnnAssign) for t in ast.iter_child_nodes(n)}
+    top.update(beside)
     for node in ast.walk(tree):
         if isinstance(node, ast.arg):
             yield node.arg
@@ -233,7 +259,12 @@ def find_cycles(units: Mapping[str, Unit]) -> Iterator[tuple[str, int, str]]:
     edges: dict[tuple[str, str], list[tuple[str, str]]] = {}
     for module, unit in units.items():
         for name, function in unit.functions.items():
-            used = [n.id for n in ast.walk(function) if isinstance(n, ast.Name)]
+            nodes = [n for n in ast.walk(function) if (n, "recursion") not in unit.excused]
+            used = [n.id for n in nodes if isinstance(n, ast.Name)]
+            if unit.is_second:  # a method has the names of its arguments beside those of other methods
+                own = {n.arg for n in nodes if isinstance(n, ast.arg)}
+                own |= {n.id for n in nodes if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)}
+                used = [other for other in used if other not in own]
             edges[module, name] = [
                 unit.imported.get(other, (module, other))
                 for other in used

@@ -29,7 +29,7 @@ def load_stories(module: Module, place: str = "") -> Stories:
 def list_needed(module: Module) -> list[Module]:
     """List the newest versions of the modules that a module needs, and itself last."""
     newest = {one.name: one for one in REGISTRY.newer if isinstance(one, Module)}
-    return [*[newest[name] for name in module.needs], module]
+    return [*[one for name in module.needs for one in list_needed(newest[name])], module]
 
 
 def tell(module: Module, told: Stories) -> list[Coop]:

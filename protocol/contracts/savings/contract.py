@@ -7,6 +7,7 @@ from protocol.contracts.savings import exits, interest, methods, queries, take_o
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import (
     ACCOUNTS,
+    CLOSED,
     COUNTER,
     DEPOSIT_MONTHS,
     EXITS,
@@ -65,6 +66,6 @@ VERSION_2: Final = replace(
         "A term deposit keeps its rates until it matures; then it earns the product's rates of each day. "
         "An opening book brings in old savings."
     ),
-    tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING, OWN_RATES),
+    tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING, OWN_RATES, CLOSED),
     methods=(*CONTRACT.methods, take_over.take_over),
 )

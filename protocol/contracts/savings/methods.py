@@ -22,6 +22,7 @@ from protocol.contracts.savings.records import (
     ACCOUNTS_MAX,
     BY_MEMBER,
     BY_PRODUCT,
+    CLOSED,
     COUNTER,
     DAY_LAST,
     FIXED_RATES_VERSION,
@@ -33,6 +34,7 @@ from protocol.contracts.savings.records import (
     Account,
     AccountId,
     Basis,
+    Closed,
     Product,
     ProductId,
     ProductKind,
@@ -302,6 +304,8 @@ def _end(ctx: Context, number: int) -> None:
     account = get_savings(ctx.view, number)
     _forget_earned(ctx, account.product, account.earned)
     ACCOUNTS.delete(ctx.view, ACCOUNTS.key(number))
+    if ctx.contract.version >= FIXED_RATES_VERSION:
+        CLOSED.put(ctx.view, CLOSED.key(number), Closed(account.member, account.product))
     if OWN_RATES.peek(ctx.view, OWN_RATES.key(number)) is not None:
         OWN_RATES.delete(ctx.view, OWN_RATES.key(number))
     unbind(ctx.view, account.member, ID)

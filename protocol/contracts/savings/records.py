@@ -251,6 +251,16 @@ FIXED_SUMS: Final = Table(ID, 12, "fixed_sums", (uint_key("product", 16),), Fixe
 MATURING: Final = Table(ID, 13, "maturing", (uint_key("product", 16), uint_key("day", 32)), Sums)
 
 
+class Closed(Record):
+    """Whose an account was: its balances count for the surplus of the year in which it was closed."""
+
+    member: MemberId
+    product: ProductId
+
+
+CLOSED: Final = Table(ID, 20, "closed", (uint_key("account", 32),), Closed)
+
+
 def note_deposit(view: View, member: int, day: int) -> None:
     """Note that a member has put something aside in the month of a day."""
     month, key = count_months(day), DEPOSIT_MONTHS.key(member)

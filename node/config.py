@@ -150,6 +150,11 @@ class Config:
         return self.home / "snapshots"
 
     @property
+    def lists_path(self) -> Path:
+        """Folder of the lists of surplus plans, which the node makes again when they are missing."""
+        return self.home / "lists"
+
+    @property
     def guard_path(self) -> Path:
         """File of the double-sign guard; never part of a backup."""
         return self.home / "sign_state"

@@ -38,6 +38,14 @@ HISTORY_DAMAGED: Final = Template(
     "{faults} rows of stored history are damaged: check the disk, then run `coopd rejoin`",
     "{faults} 行历史记录损坏：请检查磁盘，然后运行 `coopd rejoin`",
 )
+LIST_DIFFERS: Final = Template(
+    "{name} has computed another list for plan {plan} of the surplus: its journal is not that of the others",
+    "{name} 算出的 {plan} 号分配方案清单与其他节点不同：它的分录与其他节点不一致",
+)
+LIST_FAILED: Final = Template(
+    "the list of plan {plan} of the surplus could not be made here: see `list.not_made` in the log",
+    "本节点未能算出 {plan} 号分配方案的清单：见日志中的 `list.not_made`",
+)
 JOBS_LATE: Final = Template(
     "{shown} jobs of the chain are late, the oldest by {seconds:,} s: jobs_block_gas may be too small",
     "{shown} 个定时任务逾时，最久的已晚 {seconds:,} 秒：jobs_block_gas 可能过小",

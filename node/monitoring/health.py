@@ -46,6 +46,7 @@ KINDS: Final = {
     "not_prepared": True,
     "restart_unknown": True,
     "jobs_late": True,
+    "surplus_list": True,
     "data_damaged": True,
     "backup_old": True,
     "clock_moved": True,
@@ -67,6 +68,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
     found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
     found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
     found += [Warned("jobs_late", text) for text in parts.backlog.warnings]
+    found += [Warned("surplus_list", text) for text in parts.lists.warnings]
     if damaged := len(parts.store.damaged):
         found.append(Warned("data_damaged", BLOCKS_DAMAGED(damaged=damaged)))
     if faults := len(parts.scrubber.history_faults):

@@ -20,6 +20,7 @@ from node.sync.snapshot_sync import SnapshotSync
 from node.transactions.executor import Executor
 from node.transactions.intake import Intake
 from node.transactions.mempool import Mempool
+from node.year.list_maker import ListMaker
 
 
 class Parts(Protocol):
@@ -41,6 +42,7 @@ class Parts(Protocol):
     restart: ChainRestart
     upcoming: UpcomingChanges
     backlog: Backlog
+    lists: ListMaker
     scrubber: Scrubber
     signatures: Signatures
 

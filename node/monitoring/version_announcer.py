@@ -14,22 +14,13 @@ from node.log import get_logger
 from node.monitoring.after_block import LOOK_SECONDS
 from node.transactions.executor import Executor
 from node.transactions.intake import Intake
+from node.transactions.own_transactions import sign_as_node
 from protocol.builtins import REGISTRY
-from protocol.chain.transaction import (
-    UNORDERED,
-    SignedTransaction,
-    Transaction,
-    assemble,
-    compute_tx_id,
-    make_signature,
-)
+from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.upgrades import installed, query_upgrades
 from protocol.crypto import SecretKey
-from protocol.types import Gas, Seconds
 
-EXPIRY_SECONDS: Final = 120
-"""Life of an announcement; one that no block took is made again after it."""
 CALL_GAS: Final = 15_000
 """Above what one call takes with its signature, also the one that puts a module in force."""
 
@@ -72,10 +63,7 @@ def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> Sign
     ]
     if not calls:
         return None
-    until, gas = Seconds(now + EXPIRY_SECONDS), Gas(CALL_GAS * len(calls))
-    tx = Transaction(rules.chain_name, (address,), 0, UNORDERED, now, until, gas, 0, ((), tuple(calls)))
-    signature = make_signature(node_key, compute_tx_id(tx.encode(), rules.genesis_hash))
-    return assemble(tx, rules.genesis_hash, (signature,))
+    return sign_as_node(rules, node_key, tuple(calls), CALL_GAS * len(calls), now)
 
 
 def _is_own(contract: int, version: int) -> bool:

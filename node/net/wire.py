@@ -52,6 +52,8 @@ class FrameKind(IntEnum):
     STARVE = 7
     EVIDENCE = 8
     SNAPSHOT = 9
+    JOURNAL = 10
+    """From version 2 of the messages on."""
 
 
 UNKNOWN_KIND: Final = 0

@@ -84,6 +84,7 @@ COMMANDS = {
     "undelegate": "votes:undelegate",
     "verify": "verifying:verify_app",
     "vote": "votes:vote_app",
+    "year": "year:year_app",
 }
 """Where each command stands below `member/`; it is loaded when it is typed."""
 

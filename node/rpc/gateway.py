@@ -125,7 +125,9 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     choose_vocabulary(config.chinese_words)
     news = News()
     daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
-    service = Service(store, facts_of(store.genesis(), REGISTRY), daemon, news, _read_site(config))
+    service = Service(
+        store, facts_of(store.genesis(), REGISTRY), daemon, news, _read_site(config), config.lists_path
+    )
 
     def on_bug(method: str, bug: BaseException) -> None:
         log.error("method_failed", method=method, exc_info=bug)

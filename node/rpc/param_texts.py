@@ -42,6 +42,7 @@ PARAM_TEXTS: Final = {
     "line": "number of the budget line",
     "method": "number of the method in its contract",
     "pending": "number of the program that waits for signatures",
+    "plan": "number of a plan for the surplus",
     "principal": "amount of the loan, in minor units",
     "proof": "a member's proof, as it stands behind Member in the header Authorization",
     "prove": "add what proves the answer to one who knows the genesis hash",

@@ -173,6 +173,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         surplus_claims""",
     ),
     **_all_of("address", _is_address, "member_getDue"),
+    **_all_of("address", _is_address, "surplus_getPart surplus_getRecord surplus_getStatement"),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
     **_all_of("holder", _is_address, "members_offices"),

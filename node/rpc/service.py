@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
+from pathlib import Path
 from typing import Final
 
 from node.ipc.client import DaemonClient, DaemonUnreachable
@@ -92,7 +93,17 @@ class News:
 class Service:
     """Hold what the methods of one gateway share."""
 
-    def __init__(self, store: Store, facts: ChainFacts, daemon: DaemonClient, news: News, site: Site) -> None:
+    def __init__(
+        self,
+        store: Store,
+        facts: ChainFacts,
+        daemon: DaemonClient,
+        news: News,
+        site: Site,
+        lists: Path | None = None,
+    ) -> None:
+        self.lists = lists
+        """Folder of the lists of surplus plans."""
         self.store = store
         self.facts = facts
         self.daemon = daemon

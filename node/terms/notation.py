@@ -196,9 +196,14 @@ class Percent:
         if self.is_multiple and value and value % (100 * self.unit) == 0:
             times = value // (100 * self.unit)
             return f"{times:,} time{'' if times == 1 else 's'}"
-        whole, part = divmod(value, self.unit)
-        shown = f"{part:0{len(str(self.unit)) - 1}d}".rstrip("0") if part else ""
-        return f"{whole:,}{'.' if shown else ''}{shown} %"
+        return format_percent(value, self.unit)
+
+
+def format_percent(value: int, unit: int) -> str:
+    """Write a rate of which so many units are one percent, as in "9.5 %"."""
+    whole, part = divmod(value, unit)
+    shown = f"{part:0{len(str(unit)) - 1}d}".rstrip("0") if part else ""
+    return f"{whole:,}{'.' if shown else ''}{shown} %"
 
 
 @dataclass(frozen=True, slots=True)

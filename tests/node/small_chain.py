@@ -45,6 +45,9 @@ from tests.protocol.calls import registry
 class SmallChain:
     """Three operators, of whom two sign each block; or as many as a test needs, and spare ones."""
 
+    lists: Path | None = None
+    """Folder of the lists of surplus plans, for its gateway."""
+
     def __init__(
         self,
         path: Path,

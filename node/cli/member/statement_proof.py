@@ -65,14 +65,19 @@ def open_pages(client: RpcClient, account: bytes, hrp: str) -> Callable[..., Any
     )
 
 
-def fetch_statement(client: RpcClient, account: bytes, hrp: str, epochs: EpochChain) -> ProvenStatement:
+def fetch_statement(
+    client: RpcClient, account: bytes, hrp: str, epochs: EpochChain, pages: Callable[..., Any] | None = None
+) -> ProvenStatement:
     """Fetch an account's whole journal and check it here.
+
+    Args:
+        pages: the call that answers with its pages, if not the usual one.
 
     Raises:
         Failure: the node does not answer, or the epochs do not follow from genesis.
         Rejected: BAD_PROOF, MALFORMED.
     """
-    ask = partial(open_pages(client, account, hrp), limit=PAGE_ROWS)
+    ask = partial(pages or open_pages(client, account, hrp), limit=PAGE_ROWS)
     page = ask(prove=True)
     header, value, signers = check_record_proof(page.get("proof"), ACCOUNT.prefix + account, epochs)
     record, asset = read_record(account, value), _check_asset(page.get("assetProof"), account, epochs)

@@ -99,10 +99,10 @@ def propose(
     else:
         raw = b"" if program == NOTHING else actor.words.read_program(program, None, NO_ACTOR)
     if hearing == NOTHING:
-        _put_forward(actor, "propose", kind, title, text, raw, dry_run=dry_run)
+        put_forward(actor, "propose", kind, title, text, raw, dry_run=dry_run)
     else:
         heard = actor.words.seconds(hearing)
-        _put_forward(actor, "call_hearing", kind, title, text, raw, heard, dry_run=dry_run)
+        put_forward(actor, "call_hearing", kind, title, text, raw, heard, dry_run=dry_run)
 
 
 def call_election(
@@ -136,7 +136,7 @@ def call_election(
         actor.words.seconds(term),
         CountMethod.APPROVAL if approval else CountMethod.SINGLE_TRANSFERABLE_VOTE,
     )
-    _put_forward(actor, "call_election", kind, title, text, *terms, dry_run=dry_run)
+    put_forward(actor, "call_election", kind, title, text, *terms, dry_run=dry_run)
 
 
 def call_priorities(
@@ -158,10 +158,10 @@ def call_priorities(
         kind: Type of proposal, by name or number.
         dry_run: Sign and send nothing; show what would happen.
     """
-    _put_forward(open_actor(), "call_priorities", kind, title, text, options, credits_each, dry_run=dry_run)
+    put_forward(open_actor(), "call_priorities", kind, title, text, options, credits_each, dry_run=dry_run)
 
 
-def _put_forward(
+def put_forward(
     actor: Actor, how: str, kind: str, title: str, text: str, *more: Value, dry_run: bool
 ) -> None:
     """Make a proposal by a method of voting, and show what happened."""

@@ -20,6 +20,8 @@ from protocol.vm.view import MemoryState
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
     from node.moving.ports import Registrar
+    from protocol.crypto import SecretKey
+    from protocol.types import Address
 
 
 @Parameter(name="*")
@@ -100,22 +102,36 @@ def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":
     Raises:
         Failure: there is no key, or one must be named.
     """
-    from node.cli.council import open_key
     from node.moving.ports import Registrar
-    from node.typed_input import find_name, read_text_file
-    from node.wallet.home import DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_account, find_vault, find_wallet
-    from node.wallet.keyring import Keyring
+    from node.wallet.home import find_vault
     from node.wallet.vault import Vault
 
+    wallet, address, secret = open_wallet_key(place, options.wallet, options.key)
+    return Registrar(address, secret, Vault(find_vault(wallet, address), secret))
+
+
+def open_wallet_key(
+    place: "Place", folder: Path | None, key: str | None
+) -> "tuple[Path, Address, SecretKey]":
+    """Open a key of a folder of `coop`; returns the folder, the key's account, and the key.
+
+    Raises:
+        Failure: there is no key, or one must be named.
+    """
+    from node.cli.council import open_key
+    from node.typed_input import find_name, read_text_file
+    from node.wallet.home import DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_account, find_wallet
+    from node.wallet.keyring import Keyring
+
     founder = place.configs[0].home / FOUNDER_FOLDER
-    wallet = options.wallet or (founder if founder.exists() else find_wallet())
+    wallet = folder or (founder if founder.exists() else find_wallet())
     ring, chosen = Keyring(wallet / "keys"), wallet / DEFAULT_KEY_FILE
     names = ring.names()
-    wanted = options.key or (read_text_file(chosen) if chosen.exists() else "")
-    name = names[0] if len(names) == 1 and not options.key else find_name(wanted, names)
+    wanted = key or (read_text_file(chosen) if chosen.exists() else "")
+    name = names[0] if len(names) == 1 and not key else find_name(wanted, names)
     if name is None:
         raise Failure(
-            Bilingual("The registrar's key was not found.", "没有找到登记员的密钥。"),
+            Bilingual("Your key was not found.", "没有找到您的密钥。"),
             Bilingual(
                 "{path} has these keys: {names}.",
                 "{path} 中的密钥有：{names}。",
@@ -127,8 +143,7 @@ def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":
             Exit.USAGE,
         )
     secret = open_key(ring, name)
-    address = find_account(wallet, secret.public_key)
-    return Registrar(address, secret, Vault(find_vault(wallet, address), secret))
+    return wallet, find_account(wallet, secret.public_key), secret
 
 
 def _error_of(failure: Failure) -> OperationError:

@@ -24,6 +24,7 @@ from node.rpc.methods import (
     officers,
     oversight,
     savings_accounts,
+    surplus_part,
     tools,
     tx,
 )
@@ -80,6 +81,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *tx.METHODS,
         *books.METHODS,
         *credit_score.METHODS,
+        *surplus_part.METHODS,
         *loan.METHODS,
         *savings_accounts.METHODS,
         *gov.METHODS,

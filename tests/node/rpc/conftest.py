@@ -167,7 +167,7 @@ def real_gateway(tmp_path: Path) -> Iterator[Caller]:
 
 def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: bool = True) -> Iterator[Caller]:
     daemon = FakeDaemon(chain)
-    service = Service(chain.store, facts_of(chain.genesis, REGISTRY), daemon, News(), Site())  # type: ignore[arg-type]
+    service = Service(chain.store, facts_of(chain.genesis, REGISTRY), daemon, News(), Site(), chain.lists)  # type: ignore[arg-type]
     daemon.service = service
     policy = AccessPolicy(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
     bugs: list[BaseException] = []

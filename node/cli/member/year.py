@@ -1,0 +1,240 @@
+"""`coop year`: a member's part of the surplus, the vote on it, where it goes, and a recorder's points."""
+
+from pathlib import Path
+from typing import Any, Final
+
+from cyclopts import App
+
+from node.cli.member.actions import act, act_and_show
+from node.cli.member.member_session import say, session
+from node.cli.member.submit import Actor, ask, open_actor
+from node.cli.terminal import Exit, Failure
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_PROPOSED, NOTHING_SIGNED
+from node.typed_input import fold_name, read_number
+from protocol.codec import Value
+from protocol.contracts.shares.methods import create_class
+from protocol.contracts.shares.records import COUNT_MAX, REDEEM_AFTER_DAYS_MAX, NewClass, Terms
+from protocol.contracts.surplus import notes, plans
+from protocol.contracts.surplus.records import PlanState, Where
+from protocol.contracts.treasury.records import YEAR_MAX
+from protocol.elections.decision import WHOLE_BP
+from protocol.params import UINT32_MAX
+from protocol.vm.program import NO_ACTOR, TAG_RESULT, acted_by
+
+year_app = App(name="year", help="Your part of the year's surplus, the vote on it, and where it goes.")
+
+_PLACES: Final = {"balance": Where.FREE_BALANCE, "savings": Where.SAVINGS, "shares": Where.SHARES}
+_DECIMALS: Final = 9
+
+
+@year_app.default
+def show(*, year: str = "", plan: str = "") -> None:
+    """Show your part of the surplus, checked on this machine; once paid, it is your slip for the tax.
+
+    Args:
+        year: An earlier year.
+        plan: Number of a plan that is not voted on yet.
+    """
+    from node.cli.member.year_check import check_part
+    from node.cli.member.year_words import describe_part
+
+    asked = {
+        "year": year and read_number(year, 1, YEAR_MAX),
+        "plan": plan and read_number(plan, 1, UINT32_MAX),
+    }
+    actor = open_actor()
+    part = actor.client.call(
+        "surplus_getPart", address=actor.account, **{k: v for k, v in asked.items() if v}
+    )
+    if part is None:
+        session.terminal.show(
+            None, say("No plan for a surplus is confirmed.", "还没有已确认的盈余分配方案。")
+        )
+        return
+    checked = check_part(actor, part)
+    session.terminal.show(
+        {**part, "uncheckedLines": checked.unchecked}, lambda: describe_part(actor, part, checked)
+    )
+
+
+@year_app.command
+def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None:
+    """Put a plan of the board to the vote.
+
+    Args:
+        plan: Its number.
+        kept_days: For a plan that keeps a part as shares: after how many days they can be redeemed.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    found = ask(actor.client, "surplus_plan", plan=plan)
+    if found["state"] != PlanState.CONFIRMED or found["isOutdated"]:
+        raise _not_proposed(found)
+    calls: tuple[tuple[Value, ...], ...] = (plans.declare.instruction(plan, 0),)
+    if any(int(sums["kept"]) for sums in found["summary"]["sums"]):
+        kept = _make_kept_class(actor.client.call("shares_classes")["value"], found, kept_days)
+        calls = (
+            create_class.instruction(kept),
+            (plans.declare.contract, plans.declare.id, 0, (plan, (TAG_RESULT, 0))),
+        )
+    _put_to_vote(
+        actor, say("Surplus of {year}", "{year} 年度盈余分配", year=found["year"]), calls, dry_run=dry_run
+    )
+
+
+def _not_proposed(plan: dict[str, Any]) -> Failure:
+    if plan["state"] >= PlanState.DECLARED:
+        why = Bilingual("members have decided on this plan already.", "社员已经表决通过这个方案。")
+        return Failure(
+            NOTHING_PROPOSED, why, Bilingual("see: coop year", "请看：coop year"), "E2410 surplus.declared"
+        )
+    if plan["isOutdated"]:
+        why = Bilingual("points that it counts were noted anew since.", "方案所依据的数量后来又有改动。")
+        do = Bilingual("let the board plan again: coopd year plan", "请理事会重新制定方案：coopd year plan")
+        return Failure(NOTHING_PROPOSED, why, do, "E2415 surplus.outdated")
+    why = Bilingual("too few operators have confirmed its list.", "确认清单的运营方还不够。")
+    return Failure(
+        NOTHING_PROPOSED,
+        why,
+        Bilingual("try again in some minutes", "请过几分钟再试"),
+        "E2409 surplus.not_ready",
+    )
+
+
+def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: str) -> NewClass:
+    """Return shares of one minor unit that earn nothing, with the strictest solvency test of the others."""
+    if not days:
+        raise Failure(
+            NOTHING_PROPOSED,
+            Bilingual(
+                "the plan keeps a part as shares, and it is not said for how long.",
+                "方案把一部分转为股金，但没有写明多久后可以退股。",
+            ),
+            Bilingual("add, for five years: --kept-days 1826", "例如五年，请加上：--kept-days 1826"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    solvency_bp = max([int(row["solvencyBp"]) for row in classes], default=WHOLE_BP)
+    terms = Terms(
+        0, COUNT_MAX, read_number(days, 0, REDEEM_AFTER_DAYS_MAX), WHOLE_BP, solvency_bp, dividend_cap_ppm=0
+    )
+    name = say("kept surplus of {year}", "{year} 年度盈余转股", year=plan["year"])
+    return NewClass(name, int(plan["asset"]), par=1, membership=False, terms=terms)
+
+
+def _put_to_vote(actor: Actor, title: str, calls: tuple[tuple[Value, ...], ...], *, dry_run: bool) -> None:
+    from node.cli.member.arguments import NOTHING, pin_program
+    from node.cli.member.decisions import find_vote_for
+    from node.cli.member.instructions import name_call
+    from node.cli.member.votes import put_forward
+
+    named = [call for call in map(name_call, calls) if call is not None]
+    kind = find_vote_for(actor.words, {(call.contract.id, call.method.id): call.name for call in named})
+    program = pin_program(tuple(acted_by(NO_ACTOR, call) for call in calls))
+    put_forward(actor, "propose", kind, title, NOTHING, program, dry_run=dry_run)
+
+
+@year_app.command
+def rules(file: Path, /, *, dry_run: bool = False) -> None:
+    """Propose the reserves and limits that every plan must keep. Those in force: coop query surplus rules
+
+    Args:
+        file: The rules, as docs/year/surplus.md shows them.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    from node.cli.member.current_terms import open_coop
+    from node.terms.form import BadTerms, describe_problems
+    from node.terms.surplus_files import read_rules
+    from node.terms.toml_file import read_toml_file
+
+    actor = open_actor()
+    try:
+        call = plans.set_rules.instruction(*read_rules(read_toml_file(file), open_coop(actor.words)))
+    except BadTerms as bad:
+        do = Bilingual("correct each of them", "请逐项更正")
+        raise Failure(
+            NOTHING_PROPOSED, describe_problems(bad.problems), do, "terms.refused", Exit.USAGE
+        ) from None
+    _put_to_vote(actor, say("Rules for the surplus", "盈余分配规则"), (call,), dry_run=dry_run)
+
+
+@year_app.command
+def into(place: str, number: int = 0, /, *, dry_run: bool = False) -> None:
+    """Say where your surplus goes, for all years to come.
+
+    Args:
+        place: balance, savings or shares.
+        number: Of your savings account, or of the class of shares.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    where = _PLACES.get(fold_name(place))
+    if where is None or (where == Where.FREE_BALANCE) == bool(number):
+        raise Failure(
+            NOTHING_SIGNED,
+            Bilingual(
+                "savings and shares take a number, balance takes none.",
+                "savings（存款）和 shares（股金）须写编号，balance（可用余额）不用写。",
+            ),
+            Bilingual("as in: coop year into savings 12", "例如：coop year into savings 12"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    act_and_show([("surplus.choose", [str(where), str(number)])], dry_run=dry_run)
+
+
+@year_app.command
+def claim(*, currency: str = "", dry_run: bool = False) -> None:
+    """Fetch surplus that waits because your free balance took nothing.
+
+    Args:
+        currency: Its code, where the co-op has several.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    act_and_show([("surplus.claim", [open_actor().words.find_asset(currency).symbol])], dry_run=dry_run)
+
+
+@year_app.command
+def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: bool = False) -> None:
+    """Note members' points as a recorder, from a table with the columns member and points.
+
+    Members whom the table leaves out keep what is noted. After an interruption, type the same again.
+
+    Args:
+        measure: Such as hours; a plan counts it as "noted hours".
+        year: The business year.
+        file: CSV or xlsx.
+        decimals: Digits after the point that count; with 2, 12.5 is noted as 1,250.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    from node.cli.member.points_file import read_measure, read_points
+
+    name, year = read_measure(measure), read_number(year, 1970, YEAR_MAX)
+    points = read_points(file, name, read_number(decimals, 0, _DECIMALS))
+    rows, actor = [notes.MemberPoints(*one) for one in sorted(points.items())], open_actor()
+    changed = 0
+    for first in range(0, len(rows), notes.NOTES_MAX):
+        some = tuple(rows[first : first + notes.NOTES_MAX])
+        said = say(
+            "Note {name} of {year} for the members {first} to {last}: {total:,} points.",
+            "将登记 {first} 至 {last} 号社员 {year} 年度的 {name}，合计 {total:,}。",
+            name=name,
+            year=year,
+            first=some[0].member,
+            last=some[-1].member,
+            total=sum(one.points or 0 for one in some),
+        )
+        changed += int(
+            act(actor, (notes.note.instruction(name, year, some),), dry_run=dry_run, said=said)["results"][0]
+        )
+    said = say(
+        "{total:,} points of {count:,} members; {changed:,} of them are new or changed.",
+        "{count:,} 位社员，合计 {total:,}；其中 {changed:,} 位是新登记或有改动的。",
+        total=sum(points.values()),
+        count=len(points),
+        changed=changed,
+    )
+    tried = say(" Nothing was signed or sent.", "没有签名，也没有提交。") if dry_run else ""
+    session.terminal.show(
+        {"members": len(points), "points": sum(points.values()), "changed": changed}, said + tried
+    )

@@ -1,0 +1,91 @@
+"""`coopd year try` and `coopd year plan`: from plan.toml to a plan whose list the nodes have confirmed."""
+
+import time
+from pathlib import Path
+from typing import Annotated, Final
+
+from cyclopts import Parameter
+
+from node.cli.rpc_client import RpcClient
+from node.cli.session import say, session
+from node.messages.message import Bilingual
+
+CONFIRM_SECONDS: Final = 900
+"""So long the command waits for the nodes; they go on without it."""
+
+
+def try_plan(file: Path, /) -> None:
+    """Compute what a plan would give, and check it against the rules; nothing goes to the chain.
+
+    Args:
+        file: The plan, as docs/year/surplus.md shows it.
+    """
+    from node.cli.operator.target_node import find_place
+    from node.cli.operator.year_trial import describe_trial, run_trial, trial_json
+
+    trial = run_trial(find_place().configs[0], file)
+    session.terminal.show(trial_json(trial), lambda: describe_trial(trial))
+
+
+def plan(
+    file: Path, /, *, wallet: Path | None = None, key: Annotated[str | None, Parameter(name="--as")] = None
+) -> None:
+    """Try a plan, put it on the chain as one of the board, and wait until the nodes confirm its list.
+
+    Args:
+        file: The plan, as docs/year/surplus.md shows it.
+        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
+        key: Name of your key, where there are several.
+    """
+    from node.cli.council import send_call
+    from node.cli.operator.books_access import open_wallet_key
+    from node.cli.operator.target_node import find_place
+    from node.cli.operator.year_trial import describe_trial, run_trial
+    from node.cli.payments import sign_transaction
+    from protocol.contracts.surplus import plans
+
+    place = find_place()
+    trial = run_trial(place.configs[0], file)
+    session.terminal.note(describe_trial(trial))
+    _, address, secret = open_wallet_key(place, wallet, key)
+    session.terminal.confirm(Bilingual("Sign this plan for the board?", "代表理事会签署这个方案吗？"))
+    client, genesis, call = place.client(), place.genesis, plans.plan.instruction(trial.terms)
+    receipt = send_call(client, genesis, address, call, lambda tx: sign_transaction(genesis, tx, secret))
+    number = int(receipt["results"][0])
+    session.terminal.note(
+        say(
+            "It is plan {plan}; the nodes compute its list.",
+            "方案编号为 {plan}，各节点正在计算清单。",
+            plan=number,
+        )
+    )
+    root = _await_root(client, number)
+    if root is None:
+        said = say(
+            "Too few nodes have confirmed plan {plan} so far: coop query surplus confirmations {plan}",
+            "确认 {plan} 号方案的节点还不够，节点会继续计算：coop query surplus confirmations {plan}",
+            plan=number,
+        )
+    elif root != "0x" + trial.payout.summary.root.hex():
+        said = say(
+            "Plan {plan} is confirmed, but with another list than this node has shown: coopd status",
+            "{plan} 号方案已确认，但清单与本节点刚才显示的不同：coopd status",
+            plan=number,
+        )
+    else:
+        said = say(
+            "Plan {plan} is confirmed. Put it to the members: coop year propose {plan}",
+            "{plan} 号方案已确认。请提交社员表决：coop year propose {plan}",
+            plan=number,
+        )
+    session.terminal.show({"id": receipt["id"], "plan": number, "root": root}, said)
+
+
+def _await_root(client: RpcClient, number: int) -> str | None:
+    deadline = time.monotonic() + CONFIRM_SECONDS
+    while time.monotonic() < deadline:
+        found = client.call("surplus_plan", plan=number)["value"]
+        if found is not None and found["summary"] is not None:
+            return str(found["summary"]["root"])
+        time.sleep(0.5)
+    return None

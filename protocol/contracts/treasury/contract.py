@@ -81,6 +81,7 @@ VERSION_2: Final = replace(
         years.LATE,
         years.RELEASED,
         years.CLOSED_BY_MONTHS,
+        years.LATE_DAYS,
     ),
     methods=(
         *[closing.close_year if one is funds.close_year else one for one in CONTRACT.methods],

@@ -82,6 +82,14 @@ CALENDAR: Final = Table(ID, 14, "calendar", (), Calendar)
 LATE: Final = Table(ID, 15, "late", (*_OF_YEAR, uint_key("class", 16)), Late)
 RELEASED: Final = Table(ID, 16, "released", _OF_YEAR, Released)
 CLOSED_BY_MONTHS: Final = Table(ID, 17, "closed_by_months", _OF_YEAR, ClosedByMonths)
+LATE_DAYS: Final = Table(
+    ID,
+    18,
+    "late_day",
+    (*_OF_YEAR, uint_key("day", 32), uint_key("class", 16)),
+    Late,
+    doc="The same by the day of booking, for reports of a part of the next year.",
+)
 
 
 def get_calendar(view: View) -> Calendar:
@@ -122,13 +130,17 @@ def note_late(ctx: Context, asset: int, debit: int, credit: int, amount: int, ye
     Args:
         amount: below 0 when the leg went the other way.
     """
-    view, running = ctx.view, find_year(ctx)
+    view, running, today = ctx.view, find_year(ctx), ctx.environment.day
     for ended in range(year or running - 1, running) if amount else ():
         for account_class, more in ((debit, amount), (credit, -amount)):
-            key = LATE.key(asset, ended, account_class)
-            balance = (LATE.get(view, key) or Late()).balance + more
-            check_amount(abs(balance))
-            LATE.put(view, key, Late(balance))
+            _add_late(view, LATE, LATE.key(asset, ended, account_class), more)
+            _add_late(view, LATE_DAYS, LATE_DAYS.key(asset, ended, today, account_class), more)
+
+
+def _add_late(view: View, table: Table[Late], key: bytes, more: int) -> None:
+    balance = (table.get(view, key) or Late()).balance + more
+    check_amount(abs(balance))
+    table.put(view, key, Late(balance))
 
 
 # --- figures

@@ -145,10 +145,11 @@ class AccountExport:
         return self.postings[-1].balance if self.postings else self.opening
 
 
-def write_amount(minor: int, decimals: int) -> str:
-    """Write minor units without grouping: `-1234.50`."""
+def write_amount(minor: int, decimals: int, *, is_grouped: bool = False) -> str:
+    """Write minor units as `-1234.50`, or grouped as `-1,234.50`."""
     whole, part = divmod(abs(minor), 10**decimals)
-    return ("-" if minor < 0 else "") + (f"{whole}.{part:0{decimals}d}" if decimals else str(whole))
+    text = f"{whole:,}" if is_grouped else str(whole)
+    return ("-" if minor < 0 else "") + (f"{text}.{part:0{decimals}d}" if decimals else text)
 
 
 def show_ref(ref: bytes) -> str:

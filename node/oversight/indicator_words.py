@@ -4,7 +4,7 @@ from typing import Final
 
 from node.exports.postings import format_day
 from node.messages.message import Bilingual, verbatim
-from node.oversight.indicators import Limit
+from node.oversight.indicators import Limit, write_percent
 from node.oversight.watcher import Watch
 from node.privacy import FEWER
 
@@ -26,12 +26,6 @@ MEANINGS: Final = {
     "TOP": Bilingual("the largest debtor, of capital", "最大一户贷款占资本"),
     "INSIDERS": Bilingual("loans to office holders, of capital", "任职人员贷款占资本"),
 }
-
-
-def write_percent(bp: int) -> Bilingual:
-    """Write basis points with two decimals."""
-    number = f"{'-' if bp < 0 else ''}{abs(bp) // 100:,}.{abs(bp) % 100:02}"
-    return verbatim(f"{number} %", f"{number}%")
 
 
 def write_value(watch: Watch, name: str, *, is_private: bool = False) -> Bilingual:

@@ -4,8 +4,11 @@ import asyncio
 from collections.abc import Callable
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
 from typing import Final, TypeVar
 
+from node.oversight.annual.figures import Stated
+from node.oversight.annual.making import state_year_ends
 from node.oversight.balances import Books
 from node.oversight.watcher import Watch, Watcher
 from node.store.store import Store
@@ -33,12 +36,9 @@ class Lookout:
         self._store, self._is_closed = store, False
         self._thread = ThreadPoolExecutor(1, "lookout")
         self._watchers: dict[int, Watcher] = {}
+        self._year_ends: dict[tuple[int, int], Future[tuple[Stated, Stated]]] = {}
         self._newest: Look | None = None
         self._scraping: Future[Look] | None = None
-
-    async def run(self, work: Callable[[Books], T]) -> T:
-        """Do something with the newest books."""
-        return await asyncio.wrap_future(self._thread.submit(self._open, work))
 
     async def look(self, day: int | None = None) -> Look:
         """Return the indicators of a day; without one, of the newest block.
@@ -46,7 +46,7 @@ class Lookout:
         Raises:
             OperationError: books.no_journal.
         """
-        return await self.run(lambda books: self._look(books, day))
+        return await asyncio.wrap_future(self._thread.submit(self._open, partial(self._look, day=day)))
 
     async def glance(self) -> Look | None:
         """Return the newest indicators that can be had without a long wait; the look goes on."""
@@ -55,9 +55,16 @@ class Lookout:
         done, _ = await asyncio.wait([asyncio.wrap_future(self._scraping)], timeout=SCRAPE_WAIT_SECONDS)
         return done.pop().result() if done else self._newest
 
-    def find_watcher(self, asset: int) -> Watcher:
-        """Return the watcher of a currency; for work in the thread."""
-        return self._watchers.setdefault(asset, Watcher(asset))
+    async def state_year_ends(self, asset: int, year: int) -> tuple[Stated, Stated]:
+        """Return what a report states of a year that has ended; anybody may ask, so it is computed once."""
+
+        def work(books: Books) -> tuple[Stated, Stated]:
+            return state_year_ends(books, asset, year, self._find_watcher(asset).loans.catch_up(books))
+
+        coming = self._year_ends.get((asset, year))
+        if coming is None or (coming.done() and coming.exception()):
+            coming = self._year_ends[asset, year] = self._thread.submit(self._open, work)
+        return await asyncio.shield(asyncio.wrap_future(coming))
 
     def close(self) -> None:
         """End what runs; then the store may be closed."""
@@ -68,6 +75,9 @@ class Lookout:
         with self._store.view() as state:
             return work(Books(self._store, state, self._pulse))
 
+    def _find_watcher(self, asset: int) -> Watcher:
+        return self._watchers.setdefault(asset, Watcher(asset))
+
     def _pulse(self) -> None:
         if self._is_closed:
             raise CancelledError
@@ -77,7 +87,7 @@ class Lookout:
             return self._newest
         assets = [(ASSETS.parts(key)[0], row.symbol) for key, row in ASSETS.scan(books.view)]
         asked = books.last_day if day is None else day
-        watches = {one: self.find_watcher(one[0]).look(books, asked) for one in assets}
+        watches = {one: self._find_watcher(one[0]).look(books, asked) for one in assets}
         look = Look(books.state.height, books.genesis.utc_offset_seconds, watches)
         if day is None:
             self._newest = look

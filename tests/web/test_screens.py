@@ -14,7 +14,7 @@ LINES_OF_ADDRESS = """(() => {
   range.selectNodeContents(document.querySelector('.ref'));
   return [...range.getClientRects()].map((line) => line.width);
 })()"""
-OF_A_MEMBER = "home pay receive savings shares loan activity decide coop explorer settings"
+OF_A_MEMBER = "home pay receive savings shares loan activity decide coop report explorer settings"
 
 
 @pytest.fixture(scope="module")

@@ -9,6 +9,7 @@ from pathlib import Path
 import msgspec
 from cyclopts import App
 
+from node.cli.member.annual_report import verify_report
 from node.cli.member.call_words import say_code
 from node.cli.member.epoch_chain import EpochChain, Seal
 from node.cli.member.member_session import say, session
@@ -26,6 +27,7 @@ EPOCHS_PAGE = 30
 
 verify_app = App(name="verify", help="Check on this machine, trusting no node.")
 verify_app.command(verify_page, name="page")
+verify_app.command(verify_report, name="report")
 
 
 @verify_app.command(name="chain")

@@ -16,7 +16,7 @@ from node.exports.postings import format_day
 from node.messages.message import Bilingual
 from node.oversight.balances import Books
 from node.oversight.exposures import AGES, Total, compare_terms, list_ageing, list_due
-from node.oversight.indicator_words import MEANINGS, write_limit, write_percent, write_since, write_value
+from node.oversight.indicator_words import MEANINGS, write_limit, write_since, write_value
 from node.oversight.indicators import (
     CASH,
     DEFAULT_LIMITS,
@@ -25,6 +25,7 @@ from node.oversight.indicators import (
     compute_capital,
     list_large,
     sum_classes,
+    write_percent,
 )
 from node.oversight.loans import PastLoans, Portfolio, list_products
 from node.oversight.survey import list_insiders

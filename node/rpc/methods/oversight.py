@@ -1,11 +1,17 @@
-"""`watch_get`: the indicators of the co-op with their limits, and since when a limit is crossed."""
+"""`watch_get`: the indicators with their limits, and since when one is crossed. `report_get`: a year."""
 
-from typing import Any
+from typing import Annotated, Any
+
+import msgspec
 
 from node.errors import OperationError
 from node.exports.postings import format_day
 from node.messages.message import Bilingual
 from node.messages.translation import translate
+from node.oversight.annual.figures import read_figures
+from node.oversight.annual.making import list_ended_years, make_basis
+from node.oversight.annual.sheet import Sheet, make_sheet
+from node.oversight.balances import Books
 from node.oversight.indicator_words import MEANINGS, write_alarm
 from node.oversight.indicators import Limit
 from node.oversight.watcher import Watch
@@ -13,8 +19,10 @@ from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form
 from node.rpc.methods.books import Day, read_day
-from node.rpc.methods.param_types import Params
+from node.rpc.methods.param_types import Number, Params
 from node.rpc.service import Call
+from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.treasury.records import YEAR_MAX
 from protocol.money import compute_day, days_from_date
 
 
@@ -22,6 +30,21 @@ class WatchParams(Params):
     """A day of the co-op's calendar."""
 
     day: Day | None = None
+
+
+class ReportParams(Params):
+    """A currency and a business year."""
+
+    asset: Number = 1
+    year: Annotated[int, msgspec.Meta(ge=1970, le=YEAR_MAX)] | None = None
+
+
+class ReportForm(Form):
+    """The years that have ended, and the report of one of them in the caller's language; nil: of none."""
+
+    height: int
+    years: list[int]
+    report: Sheet | None
 
 
 class IndicatorForm(Form):
@@ -76,6 +99,21 @@ async def get_watch(call: Call, params: WatchParams) -> WatchForm:
     return form
 
 
+async def get_report(call: Call, params: ReportParams) -> ReportForm:
+    """Return an annual report as `coopd year report` prints it, without proofs."""
+    with call.store.view() as state:
+        books = Books(call.store, state)
+        years = list_ended_years(books)
+        year = max(years, default=0) if params.year is None else params.year
+        if year not in years or ASSETS.get(books.view, ASSETS.key(params.asset)) is None:
+            return ReportForm(state.height, list(years), None)
+    stated = await call.service.lookout.state_year_ends(params.asset, year)
+    with call.store.view() as state:
+        basis = make_basis(Books(call.store, state), params.asset, year, stated)
+        figures = read_figures(state.get, basis, call.facts.genesis, state.head.time_ms // 1_000)
+        return ReportForm(state.height, list(years), make_sheet(figures, state.height, call.language))
+
+
 def list_indicators(
     asset: int, currency: str, watch: Watch, language: str, *, is_private: bool = False
 ) -> list[IndicatorForm]:
@@ -116,5 +154,13 @@ METHODS: tuple[Method[Any], ...] = (
         get_watch,
         ("chain.no_journal",),
         param_texts={"day": "at whose end; that of the newest block when left out"},
+    ),
+    Method(
+        "report_get",
+        ReportParams,
+        ReportForm,
+        "The annual report in plain words, with last year beside each number.",
+        get_report,
+        param_texts={"year": "a business year; the newest that has ended when left out"},
     ),
 )

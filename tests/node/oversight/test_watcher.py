@@ -8,7 +8,6 @@ import pytest
 from node.cli.operator.watch_tables import show_watch
 from node.cli.session import session
 from node.cli.terminal import Terminal
-from node.config import Config
 from node.errors import OperationError
 from node.localnet.demo_coop import YUAN
 from node.localnet.demo_genesis import demo_address
@@ -233,14 +232,15 @@ def test_a_node_that_began_with_a_snapshot_says_what_it_lacks(years, tmp_path):
     store.close()
 
 
-def test_the_command_shows_the_tables_and_members_own_numbers_only_in_private(years, monkeypatch, capsys):
+def test_the_command_shows_the_tables_and_members_own_numbers_only_in_private(
+    years, tmp_path, monkeypatch, capsys
+):
     def run(day="", *, is_private=False, **terminal):
         monkeypatch.setattr(session, "terminal", Terminal(**terminal))
-        show_watch(Config(years.path.parent), day, is_private=is_private)
+        show_watch(config, day, is_private=is_private)
         return capsys.readouterr().out
 
-    monkeypatch.setattr(Store, "open", lambda *_, **__: years.store)
-    monkeypatch.setattr(Store, "close", lambda _: None)
+    config = years.copy_home(tmp_path)
     (today,) = json.loads(run(json=True, is_private=True))
     assert today["late"][0]["principal"][1:] == ["0", "0", "300000", "250000"] and len(today["late"]) == 13
     assert today["due"][0]["instalments"] == "27505"  # five rows of 55.01 today; the others are 31 days off

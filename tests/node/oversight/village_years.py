@@ -1,9 +1,11 @@
 """The village on a moved clock, in a real store: members save, borrow, pay, and fall behind."""
 
+import shutil
 from contextlib import contextmanager
 from datetime import date
 
 from node.cli.payments import build_transaction, sign_transaction
+from node.config import Config
 from node.exports.postings import format_day
 from node.localnet.demo_coop import COOP, CREDIT, NAMES, SMALL_LOAN, YUAN, decide
 from node.localnet.demo_genesis import UTC_OFFSET_SECONDS, demo_address, demo_key
@@ -53,7 +55,7 @@ def noon_of(text):
 class Village(SmallChain):
     def __init__(self, path, founded, *calls):
         self.path = path
-        programs = (((), (decide(LOAN, EASY_LOAN), *calls), ()),)
+        programs = (((), (decide(LOAN, EASY_LOAN), *as_vote(*calls)), ()),)
         super().__init__(path, noon_of(founded) * 1_000, is_village=True, more_programs=programs)
 
     @property
@@ -119,13 +121,19 @@ class Village(SmallChain):
         payment = self.do("dan", treasury.request(line, demo_address("zara"), yuan * YUAN, PAPER))
         self.do("eve", treasury.approve(payment))
 
+    def copy_home(self, home):
+        """Return the settings of a node with these books, which a command can open beside this chain."""
+        config = Config(home)
+        shutil.copytree(self.path, config.store_path)
+        return config
+
     @contextmanager
     def books(self):
         with self.store.view() as state:
             yield Books(self.store, state)
 
 
-def live_two_years(village):
+def live_two_years(village, events=()):
     """From the founding on 2025-01-06 to 2027-01-03. Payers borrow for twelve months each February."""
     saved = {who: 40_000 if who in ("ada", "bo", "cy") else 1_500 for who in NAMES[:8]}
     village.do_all({who: (savings.open(demo_address(who), 1, yuan * YUAN),) for who, yuan in saved.items()})
@@ -143,3 +151,5 @@ def live_two_years(village):
             village.borrow(who, 500 if who in LOST else 600, 12)
         if month in (4, 10):
             village.spend(2, 90)
+        if (year, month) in events:
+            events[year, month]()

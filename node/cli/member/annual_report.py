@@ -1,0 +1,103 @@
+"""`coop verify report`: hold an annual report against its proofs, without a network."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from node.cli.member.epoch_chain import Seal, read_proof
+from node.cli.member.member_session import say, session
+from node.cli.terminal import Failure
+from node.config import VERSION
+from node.messages.message import Bilingual, verbatim
+
+if TYPE_CHECKING:
+    from node.oversight.annual.proofs import WrongLine, WrongNumber
+
+
+def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: bool = False) -> None:
+    """Check an annual report on this machine: each number as the page shows it, against the signed books.
+
+    Args:
+        report: The page, such as report.html.
+        proofs: Its file of proofs, when that is not report.proofs beside it.
+        accept_raft: Accept that the chain went back from BFT to Raft.
+    """
+    from node.oversight.annual import proofs as files
+    from node.oversight.annual.sections import NOTHING, STATED
+    from node.typed_input import read_json_file, read_text_file
+
+    shown = read_text_file(report, files.FILE_BYTES_MAX)
+    given = read_json_file(proofs or files.find_proofs_file(report), files.Proofs, files.FILE_BYTES_MAX)
+    home, final = session.home, read_proof(given.header, given.certificate)
+    epochs = home.epochs()
+    epochs.follow([Seal(*seal) for seal in given.seals])
+    if accept_raft:
+        epochs.accept_raft()
+    record = epochs.check(final).record
+    sheet, proven = files.write_report(given, home.chain().genesis, final.header)
+    if difference := files.find_difference(shown, sheet, proven):
+        raise _refuse(difference, given.program)
+    home.save_epochs(epochs)
+    rows = [row for section in sheet.sections for row in section.rows]
+    stated = [row.mark for row in rows if row.label.endswith(STATED)]
+    count = sum(cell != NOTHING for row in rows if row.mark not in stated for cell in row.cells)
+    signers = [record.validators[at].operator for at in final.certificate.signer_indexes()]
+    comma = say(", ", "、")
+    lines = [
+        say(
+            "The report of {year} is what the books say: {count} figures are proven.",
+            "{year} 年度报告与账本相符：{count} 个数字已核对。",
+            year=sheet.year,
+            count=count,
+        ),
+        say(
+            "Block {height:,} is final: {n} of {all} operators signed it: {who}",
+            "第 {height:,} 页账已确定，{all} 家运营方中有 {n} 家签名确认：{who}",
+            height=final.header.height,
+            n=len(signers),
+            all=len(record.validators),
+            who=comma.join(signers),
+        ),
+        say(
+            "Not proven, and marked {sign}: {marks}",
+            "带 {sign} 的数字没有证明：{marks}",
+            sign=STATED,
+            marks=comma.join(stated),
+        ),
+        *map(session.terminal.translate, epochs.explain_trust(record.number)),
+    ]
+    value = {"valid": True, "year": sheet.year, "height": final.header.height, "signers": signers}
+    session.terminal.show({**value, "proven": count, "stated": stated}, "\n".join(lines))
+
+
+def _refuse(difference: "WrongNumber | WrongLine", program: str) -> Failure:
+    from node.oversight.annual.proofs import WrongNumber
+
+    do = Bilingual(
+        "ask for both files again, as they were made; if it stays, tell the supervisors",
+        "请重新索取原始的两个文件；若仍是这样，请告诉监事会",
+    )
+    if program != VERSION:
+        do = Bilingual(
+            "check it with version {program}, which wrote it, or ask for a new one",
+            "报告由 {program} 版生成；请用同一版本核对，或索取新的报告",
+            program=program,
+        )
+    if isinstance(difference, WrongNumber):
+        what = Bilingual(
+            "Number {mark} is not what the books say.", "数字 {mark} 与账本不符。", mark=difference.mark
+        )
+        why = Bilingual(
+            "{place}: the page has {shown}, the books have {proven}.",
+            "{place}：报告上是 {shown}，账本上是 {proven}。",
+            place=" · ".join(filter(None, (difference.label, difference.head))),
+            shown=difference.shown or verbatim("nothing", "空白"),
+            proven=difference.proven,
+        )
+    else:
+        what = Bilingual("The page is not the one that the books give.", "报告与按账本生成的不一致。")
+        why = Bilingual(
+            "line {one.line} has {one.shown!r} in the place of {one.proven!r}.",
+            "第 {one.line} 行是 {one.shown!r}，应为 {one.proven!r}。",
+            one=difference,
+        )
+    return Failure(what, why, do, "report.differs")

@@ -1,0 +1,118 @@
+"""`coopd year report`: the annual report as a page to print, and its proofs beside it."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from node.cli.session import say, session
+from node.config import VERSION, Config, load
+from node.errors import disk_errors
+from node.messages.message import Bilingual
+from node.typed_input import BadInput, fold_name, read_number
+
+if TYPE_CHECKING:
+    from node.oversight.annual.proofs import Proofs
+    from node.oversight.balances import Books
+
+
+def report(year: str, /, *, out: Path, currency: str = "") -> None:
+    """Write the annual report as a page to print, in the language of --lang, and its proofs beside it.
+
+    Args:
+        year: A business year that has ended, such as 2026.
+        out: File to write, such as report.html; the proofs go into report.proofs.
+        currency: Its symbol; the first of the co-op without it.
+    """
+    write_annual_report(load(session.home), read_number(year, 1970, 9_999), out, currency)
+
+
+def write_annual_report(config: Config, year: int, out: Path, currency: str) -> None:
+    """Write both files from the database of a stopped or running node.
+
+    Raises:
+        OperationError: report.no_year, export.disk; a name that cannot be used; those of the store.
+    """
+    import msgspec
+
+    from node.oversight.annual.proofs import find_proofs_file, write_report
+    from node.oversight.balances import Books
+    from node.store.store import Store
+
+    if out.suffix.lower() not in (".html", ".htm"):
+        raise _not_written(
+            Bilingual("{out} is not the name of a web page.", "{out} 不是网页文件的名称。", out=out),
+            Bilingual("let it end in .html", "请让文件名以 .html 结尾"),
+        )
+    store = Store.open(config.store_path, readonly=True)
+    try:
+        with store.view() as state:
+            books = Books(store, state)
+            proofs = _make_proofs(config, books, _find_asset(books, currency), year)
+            header = store.header(state.height)
+    finally:
+        store.close()
+    assert header is not None, "a year has ended, so there is a block"
+    sheet, html = write_report(proofs, books.genesis, header)
+    beside = find_proofs_file(out)
+    with disk_errors("export.disk", Bilingual("write the report", "写入报告")):
+        beside.write_bytes(msgspec.json.encode(proofs))
+        out.write_bytes(html.encode())
+    done = say(
+        "{title} is in {out}, its proofs in {beside}. Hand out both; members check them with: "
+        "coop verify report {out.name}",
+        "{title}已写入 {out}，证明在 {beside}。请把两个文件一起发出，社员可以这样核对："
+        "coop verify report {out.name}",
+        title=sheet.title,
+        out=out,
+        beside=beside,
+    )
+    session.terminal.show(
+        {"file": str(out), "proofs": str(beside), "height": header.height, "closed": not sheet.draft},
+        f"{done}\n{sheet.draft}",
+    )
+
+
+def _make_proofs(config: Config, books: "Books", asset: int, year: int) -> "Proofs":
+    from msgspec.structs import astuple
+
+    from node.oversight.annual.making import make_basis, prove_records, state_year_ends
+    from node.oversight.annual.proofs import Proofs
+    from node.oversight.loans import CurrentLoans
+    from node.rpc.methods.epochs import seal_form
+    from node.rpc.values import to_hex
+
+    stated = state_year_ends(books, asset, year, CurrentLoans(asset).catch_up(books))
+    basis = make_basis(books, asset, year, stated)
+    with books.store.sound() as chain:
+        header = chain.header(books.state.height)
+        assert header is not None, "a year has ended, so there is a block"
+        certificate = chain.certificate(header)[0]
+        seals = [astuple(seal_form(chain.seal(number))) for number in range(1, header.epoch + 1)]
+    return Proofs(
+        "coop-report/1",
+        VERSION,
+        config.page_name or books.genesis.name,
+        "zh" if session.terminal.language == "zh" else "en",
+        "mutual" if config.chinese_words == "mutual" else "licensed",
+        basis,
+        to_hex(header.encode()),
+        to_hex(certificate.encode()),
+        seals,
+        prove_records(books, basis),
+    )
+
+
+def _find_asset(books: "Books", currency: str) -> int:
+    from protocol.contracts.assets.records import ASSETS
+
+    numbers: dict[str, int] = {row.symbol: ASSETS.parts(key)[0] for key, row in ASSETS.scan(books.view)}
+    for symbol, number in numbers.items():
+        if not currency or fold_name(symbol) == fold_name(currency):
+            return number
+    raise _not_written(
+        Bilingual("there is no currency {text!r}.", "没有 {text!r} 这个币种。", text=currency[:20]),
+        Bilingual("use {names}", "请用 {names}", names=", ".join(numbers)),
+    )
+
+
+def _not_written(why: Bilingual, do: Bilingual) -> BadInput:
+    return BadInput("cli.usage", Bilingual("No report was written.", "没有生成报告。"), why, do)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 from cyclopts import App, Parameter
 
 from node.cli.columns import pad
-from node.cli.operator.status import ROLES
+from node.cli.operator.node_roles import ROLES
 from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import DEFAULT_HOME

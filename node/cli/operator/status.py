@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Final
 
+from node.cli.operator.node_roles import ROLES
 from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import load
@@ -14,15 +15,6 @@ from protocol.errors import Rejected
 if TYPE_CHECKING:
     from node.ipc.messages import Network, NodeState, Status
 
-ROLES: Final = {
-    "leader": "领导者",
-    "follower": "跟随者",
-    "candidate": "候选者",
-    "proposer": "提议者",
-    "validator": "验证者",
-    "observer": "观察者",
-}
-"""The Chinese of what a node can be."""
 _ALARMS_SECONDS: Final = 3
 
 

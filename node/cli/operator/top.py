@@ -11,7 +11,8 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from node.cli.operator.status import ROLES, ask_network, ask_status, list_warnings, node_json, status_json
+from node.cli.operator.node_roles import ROLES
+from node.cli.operator.status import ask_network, ask_status, list_warnings, node_json, status_json
 from node.cli.session import session
 from node.cli.terminal import Failure
 from node.errors import OperationError

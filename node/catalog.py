@@ -9,6 +9,8 @@ Ranges: negative as JSON-RPC 2.0 says; 100 our machine (`node.errors.OperationEr
 allowed here; all other contracts by their own codes.
 """
 
+import re
+from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum
 from typing import Final
@@ -16,8 +18,9 @@ from typing import Final
 from node.messages.message import Bilingual
 from node.messages.translation import as_message, is_english
 from node.messages.vocabulary import reword
-from protocol.builtins import BUILTINS, LATER_VERSIONS
+from protocol.builtins import BUILTINS, LATER_VERSIONS, REGISTRY
 from protocol.errors import USER_ASSERT_BASE, Code
+from protocol.plugin.v2 import Module
 from protocol.vm.errors import ContractError, Retry
 from protocol.vm.program import ASSERT_CODE_MAX
 
@@ -94,19 +97,46 @@ def _say_detail(english: Bilingual) -> str:
 
 def by_slug(slug: str) -> Entry:
     """Return the entry of a slug; `internal` for one that is not registered."""
-    return _BY_SLUG.get(slug) or _BY_SLUG["rpc.internal"]
+    return (
+        _BY_SLUG.get(slug) or _find_of_modules(lambda entry: entry.slug == slug) or _BY_SLUG["rpc.internal"]
+    )
 
 
 def by_number(number: int) -> Entry | None:
     """Return the entry of a number."""
-    return _BY_NUMBER.get(number)
+    return _BY_NUMBER.get(number) or _find_of_modules(lambda entry: entry.number == number)
 
 
 def by_code(code: int) -> Entry:
     """Return the entry of a stable code of the kernel or of a contract."""
     if USER_ASSERT_BASE <= code <= USER_ASSERT_BASE + ASSERT_CODE_MAX:
         code = Code.ASSERT
-    return by_slug(_SLUG_OF_CODE.get(code, "contract.refused"))
+    if code in _SLUG_OF_CODE:
+        return by_slug(_SLUG_OF_CODE[code])
+    return _find_of_modules(lambda entry: entry.number == code) or by_slug("contract.refused")
+
+
+def _find_of_modules(is_wanted: Callable[[Entry], bool]) -> Entry | None:
+    """Find an error of a module. They are looked up late, since a process loads its plugins late."""
+    modules = [one for one in reversed(REGISTRY.newer) if isinstance(one, Module)]
+    errors = [(one, error.code) for one in modules for error in one.errors]
+    entries = (
+        _entry_of_module(one.name, one.words.title, code)
+        for one, code in errors
+        if isinstance(code, ContractError)
+    )
+    return next(filter(is_wanted, entries), None)
+
+
+def _entry_of_module(name: str, title: tuple[str, str], error: ContractError) -> Entry:
+    """`{limit:money}` becomes `{limit}`: its filler has written it so (`node/modules/refusals.py`)."""
+
+    def text(lines: tuple[str, ...], why: str) -> Text:
+        what, *own_why, fix = [re.sub(r"\{(\w+):\w+\}", r"{\1}", line) for line in lines]
+        return Text(what, own_why[0] if own_why else why, fix)
+
+    en, zh = text(error.en, f"It is a rule of {title[0]}."), text(error.zh, f"这是“{title[1]}”的规则。")
+    return Entry(int(error), f"{name}.{error.name.lower()}", error.retry, en, zh)
 
 
 def label_of(slug: str) -> str:

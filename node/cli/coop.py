@@ -7,6 +7,7 @@ against the chain that was pinned at `coop connect`.
 import hashlib
 import os
 import sys
+from itertools import pairwise
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -62,6 +63,7 @@ COMMANDS = {
     "me": "overview:me",
     "member": "membership:show_member",
     "memo": "memos:memo_app",
+    "modules": "module_votes:list_modules",
     "multisig": "board:multisig_app",
     "nodes": "connecting:show_nodes",
     "notify": "notices:notify_app",
@@ -90,6 +92,9 @@ COMMANDS = {
 
 SAME_WORDS = (("list", "ls", "show", "me"), ("remove", "rm"), ("help", "--help"))
 """A group of commands that lacks one of these words takes the first of the others that it has."""
+
+_VALUED = ("--home", "--rpc", "--lang", "--as", "--account", "--sponsor")
+"""Options of `launch` that take the next word."""
 
 _terminal = Terminal()
 """Prints a failure; it is there ahead of the session, which the help does not load."""
@@ -168,7 +173,7 @@ def _run(tokens: tuple[str, ...]) -> Any:
     options = {token.partition("=")[0].replace("_", "-") for token in tokens}
     is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & options
     if is_excused or not any((session.home.path / REMINDERS).glob("*.json")):
-        return app(tokens, **QUIET)
+        return _dispatch(tokens)
     from node.cli.member.sealed import open_due_ballots
 
     if tokens and tokens[0] in (
@@ -176,11 +181,34 @@ def _run(tokens: tuple[str, ...]) -> Any:
         "tx",
         "verify",
     ):  # They choose the node, or mean the newest receipt.
-        result = app(tokens, **QUIET)
+        result = _dispatch(tokens)
         open_due_ballots()
         return result
     open_due_ballots()
+    return _dispatch(tokens)
+
+
+def _dispatch(tokens: tuple[str, ...]) -> Any:
+    """Run a command of `coop`, or one of a module."""
+    if tokens and tokens[0] not in app and not tokens[0].startswith("-"):
+        from node.modules.schema import list_newest
+
+        if tokens[0] in list_newest():
+            from node.cli.member.module_commands import run_module
+
+            return run_module(tokens[0], tokens[1:])
     return app(tokens, **QUIET)
+
+
+def _keep_help(words: list[str]) -> list[str]:
+    """Let `--help` after the name of a module reach it as `help`: cyclopts would answer it first."""
+    first = next(
+        (w for last, w in pairwise(["", *words]) if not w.startswith("-") and last not in _VALUED), ""
+    )
+    if "--help" not in words or first in app or first in ("", "help", "balance"):
+        return words
+    words = [word for word in words if word != "--help"]
+    return [*words[: words.index(first)], "help", *words[words.index(first) :]]
 
 
 def choose_language(words: list[str]) -> None:
@@ -198,7 +226,7 @@ def main() -> None:
     if not any(word in app or word == "balance" for word in sys.argv[1:] if not word.startswith("-")):
         _add_summaries()
     choose_language(sys.argv[1:])
-    run_command(lambda: _terminal, lambda: app.meta(**QUIET))
+    run_command(lambda: _terminal, lambda: app.meta(_keep_help(sys.argv[1:]), **QUIET))
 
 
 def _add_summaries() -> None:

@@ -110,8 +110,24 @@ _BUILTIN_KEEPERS: Final = tuple(map(compute_contract_address, ("lending", "secur
 _OF_PERSONS: Final = (MEMBER_FREE, CASHIER_FLOAT, CUSTODY)
 
 
+def find_movement(code: int, ref: bytes) -> tuple[tuple[str, str], int] | None:
+    """Return a module's words for a movement of its money, and the `{number}` in them; None for any other."""
+    if code in CODES:
+        return None
+    from protocol.builtins import REGISTRY  # Most statements do without loading all contracts.
+    from protocol.plugin.v2 import Module
+
+    modules = [one for one in REGISTRY.newer if one.id == code and isinstance(one, Module)]
+    for module in reversed(modules):
+        if found := module.find_movement(ref):
+            return (found[0].en, found[0].zh), found[1]
+    return None
+
+
 def describe(posting: Posting, place: Place) -> str:
     """Say what a movement was; the same for both of its accounts."""
+    if moved := find_movement(posting.code, posting.ref):
+        return place.say(*moved[0], number=moved[1])
     savings = posting.account if class_of(posting.account) in SAVINGS_CLASSES else posting.contra
     return place.say(
         *_choose_words(posting),
@@ -164,6 +180,6 @@ def tell_memo(posting: Posting, place: Place) -> str:
 def tell_purpose(posting: Posting, place: Place) -> str:
     """Return the one text for a form that has room for one: the memo, else what it was with its slip."""
     is_loan = posting.code in _LOAN_CODES and len(posting.ref) == _LOAN_REF_BYTES
-    has_slip = posting.ref and not is_loan and posting.code not in _SURPLUS_CODES
-    slip = f" ({show_ref(posting.ref)})" if has_slip else ""
+    is_said = is_loan or posting.code in _SURPLUS_CODES or find_movement(posting.code, posting.ref)
+    slip = f" ({show_ref(posting.ref)})" if posting.ref and not is_said else ""
     return tell_memo(posting, place).strip() or describe(posting, place) + slip

@@ -19,6 +19,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
 from protocol.contracts.sched import Failed, Quarantined, Ran
+from protocol.plugin.v2 import Module
 from protocol.types import Address
 from protocol.vm.contract import Contract, Method
 from protocol.vm.program import NO_ACTOR, TAG_LIST
@@ -285,7 +286,9 @@ def _instruction_form(instruction: Value, actors: list[str], facts: ChainFacts) 
                 return CallForm(str(contract_id), str(method_id), name, plain_json(arguments))
             contract, method = known
             named = {
-                camel(declared.name): kind_json(declared.kind, _untag(value), facts.hrp)
+                camel(declared.name): kind_json(
+                    declared.kind, untag(value), facts.hrp, in_words=isinstance(contract, Module)
+                )
                 for declared, value in zip(method.arguments, arguments, strict=True)
             }
             return CallForm(contract.name, camel(method.name), name, named)
@@ -301,10 +304,10 @@ def _find_method(facts: ChainFacts, contract: int, number: int, count: int) -> t
     return None
 
 
-def _untag(argument: Value) -> Value:
+def untag(argument: Value) -> Value:
     """Return an argument without the tags of its lists, which are none of their items."""
     if isinstance(argument, tuple) and argument[:1] == (TAG_LIST,):
-        return tuple(map(_untag, argument[1:]))
+        return tuple(map(untag, argument[1:]))
     return argument
 
 
@@ -353,7 +356,9 @@ def event_form(event: Event, facts: ChainFacts) -> EventForm:
     for declared in (one for version in facts.list_versions(contract.id) for one in version.events):
         if declared.id == event.event and len(declared.fields) == len(event.fields):
             named = {
-                camel(field.name): kind_json(field.kind, value, facts.hrp)
+                camel(field.name): kind_json(
+                    field.kind, value, facts.hrp, in_words=isinstance(contract, Module)
+                )
                 for field, value in zip(declared.fields, event.fields, strict=True)
             }
             return EventForm(contract.name, camel(declared.name), named)

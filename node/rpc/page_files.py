@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.messages.vocabulary import LICENSED
-from node.rpc.page_script import join_modules, strip_layout
+from node.rpc.page_script import LATER, join_later, join_modules, strip_layout
 
 FOLDER: Final = Path(__file__).parents[1] / "web"
 MEDIA_TYPES: Final = {
@@ -22,6 +22,7 @@ MEDIA_TYPES: Final = {
     ".webmanifest": "application/manifest+json",
 }
 _BOOKS: Final = "books/"
+_FETCHED_LATER: Final = ("modules/",)
 
 
 class Page(NamedTuple):
@@ -47,12 +48,18 @@ def load_page(folder: Path = FOLDER) -> Page:
     """Read the page, once."""
     texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_BOOKS)}
     modules = {name: texts.pop(name) for name in list(texts) if name.endswith(".js") and name != "sw.js"}
-    texts |= {"main.js": join_modules(modules), "style.css": strip_layout(texts["style.css"])}
+    later = {name: modules.pop(name) for name in list(modules) if name.startswith(_FETCHED_LATER)}
+    texts |= {
+        LATER: join_later(later),
+        "main.js": join_modules(modules),
+        "style.css": strip_layout(texts["style.css"]),
+    }
     digest = hashlib.sha256(json.dumps(texts).encode()).hexdigest()[:16]
     index, worker = texts.pop("index.html"), texts.pop("sw.js")
+    kept = ", ".join([json.dumps(name) for name in texts if name != LATER])
     served = {
         "/": index.replace("DIGEST", digest),
-        "/sw.js": worker.replace("/* files */", ", ".join(map(json.dumps, texts))).replace("DIGEST", digest),
+        "/sw.js": worker.replace("/* files */", kept).replace("DIGEST", digest),
         **{f"/page/{digest}/{name}": text for name, text in texts.items()},
     }
     return Page(digest, {path: text.encode() for path, text in served.items()})

@@ -17,19 +17,37 @@ _LAYOUT: Final = re.compile(r"^ *(?://.*|/\*(?:(?!\*/)[\s\S])*\*/)?\n|^ +", re.M
 _UNJOINABLE: Final = re.compile(r"^(?:import|export) .*|^[^`\n]*`(?:[^`\n]*`[^`\n]*`)*[^`\n]*$", re.MULTILINE)
 """Other imports and exports (`export let` would be copied, not shared), and texts of several lines."""
 
+LATER: Final = "later.js"
+"""The script of the screens that are fetched when somebody opens one; a failed import is never tried again
+under the same address."""
+
 _SCRIPT: Final = """\
 const MODULES = {{
 {modules}}};
 const used = {{}};
 export const use = (name) => (used[name] ??= MODULES[name]());
-const useLater = async (name) => use(name);
+let tries = 0;
+async function useLater(name) {{
+const later = !MODULES[name] && (await import(`./{later}?${{tries++}}`).catch(() => null));
+Object.assign(MODULES, later && later.make(use));
+return MODULES[name] && use(name);
+}}
 use('./{entry}');
 """
 
 
 def join_modules(modules: dict[str, str], entry: str = "main.js") -> str:
     """Return the script that runs one of the modules; the keys are paths below the page's folder."""
-    return _SCRIPT.format(modules="".join([_wrap(name, text) for name, text in modules.items()]), entry=entry)
+    return _SCRIPT.format(modules=_wrap_all(modules), entry=entry, later=LATER)
+
+
+def join_later(modules: dict[str, str]) -> str:
+    """Return the script that adds modules to those of `join_modules`."""
+    return f"export const make = (use) => ({{\n{_wrap_all(modules)}}});\n"
+
+
+def _wrap_all(modules: dict[str, str]) -> str:
+    return "".join([_wrap(name, text) for name, text in modules.items()])
 
 
 def strip_layout(text: str) -> str:

@@ -12,6 +12,7 @@ PARAM_TEXTS: Final = {
     },
     "accountClass": "class in the chart of accounts; the free balance when left out",
     "address": "address of the account",
+    "module_describe.name": "name of the module",
     "after": "list what comes after this number; 0 to begin",
     "amount": "minor units",
     "asset": "number of the asset",

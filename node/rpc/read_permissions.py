@@ -1,7 +1,8 @@
 """Read permissions: every method is public, shared in the co-op, of own rows, or for trusted callers.
 
 A method that is not named here is for trusted callers alone, so a new one tells nobody anything until it is
-named. Where the members decided that their books are public (`books_public`, a parameter of the registry),
+named; a query of a module names its readers itself.
+ Where the members decided that their books are public (`books_public`, a parameter of the registry),
 whoever may call reads everything. Who may call at all is in `access.py`; how a member proves who he is, in
 `sign_in.py`.
 
@@ -12,17 +13,20 @@ transaction is his when it touched his account, and is shown whole. Bodies of bl
 """
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any, Final, TypeAlias, TypeVar
 
+import msgspec
+
+from node.modules.schema import list_newest
 from node.rpc.access import Trust
 from node.rpc.dispatch import Method
 from node.rpc.events import Topic, parse_topic
 from node.rpc.failure import RpcFailure
 from node.rpc.service import Call
 from node.rpc.sign_in import check_now
-from node.rpc.values import from_hex, read_address
+from node.rpc.values import camel, from_hex, read_address
 from protocol.addresses import parse_tx_id
 from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
@@ -37,7 +41,10 @@ from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS, Account
 from protocol.contracts.sched import JOBS
 from protocol.errors import Rejected
+from protocol.plugin import v2
+from protocol.plugin.v2.declare import ModuleQuery
 from protocol.types import Address
+from protocol.vm.contract import Query
 from protocol.vm.kinds import U48
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
@@ -53,7 +60,7 @@ chain_getBlocks chain_getCertificate chain_getEpochs chain_getEvidence chain_get
 chain_getMigration chain_getValidators chain_submitEvidence coop_signIn coop_unsubscribe credit_bands
 docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product lending_products
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
-mempool_getStatus node_getInfo node_getLimits node_getStatus opening_state
+mempool_getStatus module_describe node_getInfo node_getLimits node_getStatus opening_state
 registry_convictions registry_modules registry_parameters registry_paused registry_pending registry_ready
 registry_takenOver registry_upgrades registry_versions rpc.discover
 savings_liquidity savings_product savings_products savings_rates savings_total security_limits
@@ -243,6 +250,10 @@ def check_reader(call: Call, name: str, params: Any) -> None:
         return
     if _are_books_public(call):
         return
+    if (query := _find_module_query(name)) is not None:
+        if not may_read_module(call, query, msgspec.structs.asdict(params)):
+            raise RpcFailure("rpc.not_yours", method=name)
+        return
     own = _own_address(call)
     if own is not None and name in OWN:
         param, owns = OWN[name]
@@ -250,6 +261,31 @@ def check_reader(call: Call, name: str, params: Any) -> None:
             return
     if own is None or not _is_shared_with(call, own, name):
         raise RpcFailure("rpc.not_yours", method=name)
+
+
+def _find_module_query(name: str) -> Query | None:
+    module = list_newest().get(name.rpartition("_")[0])
+    queries = () if module is None else module.queries
+    return next((query for query in queries if camel(query.name) == name.rpartition("_")[2]), None)
+
+
+def may_read_module(call: Call, query: Query, params: Mapping[str, Any]) -> bool:
+    """Return whether a caller may ask a query of a module, by the readers that it declares."""
+    reads = query.reads if isinstance(query, ModuleQuery) else v2.TRUSTED
+    if reads == v2.PUBLIC or reads_everything(call):
+        return True
+    if (own := _own_address(call)) is None:
+        return False
+    if reads == v2.MEMBERS:
+        with call.view() as view:
+            return _is_admitted(view, own)
+    return bool(reads.argument) and _is_address(call, own, params[reads.argument])
+
+
+def _is_admitted(view: View, account: Address) -> bool:
+    """Anybody can apply. A member who is suspended or leaving must still see where his money is."""
+    number = find_by_account(view, account)
+    return number is not None and get_member(view, number).status != MemberStatus.APPLICANT
 
 
 def _is_shared_with(call: Call, own: Address, name: str) -> bool:

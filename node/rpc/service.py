@@ -33,6 +33,7 @@ from protocol.chain.genesis import Genesis
 from protocol.contracts.members.records import find_by_account
 from protocol.errors import Code, Rejected
 from protocol.params import PLUGIN_ID_MIN
+from protocol.plugin.v2 import Module
 from protocol.types import Address, Hash32, Height, Seconds, TimeMs, TxId
 from protocol.vm.contract import Contract, Registry
 from protocol.vm.view import StateReader, View
@@ -59,9 +60,9 @@ class ChainFacts:
     registry: Registry
 
     def list_versions(self, contract: int) -> list[Contract]:
-        """List all versions of a builtin, first to newest: the books hold calls and events of each."""
-        known = (*self.registry.contracts, *self.registry.newer)
-        return [one for one in known if one.id == contract] if contract < PLUGIN_ID_MIN else []
+        """List all versions of a builtin or module, first to newest: the books hold calls of each."""
+        known = [one for one in (*self.registry.contracts, *self.registry.newer) if one.id == contract]
+        return [one for one in known if contract < PLUGIN_ID_MIN or isinstance(one, Module)]
 
     @property
     def chain_id(self) -> str:

@@ -13,7 +13,7 @@ from protocol.addresses import format_address, parse_address
 from protocol.codec import Value
 from protocol.errors import Code, Rejected
 from protocol.types import Address
-from protocol.vm.kinds import Anything, Choice, Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
+from protocol.vm.kinds import Anything, Choice, Data, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text
 from protocol.vm.records import Record, shape_of, to_value
 
 JSON_INTEGER_MAX: Final = (1 << 53) - 1
@@ -60,16 +60,22 @@ def plain_json(value: Value) -> Any:
             assert_never(value)
 
 
-def kind_json(kind: Kind, value: Value, hrp: str) -> Any:
-    """Write a value of a kind."""
+def kind_json(kind: Kind, value: Value, hrp: str, *, in_words: bool = False) -> Any:
+    """Write a value of a kind.
+
+    Args:
+        in_words: named numbers are their words, as of modules; the builtins were released with numbers.
+    """
     match kind:
+        case Named() if in_words and type(value) is int and value in kind.words:
+            return choice_json(kind.choice, value)
         case Maybe(kind=inner):
-            return None if value is None else kind_json(inner, value, hrp)
+            return None if value is None else kind_json(inner, value, hrp, in_words=in_words)
         case Many(kind=inner) if isinstance(value, tuple):
-            return [kind_json(inner, item, hrp) for item in value]
+            return [kind_json(inner, item, hrp, in_words=in_words) for item in value]
         case Fields(fields=fields) if isinstance(value, tuple):
             return {
-                camel(field.name): kind_json(field.kind, item, hrp)
+                camel(field.name): kind_json(field.kind, item, hrp, in_words=in_words)
                 for field, item in zip(fields, value, strict=False)
             }
         case Integer(name=name) if name in AMOUNT_NAMES:
@@ -115,6 +121,10 @@ def _read(kind: Kind, given: Any, hrp: str, name: str) -> Value:
             return tuple(
                 kind_value(f.kind, given.get(camel(f.name)), hrp, f"{name}.{f.name}") for f in fields
             )
+        case Named() if isinstance(given, str) and given.replace("_", " ") in kind.words.values():
+            return next(
+                number for number in kind.words if choice_json(kind.choice, number) == given.replace(" ", "_")
+            )
         case Integer(name=kind_name) if kind_name in AMOUNT_NAMES or isinstance(given, str):
             if not isinstance(given, str) or not _AMOUNT.fullmatch(given):
                 raise Rejected(
@@ -136,18 +146,28 @@ def _read(kind: Kind, given: Any, hrp: str, name: str) -> Value:
             return cast(Value, given) if isinstance(given, int | str | bool | None) else None
 
 
-def kind_schema(kind: Kind) -> dict[str, Any]:
-    """Describe a kind as JSON Schema."""
+def kind_schema(kind: Kind, *, in_words: bool = False) -> dict[str, Any]:
+    """Describe a kind as JSON Schema; `in_words` as `kind_json` has it."""
     match kind:
+        case Named() if in_words:
+            return {"type": "string", "enum": [choice_json(kind.choice, number) for number in kind.words]}
         case Maybe(kind=inner):
-            return {"anyOf": [kind_schema(inner), {"type": "null"}]}
+            return {"anyOf": [kind_schema(inner, in_words=in_words), {"type": "null"}]}
         case Many(kind=inner, low=low, high=high):
-            return {"type": "array", "items": kind_schema(inner), "minItems": low, "maxItems": high}
+            return {
+                "type": "array",
+                "items": kind_schema(inner, in_words=in_words),
+                "minItems": low,
+                "maxItems": high,
+            }
         case Fields(fields=fields):
             return {
                 "type": "object",
                 "properties": {
-                    camel(f.name): {**kind_schema(f.kind), **({"description": f.doc} if f.doc else {})}
+                    camel(f.name): {
+                        **kind_schema(f.kind, in_words=in_words),
+                        **({"description": f.doc} if f.doc else {}),
+                    }
                     for f in fields
                 },
                 "required": [camel(f.name) for f in fields if not isinstance(f.kind, Maybe)],

@@ -43,8 +43,8 @@ async function mustSucceed({ ok, raw }) {
 
 /**
  * Offer calls for signing.
- * @param {{names?: object, more?: () => Node[], label?: string, done?: () => void}} slip
- *   what numbers stand for, what else to read, the words of the button, what follows a success
+ * @param {{names?: object, say?: (call: object) => string, more?: () => Node[], label?: string, done?: () => void}} slip
+ *   what numbers stand for, how a call is put into words, what else to read, the words of the button, what follows a success
  */
 export async function act(calls, slip = {}) {
   await meet();
@@ -55,13 +55,13 @@ export async function act(calls, slip = {}) {
 }
 
 /** Offer the bytes of a transaction for signing; others may have signed them already. */
-export function offer(body, { names, more, label, done, fee, signatures = [], reveals = [] }) {
+export function offer(body, { names, say = sentence, more, label, done, fee, signatures = [], reveals = [] }) {
   if (me.unsettled) return askAgain();
   const { actors, calls, until } = decodeBody(body);
-  const said = calls.map((one) => sentence(one, names));
+  const said = calls.map((one) => say(one, names));
   const [{ values }] = calls;
   const words = readText(values.memo);
-  const isYuan = values.amount && symbol() === '元' && currency().decimals === 2;
+  const isYuan = say === sentence && values.amount && symbol() === '元' && currency().decimals === 2;
   const confirm = async () => {
     const content = signedContent(body);
     const mine = [actors.indexOf(me.address), unhex(me.key), schemeOf(me.key), await sign(content)];

@@ -1,5 +1,6 @@
 """A chain of a few real blocks in a real store, without network or consensus, for tests of what reads it."""
 
+import itertools
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
@@ -35,8 +36,10 @@ from protocol.chain.validators import EngineKind
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry.epochs import compute_ready_digest
+from protocol.contracts.registry.records import UPGRADES
 from protocol.crypto import SecretKey, public_key_of
 from protocol.types import BlockId, Hash32, Height, Seconds, TimeMs, View
+from protocol.vm.view import View as StateView
 from tests.node.transfers import build_transfer
 from tests.protocol.accuse import double_vote_by
 from tests.protocol.calls import registry
@@ -114,6 +117,21 @@ class SmallChain:
         )
         tx = build_transaction(self.genesis, address, (call,), 100_000)
         return sign_transaction(self.genesis, tx, operator.node_key)
+
+    def say_installed(self) -> list[SignedTransaction]:
+        """Say for all operators that they have each version that is decided, as their nodes would."""
+        with self.store.view() as state:
+            decided = [(key, row.upgrade) for key, row in UPGRADES.page_rows(StateView(state))]
+        said = []
+        for ((contract,), upgrade), operator in itertools.product(decided, self.operators):
+            node_key = public_key_of(operator.node_key)
+            address = address_of_key(node_key)
+            call: Value = registry.installed(
+                address, node_key, contract, upgrade.version, upgrade.fingerprint
+            )
+            tx = build_transaction(self.genesis, address, (call,), 100_000)
+            said.append(sign_transaction(self.genesis, tx, operator.node_key))
+        return said
 
     def decide(self, engine: EngineKind, *indexes: int, not_before: int = 0) -> SignedTransaction:
         """Decide as the board that these operators certify the next epoch."""

@@ -7,6 +7,7 @@ import pytest
 from node.cli.member.arguments import find_method
 from node.rpc.methods.loan import SECURED
 from node.rpc.page_files import FOLDER, load_books_page, load_page
+from node.rpc.page_script import LATER
 from node.rpc.pages import pack
 from node.rpc.values import camel, choice_json
 from protocol.contracts.lending.records import LoanStatus
@@ -38,8 +39,10 @@ def list_gaps(text):
 
 
 def test_the_page_is_small():
+    first = [content for path, content in load_page().files.items() if not path.endswith(LATER)]
     for coding, limit in PACKED_BYTES_MAX.items():
-        assert sum(len(pack(content, coding)) for content in load_page().files.values()) <= limit, coding
+        assert sum(len(pack(content, coding)) for content in first) <= limit, coding
+    assert LATER.encode() not in load_page().files["/sw.js"]
     scripts = [*SCRIPTS.items(), *BOOKS_SCRIPTS.items()]
     assert [name for name, text in scripts if text.count("\n") > LINES_MAX] == []
 

@@ -138,11 +138,18 @@ class Words:
                     names=" ".join(f.name.upper() for f in typed),
                 ),
             )
-        known: dict[str, Value] = {}
+        values = self.read_arguments(contract, method, given, owner)
+        return (contract.id, method.id, actor, tuple([literal(value) for value in values]))
+
+    def read_arguments(
+        self, contract: Contract, method: Method, given: list[str | None], owner: Address | None
+    ) -> tuple[Value, ...]:
+        """Read all arguments of a method; None stands for the owner."""
+        fields, known = method.arguments, dict[str, Value]()
         for field, text in zip(fields, given, strict=True):
             asset = self.find_currency(fields, known) if field.kind.name in AMOUNT_NAMES else None
             known[field.name] = owner if text is None else self.read(field, text, {"asset": asset, **known})
-        return (contract.id, method.id, actor, tuple([literal(value) for value in known.values()]))
+        return tuple(known.values())
 
     def read_program(self, text: str, owner: Address | None, actor: Value = 0) -> bytes:
         """Read calls, separated by `;`, as the bytes of a stored program that pins what it calls."""

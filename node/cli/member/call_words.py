@@ -15,6 +15,7 @@ from node.cli.member.arguments import Words
 from node.cli.member.instructions import list_calls, name_call, unwrap
 from node.cli.member.lookups import find_title, try_asking
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.module_books import open_speaker
 from node.cli.member.value_words import (
     SPAN_SECONDS_MAX,
     bare,
@@ -29,6 +30,7 @@ from node.cli.member.value_words import (
 )
 from node.exports.memo_text import show_line
 from node.messages.vocabulary import reword
+from node.modules.sentences import Wording
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol.addresses import parse_address
 from protocol.builtins import FIRST_VERSIONS
@@ -36,6 +38,7 @@ from protocol.codec import Value
 from protocol.contracts.policies import LeafTag
 from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.errors import Rejected
+from protocol.plugin.v2 import Module
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
 from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text
@@ -133,6 +136,8 @@ def _describe(
     signer: Address | None,
     depth: int,
 ) -> str:
+    if isinstance(contract, Module) and (plain := _read_plain(method.arguments, values)) is not None:
+        return open_speaker(contract, words).call(method, plain, signer)
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
     sentence = _find_sentence("calls", contract.name, method.name)
     if sentence is None:
@@ -149,6 +154,16 @@ def _describe(
     return f"{said}。{record.list_fields(rest)}。" if rest else f"{said}。"
 
 
+def _read_plain(fields: tuple[Field, ...], values: dict[str, Any]) -> tuple[Value, ...] | None:
+    """Return the plain values of a module's call or event; None when one is not known, or does not fit."""
+    try:
+        plain = kind_value(Fields(fields), values, session.home.chain().hrp, "")
+    except Rejected:
+        return None
+    is_known = not any(isinstance(value, _Piped) for value in values.values())
+    return plain if is_known and isinstance(plain, tuple) else None
+
+
 def describe_event(event: dict[str, Any], words: Words, time: int | None = None) -> str:
     """Write an event on one line, with names for addresses and amounts as people read them.
 
@@ -158,6 +173,9 @@ def describe_event(event: dict[str, Any], words: Words, time: int | None = None)
     declared, values = _find_event(event), event["fields"]
     if declared is None or not isinstance(values, dict):
         return f"{event['contract']}.{event['event']} {values}"
+    contract = known_contracts().by_name[event["contract"]]
+    if isinstance(contract, Module) and (plain := _read_plain(declared.fields, values)) is not None:
+        return open_speaker(contract, words).event(declared, plain)
     name = f"{event['contract']}.{declared.name}"
     if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
         return ballot
@@ -208,8 +226,10 @@ def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | Non
 
 
 def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
-    """Say from the events of a trial what is paid where the call names no amount, as for shares."""
+    """Say from a trial what the call does not: what is paid for shares, what follows in a module."""
     for event in events:
+        if isinstance(known_contracts().by_name.get(event["contract"]), Module):
+            yield say("It would follow: ", "（试算）") + describe_event(event, words)
         if (found := _SUMS.get((event["contract"], event["event"]))) and (declared := _find_event(event)):
             key, english, chinese = found
             if minor := int(event["fields"][key]):
@@ -230,6 +250,8 @@ def say_code(code: int) -> str:
 
 def say_method(contract: str, method: str, doc: str) -> str:
     """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
+    if isinstance(module := known_contracts().by_name.get(contract), Module) and is_chinese():
+        return next(Wording(module, "zh").purpose(one) for one in module.methods if one.name == method)
     sentence = _find_sentence("calls", contract, method)
     return doc if sentence is None else fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)})
 

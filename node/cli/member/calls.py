@@ -8,13 +8,17 @@ from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words, explain_kind, find_contract, find_method
 from node.cli.member.call_words import say_method, say_purpose
 from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.module_arguments import ArgumentReader
+from node.cli.member.module_pages import write_rows
 from node.cli.member.submit import open_actor, open_words
 from node.cli.member.value_words import show_field, show_value
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NAME_ONE
-from node.rpc.values import camel, kind_json
+from node.modules.schema import name_rows, name_values
+from node.rpc.values import camel, kind_json, kind_value
 from protocol.codec import Value
+from protocol.plugin.v2 import Module
 from protocol.vm.contract import Query
 from protocol.vm.kinds import Fields, Kind, Many, Maybe
 
@@ -84,10 +88,13 @@ def query_contract(
     found = _find_query(contract, query)
     texts = [*arguments, *["-"] * (len(found.arguments) - len(arguments))]
     known: dict[str, Value] = {}
-    for field, text in zip(found.arguments, texts, strict=False):
-        known[field.name] = words.read(field, text, known)
     if len(texts) != len(found.arguments):
         raise _too_many(found, contract)
+    if isinstance(module := find_contract(contract), Module):
+        _ask_module(ArgumentReader(module, words), found, texts, at)
+        return
+    for field, text in zip(found.arguments, texts, strict=True):
+        known[field.name] = words.read(field, text, known)
     params: dict[str, Any] = {
         camel(f.name): kind_json(f.kind, known[f.name], chain.hrp) for f in found.arguments
     }
@@ -96,6 +103,15 @@ def query_contract(
     answer = client.call(f"{contract}_{camel(found.name)}", **params)
     asset = known.get("asset")
     session.terminal.show(answer, lambda: "\n".join(show_answer(found.result, answer["value"], words, asset)))
+
+
+def _ask_module(reader: ArgumentReader, query: Query, texts: list[str], at: int | None) -> None:
+    fields, hrp = query.arguments, session.home.chain().hrp
+    values = reader.read_in_order(fields, texts)
+    params = kind_json(Fields(fields), values, hrp)
+    answer = reader.words.client.call(f"{reader.module.name}_{camel(query.name)}", **params, at=at)
+    rows = name_rows(query, kind_value(query.result, answer["value"], hrp, query.name))
+    session.terminal.show(answer, lambda: write_rows(reader.speaker, rows, name_values(fields, values)))
 
 
 def show_answer(kind: Kind, value: Any, words: Words, asset: Value = None) -> list[str]:

@@ -1,17 +1,20 @@
 """Describe a decision to its signer: what is new or changes, and the values that differ."""
 
+from functools import partial
 from typing import Any, Final
 
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_call
 from node.cli.member.current_terms import open_coop
 from node.cli.member.instructions import list_calls, name_call, unwrap
+from node.cli.member.lookups import find_title
 from node.cli.member.member_session import say, session
 from node.cli.member.value_words import quote
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
 from node.messages.rule_changes import explain_upgrade, format_changes
 from node.messages.stock_phrases import ABOUT
+from node.modules.papers import explain_adoption
 from node.terms.all_forms import FORMS
 from node.terms.decision import Decision, recognise
 from node.terms.form import Form, Terms
@@ -27,9 +30,9 @@ KEYS_SHORT: Final = 7
 
 def describe_program(raw: bytes, words: Words) -> list[str]:
     """Write what a stored program does: of a decision with many values those that differ, else the call."""
-    lines = []
+    lines, name_type = [], partial(find_title, words.client, "proposal type")
     for call in list_calls(raw):
-        changes = format_changes(explain_upgrade(call), say)
+        changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), say)
         lines += changes or _describe_named(call, words) or [describe_call(call, words)]
     return [f"  {show_line(line)}" for line in lines]
 

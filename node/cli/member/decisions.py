@@ -15,12 +15,13 @@ from node.cli.member.member_session import session
 from node.cli.member.submit import ask
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import SENTENCE, SENTENCE_ABOUT
+from node.messages.stock_phrases import NAME_ONE, SENTENCE, SENTENCE_ABOUT
 from node.terms.all_forms import FORMS, SECTIONS
 from node.terms.context import Coop, Existing
 from node.terms.decision import Decision, decide
 from node.terms.form import CHANGES, LIKE, BadTerms, Form, Locate, Problem, describe_problems, locate_nothing
 from node.terms.toml_file import TomlFile, read_toml_file
+from node.typed_input import find_name, read_number
 from protocol.codec import Value
 from protocol.types import Address
 from protocol.vm.contract import Role
@@ -218,6 +219,22 @@ def read_options(options: Options | None) -> dict[str, Any]:
 def make_program(decisions: list[Decision], actor: Value) -> bytes:
     """Return the bytes of a stored program that carries decisions out."""
     return pin_program(tuple([step.make_call(actor) for found in decisions for step in found.steps]))
+
+
+def find_type(words: Words, kind: str) -> int:
+    """Return the number of a type of proposals that is typed by name or number."""
+    if kind.strip().isdecimal():
+        return read_number(kind)
+    types = {row["name"]: int(row["type"]) for row in words.client.call("voting_policies")["value"]}
+    if name := find_name(kind, types):
+        return types[name]
+    names = join_messages(types)
+    raise Failure(
+        Bilingual("There is no such type of proposal.", "没有这类提案。"),
+        Bilingual("there are: {names}.", "现有：{names}。", names=names),
+        NAME_ONE,
+        "cli.nothing",
+    )
 
 
 def find_vote(words: Words, decisions: list[Decision]) -> str:

@@ -14,18 +14,20 @@ from node.cli.columns import pad
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_event, describe_told_call
 from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.module_books import NodeBooks
 from node.cli.member.refusals import show_bound
 from node.cli.member.submit import open_words
 from node.cli.member.value_words import name_of, show_role
 from node.exports.memo_text import show_line
 from node.exports.wording import CODES
 from node.messages.message import Bilingual
+from node.modules.refusals import say_bounds
 from node.rpc.failure import room_left
 from node.rpc.values import from_hex
 from node.typed_input import straighten
 from protocol.addresses import parse_address
 from protocol.contracts.ledger.accounts import MEMBER_FREE
-from protocol.errors import Rejected
+from protocol.errors import Reason, Rejected
 
 _LABEL_CELLS: Final = 12
 
@@ -135,6 +137,8 @@ def _describe_result(told: dict[str, Any], words: Words) -> Iterator[str]:
         "actual": actual,
         "asked": actual,
     }
+    reason = Reason(rule, _read_bound(failure["limit"]), _read_bound(failure["actual"]))
+    params |= say_bounds(failure["code"], reason, NodeBooks(words), session.terminal.language)
     text = fill(by_code(failure["code"]), session.terminal.language, params)
     place = (
         ""

@@ -8,7 +8,12 @@ from typing import Any, Final
 
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
+from node.messages.message import Bilingual
+from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.kinds import Field
+
+LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
+"""Rows of one list that are fetched: a node that never ends it fills no memory."""
 
 _RECORDS: Final = {
     "fund": ("treasury_fund", "fund"),
@@ -61,3 +66,27 @@ def _find_record(client: RpcClient, kind: str, number: object) -> dict[str, Any]
         return {}
     query, parameter = _RECORDS[kind]
     return try_asking(client, query, **{parameter: number}).get("value") or {}
+
+
+def check_list_length(method: str, rows: list[Any]) -> None:
+    """Check that a list which comes page by page is not beyond the limit.
+
+    Raises:
+        Failure: cli.list_too_long.
+    """
+    if len(rows) > LIST_ROWS_MAX:
+        raise Failure(
+            Bilingual("The list is too long to be shown whole.", "列表过长，无法全部显示。"),
+            Bilingual(
+                "{method}: more than {most:,} rows, the limit.",
+                "{method}：超过上限 {most:,} 行。",
+                method=method,
+                most=LIST_ROWS_MAX,
+            ),
+            Bilingual(
+                "ask for it page by page: coop query {method}",
+                "请逐页查询：coop query {method}",
+                method=method.replace("_", " ", 1),
+            ),
+            "cli.list_too_long",
+        )

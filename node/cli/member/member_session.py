@@ -131,13 +131,20 @@ class Session:
     def contracts(self) -> Registry:
         """Return the builtins in their newest versions; with plugins, all as the chain runs them.
 
+        A module is there in the version that is on, else in its newest one.
+
         Raises:
-            Failure: the node does not answer; asked only when there are plugins.
+            Failure: the node does not answer; asked only with plugins, or two versions of a module.
         """
+        from node.modules.schema import list_newest, list_versions
         from protocol.builtins import NEWEST, REGISTRY
 
         if self._contracts is None:
-            pairs = self.ask_versions() if self.has_plugins else list(NEWEST)
+            modules = {module.id: module.version for module in list_newest().values()}
+            has_choice = self.has_plugins or len(list_versions()) > len(modules)
+            running = dict(self.ask_versions() if has_choice else ())
+            others = running if self.has_plugins else dict(NEWEST)
+            pairs = sorted((others | {n: running.get(n) or newest for n, newest in modules.items()}).items())
             self._contracts = REGISTRY.at(tuple([pair for pair in pairs if REGISTRY.find(*pair) is not None]))
         assert self._contracts is not None, "every version in it was found"
         return self._contracts

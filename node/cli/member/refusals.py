@@ -4,8 +4,10 @@ from typing import Any, Final
 
 from node.cli.member.arguments import Words
 from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.module_books import NodeBooks
 from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes, show_choice
 from node.cli.terminal import Failure, failure_of_entry
+from node.modules.refusals import say_bounds
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.ledger.accounts import HoldState
@@ -59,7 +61,7 @@ def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
         if decoded.code == SavingsError.KIND and isinstance(reason.limit, int) and reason.rule in _OF_PRODUCT:
             limit, actual = (_show_kind_or_day(value) for value in (reason.limit, reason.actual))
             shown = {"limit": limit, "actual": actual}
-        params.update(shown)
+        params.update(shown | say_bounds(decoded.code, reason, NodeBooks(words), session.terminal.language))
     return failure_of_entry(failure.entry, session.terminal.language, params)
 
 

@@ -7,10 +7,11 @@ it is signed, so a refusal costs nothing; what is shown afterwards is what the p
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Final
+from typing import Any
 
 from node.cli.member.arguments import Words
 from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
+from node.cli.member.lookups import check_list_length
 from node.cli.member.member_session import say, session
 from node.cli.member.outbox import Outbox, Record, Standing, Unanswered
 from node.cli.member.proving import prove
@@ -28,9 +29,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
-
-LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
-"""Rows of one list that are fetched: a node that never ends it fills no memory."""
+from protocol.vm.contract import Contract, Method
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +48,21 @@ class Actor:
         return session.home.write_address(self.address)
 
 
+class WordsWithModules(Words):
+    """Reads the calls of modules too, wherever a call is typed: `coop call`, a proposal, a draft."""
+
+    def read_arguments(
+        self, contract: Contract, method: Method, given: list[str | None], owner: Address | None
+    ) -> tuple[Value, ...]:
+        """Read all arguments of a method; None stands for the owner."""
+        from node.cli.member.module_arguments import ArgumentReader  # It loads all contracts.
+        from protocol.plugin.v2 import Module
+
+        if not isinstance(contract, Module):
+            return super().read_arguments(contract, method, given, owner)
+        return ArgumentReader(contract, self, method).read_in_order(method.arguments, given, owner)
+
+
 def open_actor() -> Actor:
     """Return who acts in this run.
 
@@ -62,7 +76,7 @@ def open_actor() -> Actor:
 
 def open_words(client: RpcClient, genesis: Genesis) -> Words:
     """Return what reads and writes names, amounts and times of a chain."""
-    return Words(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
+    return WordsWithModules(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
 
 
 def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
@@ -71,6 +85,14 @@ def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 
     Raises:
         Failure: it would be refused.
     """
+    trial = simulate_calls(actor, calls, terms, gas)
+    if not trial["ok"]:
+        raise _refuse(trial, actor.words)
+    return trial
+
+
+def simulate_calls(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
+    """Return the receipt that a program would have, also one that says it failed."""
 
     def simulate(now: int, **at: int) -> Any:
         tx = terms.apply(
@@ -86,8 +108,6 @@ def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 
         # A trial runs at the time of the newest block, which after a stop is far from ours.
         head = actor.client.call("chain_getHeader", block="latest")
         trial = simulate(head["time"] // 1_000, at=head["height"])
-    if not trial["ok"]:
-        raise _refuse(trial, actor.words)
     return trial
 
 
@@ -308,27 +328,3 @@ def ask_all_at(
         rows += page
         check_list_length(method, rows)
     return height, rows
-
-
-def check_list_length(method: str, rows: list[Any]) -> None:
-    """Check that a list which comes page by page is not beyond the limit.
-
-    Raises:
-        Failure: cli.list_too_long.
-    """
-    if len(rows) > LIST_ROWS_MAX:
-        raise Failure(
-            Bilingual("The list is too long to be shown whole.", "列表过长，无法全部显示。"),
-            Bilingual(
-                "{method}: more than {most:,} rows, the limit.",
-                "{method}：超过上限 {most:,} 行。",
-                method=method,
-                most=LIST_ROWS_MAX,
-            ),
-            Bilingual(
-                "ask for it page by page: coop query {method}",
-                "请逐页查询：coop query {method}",
-                method=method.replace("_", " ", 1),
-            ),
-            "cli.list_too_long",
-        )

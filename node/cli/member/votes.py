@@ -11,11 +11,13 @@ from cyclopts import App, Parameter
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NOTHING, Words, explain_kind, find_method
 from node.cli.member.decision_words import title_of
-from node.cli.member.decisions import Asked, Values, find_vote, make_program, read_shown
+from node.cli.member.decisions import Asked, Values, find_type, find_vote, make_program, read_shown
+from node.cli.member.lookups import check_list_length
 from node.cli.member.member_session import say, session
+from node.cli.member.module_votes import SWITCHES, propose_switch
 from node.cli.member.sealed import open_ballot, read_choice, seal
 from node.cli.member.statement_proof import check_record_proof
-from node.cli.member.submit import Actor, ask, check_list_length, open_actor, open_words
+from node.cli.member.submit import Actor, ask, open_actor, open_words
 from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
 from node.cli.rows import decode_row
 from node.cli.rpc_client import RpcClient
@@ -23,7 +25,7 @@ from node.cli.terminal import Exit, Failure, failure_of_rejection
 from node.exports.memo_text import show_line
 from node.files import write_whole
 from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import NAME_ONE, NONE, NOTHING_PROPOSED
+from node.messages.stock_phrases import NONE, NOTHING_PROPOSED
 from node.rpc.values import camel
 from node.typed_input import digest_file, find_name, read_number
 from protocol.codec import Value
@@ -59,6 +61,7 @@ def propose(
     change: str = "",
     text: str = NOTHING,
     hearing: str = NOTHING,
+    called_by: str = "",
     dry_run: bool = False,
     values: Values = None,
 ) -> None:
@@ -66,6 +69,8 @@ def propose(
 
     A product, an office, a type of votes or a limit is proposed by name: from a file, or with --new or
     --change and the values that shall differ. Type and title are then found where they are left out.
+
+    A module is switched by: coop propose module on|upgrade|off NAME
 
     Args:
         kind: Type of proposal, by name or number: coop query voting policies
@@ -76,10 +81,14 @@ def propose(
         change: What there is, as in: --change "loan Normal Loan" --rate "11 %"
         text: Digest of the full text: @FILE, or 0x-hex.
         hearing: When the one concerned is heard, where the type asks for it, such as +60h: in its discussion.
+        called_by: Of a module: the type of proposals that may call it, where not the usual one.
         dry_run: Sign and send nothing; show what would happen.
         values: Any value, by its key: coop product new loan lists them.
     """
     actor = open_actor()
+    if kind == "module" and title in SWITCHES:
+        propose_switch(actor, title, program, called_by, dry_run=dry_run)
+        return
     asked = Asked(file, new, change, values)
     if asked.is_given:
         decisions = read_shown(actor.words, asked, program.removeprefix(NOTHING))
@@ -167,7 +176,7 @@ def put_forward(
     """Make a proposal by a method of voting, and show what happened."""
     contract, method = find_method(f"voting.{how}")
     document = actor.words.read(Field("text", HASH), text, {})
-    arguments = (actor.address, _type_of(actor.words, kind), title, document, *more)
+    arguments = (actor.address, find_type(actor.words, kind), title, document, *more)
     for field, value in zip(method.arguments, arguments, strict=True):
         if not field.kind.holds(value):
             raise Failure(
@@ -242,7 +251,7 @@ def delegate(kind: str, to: str, /, *, dry_run: bool = False) -> None:
         dry_run: Sign and send nothing; show what would happen.
     """
     words = open_actor().words
-    act_and_show([("voting.delegate", [str(_type_of(words, kind)), to])], dry_run=dry_run)
+    act_and_show([("voting.delegate", [str(find_type(words, kind)), to])], dry_run=dry_run)
 
 
 def undelegate(kind: str, /, *, dry_run: bool = False) -> None:
@@ -253,7 +262,7 @@ def undelegate(kind: str, /, *, dry_run: bool = False) -> None:
         dry_run: Sign and send nothing; show what would happen.
     """
     words = open_actor().words
-    act_and_show([("voting.undelegate", [str(_type_of(words, kind))])], dry_run=dry_run)
+    act_and_show([("voting.undelegate", [str(find_type(words, kind))])], dry_run=dry_run)
 
 
 @vote_app.command(name="list")
@@ -495,18 +504,3 @@ def register(
     saved = session.home.path / f"salt-{commitment.hex()[:16]}"
     keep = None if plain else (lambda: write_whole(saved, salt.hex().encode()))
     act_and_show([("docs.register", ["0x" + commitment.hex(), kind, keep_until])], keep=keep, dry_run=dry_run)
-
-
-def _type_of(words: Words, kind: str) -> int:
-    if kind.strip().isdecimal():
-        return read_number(kind)
-    types = {row["name"]: int(row["type"]) for row in words.client.call("voting_policies")["value"]}
-    if name := find_name(kind, types):
-        return types[name]
-    names = join_messages(types)
-    raise Failure(
-        Bilingual("There is no such type of proposal.", "没有这类提案。"),
-        Bilingual("there are: {names}.", "现有：{names}。", names=names),
-        NAME_ONE,
-        "cli.nothing",
-    )

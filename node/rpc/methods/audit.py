@@ -12,6 +12,8 @@ from msgspec.structs import replace
 
 from node.exports.model import Place, show_ref
 from node.exports.postings import Posting, asset_of, decode_posting
+from node.modules.refusals import say_bounds
+from node.modules.schema import list_newest
 from node.rpc.dispatch import Method
 from node.rpc.failure import error_object, failure_of_receipt
 from node.rpc.forms import (
@@ -24,6 +26,7 @@ from node.rpc.forms import (
     memo_text,
     program_form,
 )
+from node.rpc.methods.modules import GatewayBooks
 from node.rpc.methods.param_types import Params, TxIdParam
 from node.rpc.methods.tx import find_done, read_id
 from node.rpc.read_permissions import reads_everything
@@ -241,7 +244,9 @@ def _explain_call(
     call: Call, before: StateReader | None, form: CallForm, at: int, receipt: Receipt
 ) -> ExplainedCall:
     registry = call.facts.registry
-    contract = (registry.at(NEWEST) or registry).by_name.get(form.contract)
+    contract = (registry.at(NEWEST) or registry).by_name.get(form.contract) or list_newest().get(
+        form.contract
+    )
     methods = () if contract is None else contract.methods
     method = next((one for one in methods if camel(one.name) == form.method), None)
     needs = [] if method is None else [_name_capability(c) for c in method.capabilities]
@@ -300,7 +305,8 @@ def _find_authority(before: StateReader | None, form: CallForm, method: Contract
 
 def _failure(call: Call, receipt: Receipt) -> FailureForm:
     reason, failure = receipt.reason, failure_of_receipt(receipt, call.facts.registry)
-    text = error_object(failure.entry, failure.params, call.language)
+    said = {} if reason is None else say_bounds(receipt.code, reason, GatewayBooks(call), call.language)
+    text = error_object(failure.entry, failure.params | said, call.language)
     return FailureForm(
         receipt.failed_instruction,
         receipt.code,

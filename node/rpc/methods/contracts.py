@@ -16,6 +16,7 @@ from node.store.query_journals import StoredJournal
 from protocol.codec import Value
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.errors import CallFailed, Rejected, VersionsMissing
+from protocol.plugin.v2 import Module, Number
 from protocol.transition import answer_query, list_missing_versions
 from protocol.types import Height, Seconds
 from protocol.vm.contract import Contract, Query, Registry
@@ -39,9 +40,9 @@ def _method(contract: Contract, query: Query) -> Method[Any]:
         f"{contract.name.title()}{camel(query.name)[:1].upper()}{camel(query.name)[1:]}Params",
         [
             *(
-                (field.name, _type_of(field), None)
+                (field.name, _type_of(contract, field), None)
                 if isinstance(field.kind, Maybe)
-                else (field.name, _type_of(field))
+                else (field.name, _type_of(contract, field))
                 for field in query.arguments
             ),
             ("at", At, None),
@@ -52,12 +53,23 @@ def _method(contract: Contract, query: Query) -> Method[Any]:
         frozen=True,
     )
     texts = {camel(field.name): field.doc for field in query.arguments}
+    if isinstance(contract, Module):
+        texts = {camel(f.name): f.doc or _explain_param(f) for f in query.arguments}
     return Method(name, params, Read, query.doc, _runner(contract, query), param_texts=texts)
 
 
-def _type_of(field: Field) -> Any:
+def _explain_param(field: Field) -> str:
+    """Describe an argument of a module's query by its kind, where its author has said nothing."""
+    kind = field.kind.kind if isinstance(field.kind, Maybe) else field.kind
+    if field.name == "after":
+        return "The first field of the last item of the page that came last; null: from the start."
+    return f"Number of the {kind.name}." if isinstance(kind, Number) else f"Of the kind `{kind.name}`."
+
+
+def _type_of(contract: Contract, field: Field) -> Any:
     """Return a type that is described as the kind of a field; `kind_value` checks it."""
-    return Annotated[Any, msgspec.Meta(extra_json_schema=kind_schema(field.kind))]
+    schema = kind_schema(field.kind, in_words=isinstance(contract, Module))
+    return Annotated[Any, msgspec.Meta(extra_json_schema=schema)]
 
 
 def _runner(contract: Contract, query: Query) -> Callable[[Call, Any], Awaitable[Read]]:
@@ -74,7 +86,7 @@ def _runner(contract: Contract, query: Query) -> Callable[[Call, Any], Awaitable
             running = call.facts.registry.at(get_versions(View(state)))
             assert running is not None, "an answer came from it"
             result = running.find_query(contract.name, query.name).result
-        return Read(height, kind_json(result, value, hrp))
+        return Read(height, kind_json(result, value, hrp, in_words=isinstance(contract, Module)))
 
     return run
 

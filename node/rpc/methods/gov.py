@@ -14,6 +14,7 @@ from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import CallForm, Form, program_form, read_words
 from node.rpc.methods.books import RecordProof, prove_record
+from node.rpc.methods.modules import explain_module_call
 from node.rpc.methods.param_types import AddressParam, At, Params
 from node.rpc.service import Call
 from node.rpc.values import choice_json, read_address, record_json
@@ -121,7 +122,8 @@ class ProposalForm(Form):
     `signers` are the members who have signed for it, as its policy may ask before it is discussed; `ends` of
     a draft is until when. `objections` are those of members who would stop what has passed. `calls`
     are the program by name, `words` the memo with which it was proposed, `credits` what each member spreads.
-    `changes` has, for each call that takes newer rules, a heading and what they change, by language.
+    `changes` has, for each call that takes newer rules or concerns a module, a heading and what it
+    changes, by language.
     """
 
     height: int
@@ -241,14 +243,15 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         calls=program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
         words=_find_words(call, params.proposal, proposal),
         credits=None if priorities is None else priorities.credits,
-        changes=_list_changes(raw),
+        changes=_list_changes(call, raw),
     )
 
 
-def _list_changes(raw: bytes) -> list[list[dict[str, str]]]:
+def _list_changes(call: Call, raw: bytes) -> list[list[dict[str, str]]]:
     match codec.decode(raw, len(raw)) if raw else None:
         case (_, tuple(calls)):
-            return [[saying._asdict() for saying in explain_upgrade(made)] for made in calls]
+            said = [explain_upgrade(made) or explain_module_call(call, made) for made in calls]
+            return [[saying._asdict() for saying in sayings] for sayings in said]
     return []
 
 

@@ -19,6 +19,7 @@ from node.rpc.methods import (
     gov,
     loan,
     members,
+    modules,
     node,
     notice_requests,
     officers,
@@ -91,6 +92,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *due.METHODS,
         *notice_requests.METHODS,
         *claims.METHODS,
+        *modules.METHODS,
         *officers.METHODS,
         *oversight.METHODS,
         Method(

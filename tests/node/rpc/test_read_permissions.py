@@ -17,6 +17,7 @@ from node.rpc.methods.table import build_methods
 from node.rpc.read_permissions import BY_TOPIC, FOR_ACCOUNTS, FOR_ACTIVE_MEMBERS, OWN, PUBLIC
 from node.rpc.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX
 from node.rpc.subscriptions import follow
+from node.rpc.values import camel
 from node.wallet.sign_in_proof import sign_proof
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
@@ -24,6 +25,7 @@ from protocol.builtins import REGISTRY
 from protocol.contracts import auth, grants
 from protocol.contracts.parameters import BOOKS_PUBLIC
 from protocol.errors import Rejected
+from protocol.modules import MODULES
 from protocol.vm.program import TAG_LIST, literal
 from tests.protocol import calls
 
@@ -69,6 +71,7 @@ def test_every_method_is_decided() -> None:
         set(OWN),
         FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
         BY_TOPIC,
+        {f"{module.name}_{camel(query.name)}" for module in MODULES for query in module.queries},
         set(TRUSTED_ALONE.split()),
     ]
     assert set().union(*sets) == names

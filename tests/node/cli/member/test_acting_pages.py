@@ -4,7 +4,8 @@ from typing import Any, cast
 
 import pytest
 
-from node.cli.member.submit import LIST_ROWS_MAX, ask_all, ask_all_at
+from node.cli.member.lookups import LIST_ROWS_MAX
+from node.cli.member.submit import ask_all, ask_all_at
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from protocol.params import QUERY_ITEMS_MAX

@@ -25,6 +25,8 @@ def pass_days(typed: Village, days: int) -> None:
     for _ in range(days):
         typed.advance(DAY)
         typed.advance(2)
+        if said := typed.chain.say_installed():
+            typed.daemon.commit(*said)
 
 
 def type_step(typed: Village, command: str) -> str:

@@ -1,0 +1,129 @@
+"""The list of a module's objects, and the page of one: state, my part, what I can do, what comes next."""
+
+from typing import Any
+
+from node.cli.columns import line_up
+from node.cli.member.gas import GasTerms
+from node.cli.member.member_session import say, session
+from node.cli.member.module_books import list_objects, list_rows, open_speaker
+from node.cli.member.submit import Actor, find_gas_terms, simulate_calls
+from node.modules.schema import (
+    ASSET,
+    Scope,
+    find_own_argument,
+    find_subject,
+    is_for_signers,
+    is_optional,
+    leave_out,
+    list_actions,
+    list_facts,
+)
+from node.modules.sentences import AMOUNTS, Speaker
+from node.rpc.values import camel, kind_json
+from protocol.codec import Value
+from protocol.errors import Code
+from protocol.plugin.v2 import ContractError, Module, Object, Retry
+from protocol.vm.contract import Method
+from protocol.vm.kinds import Field, Integer, Named
+from protocol.vm.program import literal
+
+
+def list_required(module: Module, method: Method) -> list[Field]:
+    """List the arguments that must be typed, in their order."""
+    known = (find_own_argument(module, method), ASSET)
+    return [field for field in method.arguments if field.name not in known and not is_optional(field.kind)]
+
+
+def write_rows(speaker: Speaker, rows: list[Scope], asked: Scope) -> str:
+    """Write what a query has answered to some arguments: one record as lines, several as a table."""
+    if not rows:
+        return say("none", "没有")
+    told = {name for row in rows for name in list_facts(row)}
+    names = [name for name in rows[0] if name in told] or list(rows[0])
+    table = [list(map(speaker.name, names))]
+    table += [[speaker.show(row[name], asked | row) for name in names] for row in rows]
+    return line_up(table if len(rows) > 1 else zip(*table, strict=True))
+
+
+def show_objects(actor: Actor, module: Module) -> None:
+    """List a module's objects of each kind, the newest first."""
+    speaker = open_speaker(module, actor.words)
+    found = {kind: list_objects(actor.words, module, kind.listed) for kind in module.objects}
+    lines = [speaker.heading()]
+    for kind, rows in found.items():
+        if rows:
+            number, *_ = rows[0]
+            names = [name for name in (kind.title, kind.state, kind.next) if name in rows[0]]
+            names[2:2] = [name for name, (of, _) in rows[0].items() if of.name in AMOUNTS][:1]
+            table = [[str(row[number].value), *[speaker.show(row[n], row) for n in names]] for row in rows]
+            lines.append(line_up([[speaker.name(name) for name in (kind.name, *names)], *table]))
+    if not any(found.values()):
+        lines.append(say("Nothing yet.", "还没有记录。"))
+    lines.append(say("All commands: coop {name} help", "全部命令：coop {name} help", name=module.name))
+    value = {kind.name: [row_json(row) for row in rows] for kind, rows in found.items()}
+    session.terminal.show(value, "\n".join(lines))
+
+
+def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
+    """Show the page of an object."""
+    speaker = open_speaker(module, actor.words)
+    (key, number), *_ = row.items()
+    state = row.get(kind.state)
+    mine = list_rows(actor.words, module, kind.mine, number.value, actor.address) if kind.mine else []
+    terms = find_gas_terms(actor)
+    actions = [
+        method
+        for method in list_actions(module, kind, None if state is None else state.value)
+        if is_for_signers(method) and _may_do(actor, terms, module, method, kind, number.value)
+    ]
+    word = state.kind.words.get(state.value, "") if state and isinstance(state.kind, Named) else ""  # type: ignore[arg-type]
+    coming = speaker.fill(speaker.pick(module.words.next.get(word, ("", ""))), row)
+    lines = [speaker.show(number, row) + (say(": ", "：") + speaker.state(word) if word else "")]
+    lines += _list_lines(speaker, row, (key, kind.title, kind.state, *([kind.next] if coming else [])))
+    for own in mine:
+        lines += [
+            say("Yours:", "您的部分："),
+            *_list_lines(speaker, row | own, (key, *row.keys() - own.keys())),
+        ]
+    if coming:
+        lines.append(say("Next: ", "下一步：") + coming)
+    commands = [(_write_command(module, one, kind, number.value), speaker.purpose(one)) for one in actions]
+    if commands:
+        lines += [say("You can:", "您现在可以："), line_up([(f"  {one}", does) for one, does in commands])]
+    value = {kind.name: row_json(row), "mine": [row_json(own) for own in mine], "next": coming or None}
+    session.terminal.show({**value, "actions": [one.name for one in actions]}, "\n".join(filter(None, lines)))
+
+
+def _list_lines(speaker: Speaker, scope: Scope, besides: tuple[str, ...]) -> list[str]:
+    facts = list_facts(scope, besides)
+    return [line_up([(f"  {speaker.name(name)}", speaker.show(scope[name], scope)) for name in facts])]
+
+
+def _may_do(
+    actor: Actor, terms: GasTerms, module: Module, method: Method, kind: Object, number: Value
+) -> bool:
+    """Try a method. Where values are still to be typed, the least ones stand in, and only `NEVER` counts."""
+    known = {find_own_argument(module, method): actor.address, find_subject(method, kind.name): number}
+    open_fields = [field for field in method.arguments if field.name not in known]
+    values = [
+        known.get(f.name, f.kind.low if isinstance(f.kind, Integer) else leave_out(f.kind))
+        for f in method.arguments
+    ]
+    if not all(field.kind.holds(value) for field, value in zip(method.arguments, values, strict=True)):
+        return True
+    trial = simulate_calls(actor, ((module.id, method.id, 0, tuple(map(literal, values))),), terms)
+    codes = [error.code for error in module.errors if error.code == trial["code"]]
+    is_never = any(isinstance(code, ContractError) and code.retry is Retry.NEVER for code in codes)
+    return trial["ok"] or (bool(open_fields) and not is_never and trial["code"] != Code.ROLE)
+
+
+def _write_command(module: Module, method: Method, kind: Object, number: Value) -> str:
+    subject = find_subject(method, kind.name)
+    words = [str(number) if f.name == subject else f.name.upper() for f in list_required(module, method)]
+    return " ".join(["coop", module.name, method.name.replace("_", "-"), *words])
+
+
+def row_json(row: Scope) -> dict[str, Any]:
+    """Write a record as the gateway does."""
+    hrp = session.home.chain().hrp
+    return {camel(name): kind_json(kind, value, hrp, in_words=True) for name, (kind, value) in row.items()}

@@ -1,0 +1,219 @@
+"""`coop modules` and `coop propose module`: which modules are on, and the votes that decide about them."""
+
+from typing import Any, Final, NamedTuple
+
+from node.cli.member.actions import act, show_receipt
+from node.cli.member.arguments import Words, pin_program
+from node.cli.member.decision_words import TITLE_BYTES, describe_program
+from node.cli.member.decisions import find_type, find_vote_for
+from node.cli.member.member_session import say, session
+from node.cli.member.module_books import open_speaker
+from node.cli.member.submit import Actor, open_words
+from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Failure, slug_of
+from node.messages.message import Bilingual, join_messages
+from node.messages.rule_changes import UPGRADE
+from node.messages.stock_phrases import NOTHING_PROPOSED, SENTENCE
+from node.modules.schema import list_newest, name_values
+from node.modules.sentences import Wording
+from protocol.codec import Value
+from protocol.contracts.registry.adoption import adopt
+from protocol.contracts.registry.records import MODULES_VERSION
+from protocol.contracts.voting import proposals as voting
+from protocol.contracts.voting.hearings import NO_DOCUMENT
+from protocol.plugin.v2 import Module
+from protocol.vm.contract import RETIRED, Method
+from protocol.vm.program import NO_ACTOR, acted_by, literal
+
+SWITCHES: Final = ("on", "upgrade", "off")
+
+
+class Standing(NamedTuple):
+    """A module in this co-op.
+
+    Args:
+        version: that runs; 0: it was taken out; None: it was never on.
+        since: Unix seconds; 0: not known.
+        calling: the type of proposals that may call it; 0: none was named.
+        decided: a version that is decided and waits for the nodes.
+    """
+
+    version: int | None
+    since: int
+    calling: int
+    decided: int | None
+
+
+def ask_standings(client: RpcClient) -> dict[str, Standing]:
+    """Ask how each module of this program stands."""
+    # In this order, so that one which begins between two answers is not taken for undecided.
+    decided = {row["contract"]: row["version"] for row in client.call("registry_upgrades")["value"]}
+    running = {row["contract"]: row["version"] for row in client.call("registry_versions")["value"]}
+    has_adopt = running.get(adopt.contract, 1) >= MODULES_VERSION
+    rows = {row["contract"]: row for row in (client.call("registry_modules")["value"] if has_adopt else ())}
+    found = {}
+    for name, module in sorted(list_newest().items()):
+        row = rows.get(module.id, {"since": 0, "type": 0})
+        found[name] = Standing(running.get(module.id), row["since"], row["type"], decided.get(module.id))
+    return found
+
+
+def list_modules() -> None:
+    """List the modules, such as saving circles and campaigns: which are on, and what each does."""
+    client, newest = session.client(), list_newest()
+    words, standings = open_words(client, session.home.chain().genesis), ask_standings(client)
+    rows: list[dict[str, Any]] = []
+    lines = []
+    for name, standing in standings.items():
+        wording = Wording(newest[name], session.terminal.language)
+        rows.append({"name": name, "isOn": bool(standing.version), **standing._asdict()})
+        rows[-1] |= {"newest": newest[name].version, "purpose": wording.pick(newest[name].words.purpose)}
+        lines += [
+            f"{name:<10} {_say_standing(words, newest[name], standing)}",
+            f"{'':<10} {wording.heading()}",
+        ]
+    hint = say(
+        "One that is on has its commands: coop NAME help. Ask the members: coop propose module on NAME",
+        "已启用的模块各有命令：coop NAME help\n提交社员表决：coop propose module on NAME",
+    )
+    session.terminal.show(rows, "\n".join([*lines, hint]))
+
+
+def _say_standing(words: Words, newest: Module, standing: Standing) -> str:
+    said = [
+        say("on, version {n}", "已启用，第 {n} 版", n=standing.version)
+        if standing.version
+        else say("off", "未启用")
+    ]
+    if standing.since:
+        said.append(say("since {time}", "自 {time} 起", time=words.show_time(standing.since)))
+    if standing.decided:
+        said.append(say("version {n} is decided", "第 {n} 版已通过，即将生效", n=standing.decided))
+    elif standing.version and standing.version < newest.version:
+        said.append(say("this program has version {n}", "这个软件里有第 {n} 版", n=newest.version))
+    return say(", ", "，").join(said)
+
+
+def check_on(module: Module, *, may_be_retired: bool) -> None:
+    """Check that a module is on; one that was taken out can still be read.
+
+    Raises:
+        Failure: module.off.
+    """
+    version = dict(session.ask_versions()).get(module.id)
+    if version is None or (version == RETIRED and not may_be_retired):
+        raise Failure(
+            Bilingual("The module {name} is off.", "模块 {name} 没有启用。", name=module.name),
+            Bilingual("the members decide which modules the co-op has.", "用哪些模块由社员表决决定。"),
+            Bilingual(
+                "ask them: coop propose module on {name}",
+                "请提交表决：coop propose module on {name}",
+                name=module.name,
+            ),
+            "module.off",
+        )
+
+
+def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_run: bool) -> None:
+    """Propose to switch a module on, with those that it needs; to its newest version; or off.
+
+    Args:
+        called_by: the type of proposals that may call it; empty: as it is, or as its author says.
+
+    Raises:
+        Failure: there is no such module, or it stands so already.
+    """
+    newest, standings = list_newest(), ask_standings(actor.client)
+    if name not in newest:
+        why = Bilingual("there is no module {name}", "没有模块 {name}", name=name[:40])
+        raise _refused(
+            why, Bilingual("name one of: {names}", "请从中选一项：{names}", names=join_messages(standings))
+        )
+    module = newest[name]
+    _check_switch(switch, module, standings, is_type_named=bool(called_by))
+    calls = [adopt.instruction(module.id, RETIRED, bytes(32), 0)]
+    if switch != "off":
+        lacking = [
+            newest[one] for one in module.needs if not standings[one].version and not standings[one].decided
+        ]
+        calls = [
+            adopt.instruction(
+                one.id,
+                one.version,
+                one.compute_fingerprint(),
+                (not called_by and standings[one.name].calling)
+                or find_type(actor.words, called_by or one.vote_type),
+            )
+            for one in (*lacking, module)
+        ]
+    called = say(*module.words.title)
+    title = {
+        "on": say("Switch on: {called}", "启用模块：{called}", called=called),
+        "upgrade": say("{called}: version {n}", "{called}：改用第 {n} 版", called=called, n=module.version),
+        "off": say("Switch off: {called}", "停用模块：{called}", called=called),
+    }[switch]
+    _propose(actor, _find_deciding_type(actor), title, tuple(calls), dry_run=dry_run)
+
+
+def _check_switch(
+    switch: str, module: Module, standings: dict[str, Standing], *, is_type_named: bool
+) -> None:
+    own, see = standings[module.name], Bilingual("see: coop modules", "请看：coop modules")
+    needing = [
+        name for name, one in list_newest().items() if module.name in one.needs and standings[name].version
+    ]
+    if own.decided is not None:
+        why = Bilingual("version {n} is decided already", "第 {n} 版已经通过", n=own.decided)
+    elif bool(own.version) == (switch == "on"):
+        why = (
+            Bilingual("it is on already", "这个模块已经启用")
+            if own.version
+            else Bilingual("it is off", "这个模块没有启用")
+        )
+    elif switch == "upgrade" and (own.version or 0) >= module.version and not is_type_named:
+        why = Bilingual("this program has no newer version of it", "这个软件里没有更新的版本")
+    elif switch == "off" and needing:
+        why = Bilingual(
+            "{names} would not work without it", "{names} 离不开这个模块", names=join_messages(needing)
+        )
+    else:
+        return
+    raise _refused(why, see)
+
+
+def _find_deciding_type(actor: Actor) -> int:
+    if dict(session.ask_versions()).get(adopt.contract, 1) < MODULES_VERSION:
+        why = Bilingual("the rules of this co-op know no modules yet", "本社现行的规则还不支持模块")
+        raise _refused(why, Bilingual("take the newer ones first: coop rules", "请先采用新规则：coop rules"))
+    try:
+        return int(find_vote_for(actor.words, {(adopt.contract, adopt.id): "registry.adopt"}))
+    except Failure as failure:
+        if slug_of(failure) != "cli.usage":
+            raise
+    return int(find_vote_for(actor.words, {UPGRADE: "registry.upgrade"}))  # It may decide modules too.
+
+
+def propose_call(
+    actor: Actor, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
+) -> None:
+    """Put a call of a module to the vote, by the type that was named for it."""
+    needed = {(module.id, method.id): f"{module.name}.{method.name}"}
+    calling = ask_standings(actor.client)[module.name].calling or int(find_vote_for(actor.words, needed))
+    speaker = open_speaker(module, actor.words)
+    title = speaker.fill(speaker.sentence(method), name_values(method.arguments, values))
+    _propose(
+        actor, calling, title, ((module.id, method.id, 0, tuple(map(literal, values))),), dry_run=dry_run
+    )
+
+
+def _propose(actor: Actor, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:
+    program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]))
+    title = title.encode()[:TITLE_BYTES].decode(errors="ignore")
+    paper = "\n".join(describe_program(program, actor.words))
+    call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)
+    said = say("You propose:\n{paper}", "将提交社员表决：\n{paper}", paper=paper)
+    show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
+
+
+def _refused(why: Bilingual, how: Bilingual) -> Failure:
+    return Failure(NOTHING_PROPOSED, SENTENCE(text=why), how, "cli.nothing")

@@ -1,0 +1,1 @@
+"""What people read of modules, made from their schemas: no code here knows a particular one."""

@@ -1,0 +1,156 @@
+// A module that is on: #module/NAME lists its objects, #module/NAME/KIND/NUMBER is the page of one.
+import { encodeBody } from '../calls.js';
+import { hex } from '../codec.js';
+import { button, signButton } from '../controls.js';
+import { h, reload } from '../dom.js';
+import { me } from '../me.js';
+import { card, columns, facts, hint, row, rows } from '../parts.js';
+import { ask, call } from '../rpc.js';
+import { begin, learnMethods, listOpen, purpose } from './forms.js';
+import { camel, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
+import { capital, word } from './words.js';
+
+const TRIAL_GAS = 100_000;
+const TRIAL_SECONDS = 480;
+const NEEDS_ROLE = 38;
+let pagesWanted = 1;
+
+export function enter() {
+  pagesWanted = 1;
+}
+
+/** Ask a query of an object; what is not given is the member. */
+const question = (kind, query, given) => [
+  `${kind.module}_${camel(query.name)}`,
+  Object.fromEntries(query.arguments.map((name) => [camel(name), name in given ? given[name] : me.address])),
+];
+
+async function listObjects(kind) {
+  const found = [];
+  for (let page = 0; page < pagesWanted && found.length === page * kind.listed.page; page++)
+    found.push(...(await call(...question(kind, kind.listed, { after: page ? numberOf(kind, found.at(-1)) : null }))));
+  return found;
+}
+
+const subjectOf = (method, kind) => method.fields.find((one) => one.form === 'object' && one.kind === kind.name);
+
+/** Try a call. Where values are still to be filled in, the least ones stand in, and only a final no counts. */
+async function mayDo(module, method, fixed) {
+  const open = listOpen(method, fixed);
+  if (open.some((one) => !one.kind && one.form !== 'flag')) return true;
+  const least = open.map((one) => [one.name, one.kind ? BigInt(one.low) : false]);
+  const calls = [[`${module.name}.${method.name}`, { ...fixed, ...Object.fromEntries(least) }]];
+  const tx = hex(encodeBody({ calls, until: me.coop.time + TRIAL_SECONDS, gas: TRIAL_GAS }));
+  const { trial } = await ask({ 'trial?': ['tx_simulate', { tx }] });
+  return !trial || trial.ok || (open.length > 0 && ![NEEDS_ROLE, ...module.finalErrors].includes(trial.code));
+}
+
+async function loadObject(book, kind, number, methods) {
+  const given = { [kind.one.arguments[0]]: number };
+  const { one, mine } = await ask({
+    one: question(kind, kind.one, given),
+    mine: kind.mine && question(kind, kind.mine, { [kind.mine.arguments[0]]: number }),
+  });
+  if (!one) return null;
+  book.objects[kind.name].push(one);
+  const state = kind.states[one[camel(kind.state)] ?? ''] ?? { next: '', actions: [] };
+  const offers = methods
+    .filter((method) => state.actions.includes(method.name))
+    .map((method) => [method, subjectOf(method, kind) ? { [subjectOf(method, kind).name]: number } : {}]);
+  const may = await Promise.all(offers.map((offer) => mayDo(book.module, ...offer)));
+  return { kind, one, mine, next: state.next, offers: offers.filter((_, at) => may[at]) };
+}
+
+export async function load([name, kindName, number]) {
+  const { module, funds, roles } = await ask({
+    module: ['module_describe', { name: name ?? '' }],
+    funds: ['treasury_funds', { after: 0 }],
+    roles: ['auth_roles', { address: me.address }],
+  });
+  if (!module) return {};
+  learnMethods(module);
+  const lists = await Promise.all(module.objects.map(async (kind) => [kind.name, await listObjects(kind)]));
+  const book = { module, funds, objects: Object.fromEntries(lists) };
+  const methods = module.methods.filter(({ offices }) => !offices.length || offices.some((one) => roles.includes(one)));
+  const own = module.objects.filter((one) => one.module === module.name);
+  const kind = /^[1-9]\d{0,8}$/.test(number) && own.find((one) => one.name === kindName);
+  const offers = methods.filter((method) => !own.some((one) => subjectOf(method, one))).map((method) => [method, {}]);
+  return { book, own, offers, opened: kind && (await loadObject(book, kind, Number(number), methods)) };
+}
+
+const actions = (book, offers) =>
+  card(
+    word('canDo'),
+    offers.length
+      ? offers.map(([method, fixed], at) =>
+          signButton(purpose(book, method, fixed), () => begin(book, method, fixed), at ? 'second' : 'main'),
+        )
+      : hint(word('nothingToDo')),
+  );
+
+const stateOf = (book, kind, scope) =>
+  kind.state in scope && show(book, scope[kind.state].field, scope[kind.state].value, scope);
+
+const titleOf = (book, kind, one) =>
+  one[camel(kind.title)] || capital(nameObject(book, kind.name, numberOf(kind, one)));
+
+function list(book, kind) {
+  const found = book.objects[kind.name];
+  const line = (one) => {
+    const scope = scopeOf(kind.listed.fields, one);
+    const sum = Object.values(scope).find(({ field }) => field.form === 'money');
+    return row({
+      sign: numberOf(kind, one),
+      title: titleOf(book, kind, one),
+      note: [stateOf(book, kind, scope), sum && `${sum.field.label} ${show(book, sum.field, sum.value, scope)}`]
+        .filter(Boolean)
+        .join(' · '),
+      end: '›',
+      href: `#module/${book.module.name}/${kind.name}/${numberOf(kind, one)}`,
+    });
+  };
+  const older = () => reload(pagesWanted++);
+  return [
+    rows(found.map(line), word('nothing')),
+    found.length === pagesWanted * kind.listed.page && button(word('more'), older, 'quiet'),
+  ];
+}
+
+function page(book, { kind, one, mine, next, offers }) {
+  const scope = scopeOf(kind.one.fields, one);
+  const key = kind.one.fields[0].name;
+  const part = (record) => facts(...listFacts(book, scopeOf(kind.mine.fields, record), scope, [key]));
+  const parts = [mine ?? []].flat().map(part);
+  return [
+    h(
+      'div.head',
+      h('a.more', { href: `#module/${book.module.name}` }, `‹ ${book.module.title}`),
+      h('h1', titleOf(book, kind, one)),
+      hint(
+        [capital(word('numbered', { label: kind.label, n: numberOf(kind, one) })), stateOf(book, kind, scope)]
+          .filter(Boolean)
+          .join(' · '),
+      ),
+    ),
+    columns(
+      [
+        next && card(word('next'), h('p', say(book, next, scope))),
+        parts.length > 0 && card(word('yours'), parts),
+        actions(book, offers),
+      ],
+      card(null, facts(...listFacts(book, scope, {}, [key, kind.title, kind.state, next && kind.next]))),
+    ),
+  ];
+}
+
+export function view({ book, own, offers, opened }) {
+  if (!book) return h('h1', word('isOff'));
+  if (opened) return page(book, opened);
+  return [
+    h('div.head', h('h1', book.module.title), hint(book.module.purpose)),
+    columns(
+      own.map((kind) => card(own.length > 1 && capital(kind.label), list(book, kind))),
+      offers.length > 0 && actions(book, offers),
+    ),
+  ];
+}

@@ -1,0 +1,33 @@
+// The words that the screens of modules share; those of each module come with its description.
+import { me } from '../me.js';
+
+const WORDS = {
+  add: ['Add one', '再加一项'],
+  badBytes: ['Write it as 0x and hex digits, or choose the file.', '请填写 0x 开头的校验码，或选择文件。'],
+  badPercent: ['Write per cent, such as 2.5.', '请填写百分比，例如 2.5。'],
+  badPerson: ['Write the name of one of your contacts, or an address.', '请填写联系人的称呼或账号。'],
+  between: ['Write a whole number from {low} to {high}.', '请填写 {low} 到 {high} 的整数。'],
+  canDo: ['What you can do now', '您现在可以办理'],
+  file: ['Or choose the file; it stays on this device', '或选择文件（文件不会离开本机）'],
+  isOff: ['This is not switched on in your co-op.', '本社没有启用这项服务。'],
+  minorUnits: ['{n} minor units', '{n} 个最小单位'],
+  more: ['Show older ones', '显示更早的'],
+  next: ['What happens next', '下一步'],
+  no: ['no', '否'],
+  none: ['none', '无'],
+  nothing: ['Nothing yet.', '还没有记录。'],
+  nothingToDo: ['Nothing at the moment.', '暂时没有要办的事。'],
+  numbered: ['{label} {n}', '{n} 号{label}'],
+  optional: ['{label} (may stay empty)', '{label}（可不填）'],
+  quoted: ['“{text}”', '“{text}”'],
+  remove: ['Remove the last one', '去掉最后一项'],
+  seconds: ['{n} seconds', '{n} 秒'],
+  yes: ['yes', '是'],
+  yours: ['Your part', '您的部分'],
+};
+
+export const pick = (english, chinese) => (me.lang === 'zh' ? chinese : english);
+
+export const word = (key, gaps = {}) => pick(...WORDS[key]).replace(/\{(\w+)\}/g, (_, name) => gaps[name]);
+
+export const capital = (text) => text.slice(0, 1).toUpperCase() + text.slice(1);

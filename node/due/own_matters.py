@@ -13,6 +13,8 @@ from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members.records import get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security.records import list_given, list_guarantees
+from protocol.contracts.surplus import records as surplus
+from protocol.contracts.voting.secret_records import ASKERS
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -49,6 +51,10 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
         if key.startswith(sched.JOBS.prefix):
             if (job := sched.JOBS.get(view, key)) and not job.is_waiting:
                 yield job.owner
+        elif key.startswith(ASKERS.prefix):
+            yield get_member(view, ASKERS.parts(key)[1]).account
+        elif key.startswith(surplus.CLAIMS.prefix):
+            yield Address(key.removeprefix(surplus.CLAIMS.prefix)[:20])
         elif key.startswith(lending.STATES.prefix):
             (number,) = lending.STATES.parts(key)
             if (stored := lending.STATES.get(view, key)) and stored.state.notices:
@@ -190,4 +196,22 @@ def _list_orders(at: Moment, owner: Owner) -> Iterator[Matter]:
         yield Matter("order", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
 
 
-_SOURCES: Final = (_list_key_changes, _list_instalments, _list_guarantees, _list_savings, _list_orders)
+def _list_claims(at: Moment, owner: Owner) -> Iterator[Matter]:
+    for key, claim in surplus.CLAIMS.scan(at.view, owner.account):
+        _, asset, plan = surplus.CLAIMS.parts(key)
+        text = Bilingual(
+            "{sum} of the surplus waits for you",
+            "有 {sum} 盈余等您领取",
+            sum=at.show_amount(claim.amount, asset),
+        )
+        yield Matter("claim", str(plan), "waits", text, "coop year claim", facts={"plan": plan})
+
+
+_SOURCES: Final = (
+    _list_key_changes,
+    _list_instalments,
+    _list_guarantees,
+    _list_savings,
+    _list_orders,
+    _list_claims,
+)

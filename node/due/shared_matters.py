@@ -1,6 +1,6 @@
 """What is due for several accounts: votes, the work of officers, and what operators must know."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from node.due.matter import OPERATORS, Matter, Moment, Shared
@@ -8,6 +8,8 @@ from node.due.own_matters import Owner, list_quarantined
 from node.due.vote_matters import list_votes
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
+from node.oversight.indicator_words import write_alarm
+from node.oversight.watcher import Watch
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
 from protocol.contracts.lending.decisions import is_for_members
@@ -16,6 +18,7 @@ from protocol.contracts.lending.records import APPROVALS, Loan, get_loan
 from protocol.contracts.members.records import BOARD, OFFICES, find_by_account, get_member
 from protocol.contracts.multisig import records as multisig
 from protocol.contracts.multisig.signers import find_rule, get_policy
+from protocol.contracts.surplus import records as surplus
 from protocol.contracts.treasury import records as treasury
 from protocol.contracts.treasury.spending import count_approvals_needed
 from protocol.money import SECONDS_PER_DAY
@@ -24,6 +27,8 @@ from protocol.vm.view import View
 
 OFFICE_SECONDS: Final = 30 * SECONDS_PER_DAY
 """So long before its end an office is told."""
+SURPLUS_DAYS: Final = 30
+"""So long after its declaration a surplus that is paid is listed."""
 
 
 def list_shared(at: Moment, applications: Iterable[int], missing_operators: Iterable[str]) -> list[Shared]:
@@ -37,6 +42,24 @@ def list_shared(at: Moment, applications: Iterable[int], missing_operators: Iter
         *[shared for source in _SOURCES for shared in source(at)],
         *_list_applications(at, applications),
         *_list_missing(at, missing_operators),
+    ]
+
+
+def list_limits(at: Moment, watches: Mapping[int, Watch]) -> list[Shared]:
+    """List for the board the limits that are crossed, from the indicators of each asset: told once a week."""
+    return [
+        Shared(
+            Matter(
+                "limit",
+                f"{asset}.{name}.{alarm.since}",
+                f"week {(at.today - alarm.since) // 7}",
+                write_alarm(watch, name).without_stop(),
+                facts={"indicator": name},
+            ),
+            at.list_holders(BOARD),
+        )
+        for asset, watch in watches.items()
+        for name, alarm in watch.alarms.items()
     ]
 
 
@@ -183,6 +206,20 @@ def _list_offices(at: Moment) -> Iterator[Shared]:
             yield Shared(matter, at.list_holders(BOARD) | {Address(holder)})
 
 
+def _list_paid(at: Moment) -> Iterator[Shared]:
+    for _, declaration in surplus.DECLARATIONS.scan(at.view):
+        plan = surplus.get_plan(at.view, declaration.plan)
+        if plan.state == surplus.PlanState.PAID and at.today <= plan.declared_day + SURPLUS_DAYS:
+            text = Bilingual(
+                "The surplus of {year} is paid; see your part",
+                "{year} 年的盈余已经发放，请查看您的那一份",
+                year=plan.terms.year,
+            )
+            time, facts = at.begin_of(plan.declared_day), {"plan": declaration.plan}
+            matter = Matter("surplus", str(declaration.plan), "paid", text, "coop year", time, facts=facts)
+            yield Shared(matter, concerns=lambda view, member: True)
+
+
 def _list_jobs(at: Moment) -> Iterator[Shared]:
     for contract in at.registry.by_id.values():
         for number, job in list_quarantined(at.view, contract.address):
@@ -204,4 +241,12 @@ def _list_missing(at: Moment, operators: Iterable[str]) -> Iterator[Shared]:
         yield Shared(matter, frozenset({OPERATORS}))
 
 
-_SOURCES: Final = (list_votes, _list_payments, _list_pending, _list_findings, _list_offices, _list_jobs)
+_SOURCES: Final = (
+    list_votes,
+    _list_payments,
+    _list_pending,
+    _list_findings,
+    _list_offices,
+    _list_paid,
+    _list_jobs,
+)

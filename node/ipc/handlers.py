@@ -66,6 +66,15 @@ class NodeHandlers:
         self._parts.driver.evidence.add(decode_evidence(evidence))
         await trio.lowlevel.checkpoint()
 
+    def keep_ballot(self, ballot: bytes) -> None:
+        """Take a secret ballot into the box.
+
+        Raises:
+            Rejected: it would not count, or cannot be kept.
+        """
+        box = self._parts.ballots
+        box.add(ballot, box.read_time(self._parts.clock))
+
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None:
         """Carry out an act of the operator.
 

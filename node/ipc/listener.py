@@ -23,6 +23,7 @@ from node.ipc.messages import (
     AskStatus,
     Committed,
     Done,
+    KeepBallot,
     Message,
     Network,
     Peers,
@@ -58,6 +59,8 @@ class Handlers(Protocol):
     async def prove(self, key: bytes) -> Proved: ...
 
     async def accuse(self, evidence: bytes) -> None: ...
+
+    def keep_ballot(self, ballot: bytes) -> None: ...
 
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None: ...
 
@@ -179,6 +182,9 @@ class IpcServer:
                 return await self._handlers.prove(key)
             case Accuse(evidence):
                 await self._handlers.accuse(evidence)
+                return Done()
+            case KeepBallot(ballot):
+                self._handlers.keep_ballot(ballot)
                 return Done()
             case Admin(command, arguments):
                 await self._handlers.admin(command, arguments)

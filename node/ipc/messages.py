@@ -20,7 +20,7 @@ from protocol.chain.evidence import EVIDENCE_BYTES_MAX
 from protocol.codec import Reader, Value
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import StateProof
-from protocol.params import INT64_MAX, STATE_KEY_BYTES_MAX, TX_SIGNED_BYTES_MAX
+from protocol.params import INT64_MAX, STATE_KEY_BYTES_MAX, TX_BYTES_MAX, TX_SIGNED_BYTES_MAX
 from protocol.types import Height, TimeMs
 
 SUBMIT_TXS_MAX: Final = 2_000
@@ -86,6 +86,17 @@ class Accuse:
     def to_value(self) -> Value:
         """Return the fields."""
         return (self.evidence,)
+
+
+@dataclass(frozen=True, slots=True)
+class KeepBallot:
+    """Ask to keep a secret ballot and cast it later; answered by `Done` once it is on disk, or `Refused`."""
+
+    ballot: bytes
+
+    def to_value(self) -> Value:
+        """Return the fields."""
+        return (self.ballot,)
 
 
 @dataclass(frozen=True, slots=True)
@@ -388,7 +399,9 @@ class Committed:
         return (self.height,)
 
 
-Request: TypeAlias = Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | Unknown
+Request: TypeAlias = (
+    Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | Unknown
+)
 Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network
 Message: TypeAlias = Request | Answer | Committed
 
@@ -458,6 +471,10 @@ def _read_prove(value: Value) -> Prove:
 
 def _read_accuse(value: Value) -> Accuse:
     return Accuse(Reader(value, "accuse", 1).data_up_to(EVIDENCE_BYTES_MAX))
+
+
+def _read_keep_ballot(value: Value) -> KeepBallot:
+    return KeepBallot(Reader(value, "keep ballot", 1).data_up_to(TX_BYTES_MAX))
 
 
 def _read_admin(value: Value) -> Admin:
@@ -608,6 +625,7 @@ _READERS: Final = cast(
         (Committed, _read_committed),
         (AskNetwork, _read_ask_network),
         (Network, _read_network),
+        (KeepBallot, _read_keep_ballot),
     ),
 )
 _KINDS: Final[dict[type[Message], int]] = {kind: number for number, (kind, _) in enumerate(_READERS)}

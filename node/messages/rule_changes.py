@@ -61,6 +61,10 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
             "Fractions are exact: 66.66 % means at least two thirds, which a bylaw may then ask for.",
             "分数按准确值计算：66.66% 就是至少三分之二。修改章程也可以定为这个比例。",
         ),
+        Saying(
+            "Members can make the ballots of elections and recalls secret.",
+            "社员可以把选举和罢免定为无记名投票。",
+        ),
         Saying("Votes that are open keep their rules.", "已经开始的表决仍按原规则。"),
     ),
     ("shares", 2): (

@@ -17,6 +17,7 @@ from node.net.partitions import CuttableTransport
 from node.store.store import Store
 from node.sync.block_sync import BlockSync
 from node.sync.snapshot_sync import SnapshotSync
+from node.transactions.ballot_box import BallotBox
 from node.transactions.executor import Executor
 from node.transactions.intake import Intake
 from node.transactions.mempool import Mempool
@@ -32,6 +33,7 @@ class Parts(Protocol):
     executor: Executor
     mempool: Mempool
     intake: Intake
+    ballots: BallotBox
     builder: Builder
     driver: Driver
     sync: BlockSync

@@ -21,6 +21,7 @@ PARAM_TEXTS: Final = {
     "block": "a height, the id of a block, latest or earliest",
     "booking": "number of the booking",
     "class": "number of the class of shares",
+    "clerk": "place among the clerks of the vote, from 0",
     "contract": "number of the contract",
     "currency": "symbol to write with the amount",
     "cursor": "where to go on, as the last answer gave it: height.index",

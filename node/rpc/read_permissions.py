@@ -75,6 +75,7 @@ report_get
 util_decodeAddress util_formatAmount util_parseUri
 voting_byState voting_candidates voting_count voting_election voting_hearing voting_policies
 voting_policy voting_program voting_proposal voting_ranking voting_tally
+voting_poll voting_secrecy voting_secretBallots voting_token voting_unsigned gov_castSecret gov_proveToken
 """
 PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 """Totals, products, rules, proposals and what proves them; and what changes nothing but by a signature."""

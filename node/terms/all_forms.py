@@ -6,6 +6,7 @@ from node.terms.form import Form
 from node.terms.governance import (
     ADMISSION,
     APPROPRIATION,
+    BALLOT,
     CASHIER,
     FUND,
     LEAVING,
@@ -24,6 +25,7 @@ SECTIONS: Final[dict[str, Form]] = {
     "offices": OFFICE,
     "votes": VOTE,
     "leaving": LEAVING,
+    "ballots": BALLOT,
     "cashiers": CASHIER,
     "funds": FUND,
     "appropriations": APPROPRIATION,

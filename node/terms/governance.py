@@ -23,6 +23,7 @@ from node.terms.notation import (
 )
 from node.terms.products import CURRENCY
 from protocol.contracts.voting.records import Weight
+from protocol.contracts.voting.secret_records import BallotKind
 from protocol.elections.decision import AT_LEAST, MORE_THAN, PARTS
 
 _PART: Final = Proportion({"": PARTS})
@@ -270,6 +271,22 @@ LEAVING: Final = Form(
         ),
     ),
     title=Bilingual("right to leave over a decision", "因决议退社的权利"),
+    known_by="vote",
+)
+BALLOT: Final = Form(
+    "ballot",
+    "voting.set_ballot",
+    (
+        Key("vote", ("type",), Named("votes"), Bilingual("such as election or recall", "例如选举或罢免")),
+        Key(
+            "ballot",
+            ("ballot",),
+            Choice({"named": BallotKind.NAMED, "secret": BallotKind.SECRET}),
+            Bilingual("secret: no ballot names its voter", "named 记名；secret 无记名"),
+        ),
+        Key("clerks", ("clerks",), Words(), Bilingual("office whose holders sign tokens", "由哪个职务监票")),
+    ),
+    title=Bilingual("kind of ballots", "投票方式"),
     known_by="vote",
 )
 CASHIER: Final = Form(

@@ -13,6 +13,7 @@ from node.rpc.values import camel, kind_value
 from node.terms.all_forms import FORMS
 from node.terms.context import Coop, Currency, Existing
 from protocol.addresses import format_address
+from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
 
 KIND: Final = "sacco"
@@ -129,8 +130,18 @@ def _ask_payments(words: Words, _: str) -> Row | None:
     return None if row is None else {**row, "asset": asset}
 
 
+def _ask_ballot(words: Words, name: str) -> Row | None:
+    found = _find_existing("vote", name, list_existing("vote", words), words)
+    if found is None:
+        return None
+    row = words.client.call("voting_secrecy", type=found.number)["value"]
+    kind = BallotKind.NAMED if row is None else BallotKind.SECRET
+    return {"type": found.number, "ballot": int(kind), "clerks": row["clerks"] if row else ""}
+
+
 _SINGLE: Final[dict[str, Callable[[Words, str], Row | None]]] = {
     "office": _ask_office,
+    "ballot": _ask_ballot,
     "cashier": _ask_cashier,
     "payments": _ask_payments,
     "admission": lambda words, _: words.client.call("members_rules")["value"],

@@ -77,6 +77,10 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
     if state == "open":
         if time := words.client.call("voting_hearing", proposal=number)["value"]:
             yield say("hearing at {time}", "申辩时间：{time}", time=words.show_time(time))
+        if proposal.get("isSecret"):
+            yield say(
+                "secret: coop vote secret {n} CHOICE", "无记名投票：coop vote secret {n} 选择", n=number
+            )
         if proposal["policy"]["sealed"]:
             yield say("{quorum} must take part", "满 {quorum} 票有效", **tally)
         elif proposal["kind"] == "program":

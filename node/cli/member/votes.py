@@ -15,7 +15,9 @@ from node.cli.member.decisions import Asked, Values, find_type, find_vote, make_
 from node.cli.member.lookups import check_list_length
 from node.cli.member.member_session import say, session
 from node.cli.member.module_votes import SWITCHES, propose_switch
+from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed import open_ballot, read_choice, seal
+from node.cli.member.secret_voting import count_secret, serve_as_clerk, vote_secretly
 from node.cli.member.statement_proof import check_record_proof
 from node.cli.member.submit import Actor, ask, open_actor, open_words
 from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
@@ -45,6 +47,9 @@ petition_app = App(name="petition", help="Gather signatures for what members sha
 
 vote_app.command(seal)
 vote_app.command(open_ballot, name="open")
+vote_app.command(vote_secretly, name="secret")
+vote_app.command(serve_as_clerk, name="clerk")
+vote_app.command(count_secret, name="count")
 
 UNDECIDED: Final = ("draft", "open", "counting", "passed")
 PROGRAM: Final = Parameter(allow_leading_hyphen=True)
@@ -386,32 +391,9 @@ def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
         candidates: Members who stand, the best first; under approval in any order.
         dry_run: Sign and send nothing; show what would happen.
     """
-    actor = open_actor()
-    standing = actor.client.call("voting_candidates", proposal=election)["value"]
-    numbers = {row["member"]: row["candidate"] for row in standing}
-    paper = [numbers.get(_number_of(actor, who)) for who in candidates]
-    if not paper or None in paper:
-        raise Failure(
-            Bilingual("This is no paper of the election.", "这不是这次选举的选票。"),
-            Bilingual("a paper names members who stand for it.", "选票应写明参选的社员。"),
-            Bilingual(
-                "see: coop query voting candidates {election}",
-                "请看：coop query voting candidates {election}",
-                election=election,
-            ),
-            "cli.nothing",
-        )
+    paper = read_ranking(open_actor(), election, candidates)
     said = _say_paper(election, candidates)
     act_and_show([("voting.rank", [str(election), str(paper)])], dry_run=dry_run, said=said)
-
-
-def _number_of(actor: Actor, who: str) -> int | None:
-    """Return the number of another member, whose membership a gateway keeps private."""
-    if who.strip().isdecimal():
-        return read_number(who)
-    address = session.home.write_address(session.home.find_address(who))
-    number: int | None = actor.client.call("member_getPayee", address=address)["member"]
-    return number
 
 
 def _say_paper(proposal: int, chosen: Iterable[str]) -> str:

@@ -8,10 +8,12 @@ import msgspec
 
 from node.due.matter import Matter, Moment, Shared
 from node.due.own_matters import Owner, get_key_version, list_own, list_owners
-from node.due.shared_matters import list_shared, select_shared
+from node.due.shared_matters import list_limits, list_shared, select_shared
+from node.errors import OperationError
 from node.ipc.messages import AskPeers, Peers
 from node.messages.message import verbatim
 from node.messages.translation import translate
+from node.oversight.watcher import Watch
 from node.rpc.amounts import format_amount
 from node.rpc.dispatch import Method
 from node.rpc.failure import RpcFailure
@@ -21,7 +23,8 @@ from node.rpc.service import Call
 from node.rpc.values import read_address
 from protocol import crypto
 from protocol.contracts.assets.records import get_asset
-from protocol.contracts.members.records import find_by_account
+from protocol.contracts.auth import holds_role
+from protocol.contracts.members.records import BOARD, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.types import Address
 from protocol.vm.view import View
@@ -97,21 +100,27 @@ class DueChanges(Form):
 
 async def get_due(call: Call, params: DueParams) -> DueList:
     """List what is due for an account."""
-    return _make_list(call, await _find_missing(call), params, call.language)
+    with call.view() as view:
+        is_on_board = holds_role(view, read_address(params.address, call.facts.hrp), BOARD)
+    watches = await _find_watches(call) if is_on_board else {}
+    return _make_list(call, await _find_missing(call), watches, params, call.language)
 
 
 async def list_due(call: Call, params: ReadersParams) -> list[Any]:
     """List what is due for each of some accounts."""
-    missing = await _find_missing(call)
-    return await call.work.collect(_make_list(call, missing, one, one.language) for one in params.readers)
+    missing, watches = await _find_missing(call), await _find_watches(call)
+    return await call.work.collect(
+        _make_list(call, missing, watches, one, one.language) for one in params.readers
+    )
 
 
 async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     """Say whose lists are worth asking for. Cost: the changes of the new blocks, and what is open."""
     accounts, missing = await _list_changed(call, params.after), await _find_missing(call)
+    watches = await _find_watches(call)
     few: dict[Address, list[Matter]] = {}
     with _open_moment(call) as at:
-        shared = _get_shared(call, at, missing)
+        shared = [*_get_shared(call, at, missing), *list_limits(at, watches)]
     for one in shared:
         for account in one.accounts:
             few.setdefault(account, []).append(one.matter)
@@ -149,6 +158,14 @@ async def _find_missing(call: Call) -> tuple[str, ...]:
     return (call.service.site.operator or "-",)
 
 
+async def _find_watches(call: Call) -> dict[int, Watch]:
+    """Return the newest indicators that take no long wait, by asset; none on a node without the journal."""
+    with suppress(OperationError):
+        if look := await call.service.lookout.glance():
+            return {asset: watch for (asset, _), watch in look.watches.items()}
+    return {}
+
+
 @contextmanager
 def _open_moment(call: Call) -> Iterator[Moment]:
     """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
@@ -175,11 +192,15 @@ def _get_shared(call: Call, at: Moment, missing: tuple[str, ...]) -> list[Shared
     return room.shared
 
 
-def _make_list(call: Call, missing: tuple[str, ...], params: DueParams, language: str) -> DueList:
+def _make_list(
+    call: Call, missing: tuple[str, ...], watches: dict[int, Watch], params: DueParams, language: str
+) -> DueList:
     account = read_address(params.address, call.facts.hrp)
     with _open_moment(call) as at:
         owner = Owner(account, find_by_account(at.view, account), params.key_version)
         matters = [*list_own(at, owner), *select_shared(at.view, _get_shared(call, at, missing), owner)]
+        if holds_role(at.view, account, BOARD):
+            matters += [one.matter for one in list_limits(at, watches)]
         version = get_key_version(at.view, account)
     return DueList(
         version,

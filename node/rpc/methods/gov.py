@@ -8,16 +8,19 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.catalog import by_code
+from node.ipc.messages import KeepBallot
 from node.messages.message import Bilingual
 from node.messages.rule_changes import explain_upgrade
-from node.rpc.dispatch import Method
+from node.rpc.dispatch import Method, Scope
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import CallForm, Form, program_form, read_words
 from node.rpc.methods.books import RecordProof, prove_record
 from node.rpc.methods.modules import explain_module_call
-from node.rpc.methods.param_types import AddressParam, At, Params
+from node.rpc.methods.param_types import AddressParam, At, Hex, Params
 from node.rpc.service import Call
-from node.rpc.values import choice_json, read_address, record_json
+from node.rpc.values import choice_json, from_hex, read_address, record_json
+from node.transactions.ballot_box import check_handed, decode_ballot
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
@@ -29,6 +32,7 @@ from protocol.contracts.voting.elections import PAPERS
 from protocol.contracts.voting.priorities import PRIORITIES, SPREADS
 from protocol.contracts.voting.proposals import Proposed
 from protocol.contracts.voting.records import ProposalKind, ProposalState, Vote
+from protocol.contracts.voting.secret_records import ASKERS, CLERKS_MAX, UNSIGNED, find_poll
 from protocol.elections.decision import count_missing_yes
 from protocol.errors import CallFailed
 from protocol.params import QUERY_ITEMS_MAX
@@ -75,6 +79,20 @@ class PowerParams(Params):
     address: AddressParam
     type: _Type
     at: At = None
+
+
+class SecretParams(Params):
+    """A secret ballot."""
+
+    ballot: Hex
+
+
+class TokenParams(Params):
+    """A secret vote, one of its clerks, and a member."""
+
+    proposal: _Number
+    clerk: Annotated[int, msgspec.Meta(ge=0, lt=CLERKS_MAX)]
+    member: _Number
 
 
 class ProposalLine(Form):
@@ -154,12 +172,13 @@ class ProposalForm(Form):
     words: str | None
     credits: int | None
     changes: list[list[dict[str, str]]]
+    is_secret: bool
 
 
 class VoteForm(Form):
     """A ballot; `choice` is null while nothing is cast, and abstain for a sealed one that is not opened.
 
-    `hasPaper`: the member has ranked candidates, or spread credits.
+    `hasPaper`: the member has ranked candidates, spread credits, or asked for the token of a secret ballot.
     """
 
     height: int
@@ -226,6 +245,7 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         objections = vetoes.count_objections(view, params.proposal)
         needed = vetoes.count_needed(view, proposal, policy)
         priorities = PRIORITIES.get(view, PRIORITIES.key(params.proposal))
+        is_secret = find_poll(view, params.proposal) is not None
     return ProposalForm.of(
         proposal,
         height=height,
@@ -244,6 +264,7 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         words=_find_words(call, params.proposal, proposal),
         credits=None if priorities is None else priorities.credits,
         changes=_list_changes(call, raw),
+        is_secret=is_secret,
     )
 
 
@@ -289,7 +310,7 @@ async def get_vote(call: Call, params: VoterParams) -> VoteForm:
             return VoteForm(height, None, None, 0, 0, False)
         row = v.BALLOTS.get(view, v.BALLOTS.key(params.proposal, member))
         is_sealed = v.SEALED_BALLOTS.get(view, v.SEALED_BALLOTS.key(params.proposal, member)) is not None
-        has_paper = any(one.get(view, one.key(params.proposal, member)) for one in (PAPERS, SPREADS))
+        has_paper = any(one.get(view, one.key(params.proposal, member)) for one in (PAPERS, SPREADS, ASKERS))
     if row is None:
         return VoteForm(height, member, None, 0, 0, is_sealed, has_paper)
     return VoteForm(height, member, choice_json(Vote, row.choice), row.own, row.carried, is_sealed)
@@ -324,6 +345,26 @@ async def get_power(call: Call, params: PowerParams) -> Power:
         delegate = weights.find_delegate(view, member, params.type, v.HEIGHT_LAST)
         delegators = weights.list_delegators(view, member, params.type, v.HEIGHT_LAST)
     return Power(height, member, delegate, delegators)
+
+
+async def cast_secret(call: Call, params: SecretParams) -> bool:
+    """Give a secret ballot to the node; it is on disk there when this returns."""
+    raw = from_hex(params.ballot, "ballot")
+    try:
+        with call.view() as view:
+            check_handed(view, call.facts.genesis_hash, decode_ballot(raw), call.now())
+    except CallFailed as failed:
+        reason = failed.reason
+        raise RpcFailure(
+            by_code(failed.code).slug, rule=reason.rule, limit=reason.limit, actual=reason.actual
+        ) from None
+    await call.service.ask(KeepBallot(raw))
+    return True
+
+
+async def prove_token(call: Call, params: TokenParams) -> RecordProof:
+    """Prove the blinded token that waits for a clerk, or that none does."""
+    return await prove_record(call, UNSIGNED.key(params.proposal, params.clerk, params.member))
 
 
 def _find(view: View, number: int) -> v.Proposal:
@@ -374,6 +415,24 @@ METHODS: tuple[Method[Any], ...] = (
         "What was cast on a proposal, with a proof if one is asked for.",
         get_tally,
         (*_UNKNOWN, "chain.height_unavailable"),
+    ),
+    Method(
+        "gov_castSecret",
+        SecretParams,
+        bool,
+        "Hand in a secret ballot; the node casts it among others.",
+        cast_secret,
+        ("voting.token", "voting.not_secret", "voting.state"),
+        Scope.SUBMIT,
+        {"ballot": "canonical bytes of [proposal, [token, marks, signatures]]"},
+    ),
+    Method(
+        "gov_proveToken",
+        TokenParams,
+        RecordProof,
+        "The blinded token that waits for a clerk, with its proof.",
+        prove_token,
+        ("chain.height_unavailable",),
     ),
     Method("gov_getVote", VoterParams, VoteForm, "How a member voted.", get_vote, _UNKNOWN),
     Method(

@@ -14,5 +14,5 @@ of the type that may call `set_policy`, never in favour of the vote that changes
 
 Read `records.py`, `policies.py`, `weights.py`, `rolls.py`, `tallies.py`, `proposals.py`, `ballots.py`,
 `repeat_proposals.py`, `deadlines.py`, `vetoes.py`, `hearings.py`, `dissent.py`, `elections.py`,
-`counting.py`, `priorities.py`, `queries.py` and `contract.py`.
+`counting.py`, `priorities.py`, `secret_records.py`, `secret_ballots.py`, `queries.py` and `contract.py`.
 """

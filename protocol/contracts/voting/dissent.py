@@ -35,6 +35,7 @@ from protocol.contracts.voting.records import (
     get_policy,
     get_proposal,
 )
+from protocol.contracts.voting.secret_records import SecretError, find_secrecy
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -100,6 +101,8 @@ def set_retention(
     policy = get_policy(view, type_)
     if retention_bp and not policy.timelock:
         fail(VotingError.POLICY, "voting.retention_timelock", 1, 0)
+    if retention_bp and find_secrecy(view, type_) is not None:
+        fail(SecretError.NOT_FOR_SECRET, "voting.retention_bp", 0, retention_bp)
     key = RETENTIONS.key(type_)
     old, counter = RETENTIONS.get(view, key), get_counter(view)
     is_own = counter.running and get_proposal(view, counter.running).type == type_

@@ -172,22 +172,30 @@ def rank(
     """Cast a paper in an election; returns how many papers say the same."""
     view = ctx.view
     row, policy = find_open(ctx, proposal)
-    election = get_election(view, proposal)
-    if len(set(ranking)) != len(ranking) or max(ranking) >= election.candidates:
-        fail(VotingError.RANKING, "voting.ranking", election.candidates, max(ranking))
-    if election.terms.method == CountMethod.APPROVAL:
-        ranking = tuple(sorted(ranking))
+    ranking = read_paper(get_election(view, proposal), ranking)
     member, _ = get_by_account(view, account)
     key = PAPERS.key(proposal, member)
     old = PAPERS.get(view, key)
     take_part(ctx, proposal, row, policy, member, is_first=old is None)
     if old is not None:
-        _bundle(view, proposal, old.ranking, -1)
+        add_papers(view, proposal, old.ranking, -1)
     PAPERS.put(view, key, CastPaper(ranking))
-    return _bundle(view, proposal, ranking, 1)
+    return add_papers(view, proposal, ranking, 1)
 
 
-def _bundle(view: View, number: int, ranking: tuple[int, ...], step: int) -> int:
+def read_paper(election: Election, ranking: tuple[int, ...]) -> tuple[int, ...]:
+    """Return a paper as it is counted: under approval its order says nothing.
+
+    Raises:
+        CallFailed: RANKING.
+    """
+    if len(set(ranking)) != len(ranking) or max(ranking) >= election.candidates:
+        fail(VotingError.RANKING, "voting.ranking", election.candidates, max(ranking))
+    return tuple(sorted(ranking)) if election.terms.method == CountMethod.APPROVAL else ranking
+
+
+def add_papers(view: View, number: int, ranking: tuple[int, ...], step: int) -> int:
+    """Add equal papers to their bundle, or take some back; returns how many it has."""
     key = BUNDLES.key(number, crypto.sha256(codec.encode(ranking)))
     row = BUNDLES.get(view, key)
     count = step if row is None else row.count + step

@@ -1,7 +1,8 @@
 """Voting policies: setting one, its validation, and the rule that no vote weakens its own policy."""
 
-from typing import Final
+from typing import Annotated, Final
 
+from protocol.contracts.members.records import RoleName
 from protocol.contracts.registry.adoption import adopt
 from protocol.contracts.registry.authority import take_over
 from protocol.contracts.registry.contract import CANCELLED_BY, RETURN_METHODS
@@ -10,7 +11,7 @@ from protocol.contracts.registry.records import ID as REGISTRY_ID
 from protocol.contracts.registry.upgrades import upgrade
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.voting.deadlines import set_calendar
-from protocol.contracts.voting.dissent import set_retention
+from protocol.contracts.voting.dissent import RETENTIONS, set_retention
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     EXACT_VERSION,
@@ -24,12 +25,22 @@ from protocol.contracts.voting.records import (
     find_policy,
     get_counter,
     get_frozen,
+    get_policy,
     get_proposal,
+)
+from protocol.contracts.voting.secret_records import (
+    SECRECIES,
+    BallotKind,
+    Secrecy,
+    SecretError,
+    check_fits_secrecy,
+    find_secrecy,
 )
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Method
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
+from protocol.vm.kinds import Integer
 from protocol.vm.records import Inline, from_value, to_value
 from protocol.vm.values import Uint32
 from protocol.vm.view import View
@@ -58,6 +69,8 @@ def set_policy(ctx: Context, type_: ProposalType, terms: Inline[PolicyTerms]) ->
     """
     view = ctx.view
     _check(ctx, terms)
+    if find_secrecy(view, type_) is not None:
+        check_fits_secrecy(terms)
     old = find_policy(view, type_)
     running = get_counter(view).running
     if running:
@@ -71,7 +84,29 @@ def set_policy(ctx: Context, type_: ProposalType, terms: Inline[PolicyTerms]) ->
     return version
 
 
-_OPEN_TO_VOTES: Final = (set_policy.id, set_retention.id, set_calendar.id)
+@method(ID, 24, GOV, gas=40, pause_seconds_max=0)
+def set_ballot(
+    ctx: Context,
+    type_: ProposalType,
+    ballot: Annotated[int, Integer("ballot", BallotKind.NAMED, BallotKind.SECRET), BallotKind],
+    clerks: Annotated[RoleName, "the office whose holders may be clerks of secret ballots"],
+) -> bool:
+    """Say whether the ballots of a type are secret, for proposals that are made from now on."""
+    view, key = ctx.view, SECRECIES.key(type_)
+    policy = get_policy(view, type_)
+    if ballot == BallotKind.NAMED:
+        SECRECIES.delete(view, key)
+        return True
+    check_fits_secrecy(policy)
+    if retention := RETENTIONS.get(view, RETENTIONS.key(type_)):
+        fail(SecretError.NOT_FOR_SECRET, "voting.retention_bp", 0, retention.retention_bp)
+    if not clerks:
+        fail(SecretError.CLERK, "voting.clerk_office")
+    SECRECIES.put(view, key, Secrecy(clerks))
+    return True
+
+
+_OPEN_TO_VOTES: Final = (set_policy.id, set_retention.id, set_calendar.id, set_ballot.id)
 """What of voting itself a program may call."""
 
 

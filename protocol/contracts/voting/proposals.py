@@ -66,6 +66,14 @@ from protocol.contracts.voting.repeat_proposals import (
     list_calls,
     move_calls,
 )
+from protocol.contracts.voting.secret_records import (
+    POLLS,
+    Poll,
+    SecretError,
+    find_poll,
+    find_secrecy,
+    make_secret,
+)
 from protocol.contracts.voting.tallies import closing_time
 from protocol.contracts.voting.vetoes import object_to
 from protocol.contracts.voting.weights import compute_electorate
@@ -214,6 +222,8 @@ def call_priorities(
     policy = get_policy(ctx.view, type_)
     if policy.weight != Weight.A_MEMBER_ONE_VOTE or policy.sealed or policy.early or policy.two_readings:
         fail(VotingError.NOT_ALLOWED, "voting.priorities_policy", Weight.A_MEMBER_ONE_VOTE, policy.weight)
+    if find_secrecy(ctx.view, type_) is not None:
+        fail(SecretError.NOT_FOR_SECRET, "voting.priorities_policy")
     number = _propose(ctx, account, type_, title, document, b"", ProposalKind.PRIORITIES)
     open_priorities(ctx.view, number, options, credits_)
     return number
@@ -285,7 +295,12 @@ def _propose(
         ends=int(environment.time) + policy.window,
         kind=kind,
     )
+    secrecy = find_secrecy(view, proposal_type)
+    if secrecy is not None:
+        policy = make_secret(policy)
     number = _add(ctx, proposal, policy, program)
+    if secrecy is not None:
+        POLLS.put(view, POLLS.key(number), Poll(secrecy.clerks))
     freeze_terms(view, number, proposal_type)
     keep_calls(view, number, calls)
     if policy.deposit:
@@ -423,6 +438,8 @@ def close(ctx: Context, proposal: ProposalId) -> State:
         return _end(ctx, proposal, row, ProposalState.LAPSED)
     tally = get_tally(view, proposal).total
     state = _DECISIONS[decide(tally, row.electorate, get_threshold(view, policy, row))]
+    if (poll := find_poll(view, proposal)) and poll.ballots > poll.askers:
+        state = ProposalState.REJECTED  # Its clerks have added ballots.
     if state != ProposalState.PASSED:
         return _end(ctx, proposal, row, state)
     ready = now + policy.timelock

@@ -17,6 +17,7 @@ from protocol.contracts.voting.records import (
     get_proposal,
     get_tally,
 )
+from protocol.contracts.voting.secret_records import SecretError, find_poll
 from protocol.contracts.voting.weights import find_weight
 from protocol.vm.context import Context, fail
 from protocol.vm.events import EventRecord, event
@@ -37,14 +38,21 @@ def find_open(ctx: Context, number: int) -> tuple[Proposal, Policy]:
     """Return a proposal that is put to the vote now, and its policy.
 
     Raises:
-        CallFailed: NO_PROPOSAL, STATE, TOO_EARLY.
+        CallFailed: NO_PROPOSAL, STATE, TOO_EARLY; SECRET: no ballot of it names its voter.
     """
-    proposal, now = get_proposal(ctx.view, number), int(ctx.environment.time)
+    proposal = get_proposal(ctx.view, number)
+    check_open(proposal, ctx.environment.time)
+    if find_poll(ctx.view, number) is not None:
+        fail(SecretError.SECRET, "voting.secret", None, number)
+    return proposal, get_frozen(ctx.view, number)
+
+
+def check_open(proposal: Proposal, now: int) -> None:
+    """Check that a proposal is put to the vote at a time: STATE, TOO_EARLY."""
     if proposal.state != ProposalState.OPEN or now >= proposal.ends:
         fail(VotingError.STATE, "voting.open", ProposalState.OPEN, proposal.state)
     if now < proposal.starts:
         fail(VotingError.TOO_EARLY, "voting.starts", proposal.starts, now)
-    return proposal, get_frozen(ctx.view, number)
 
 
 def closing_time(proposal: Proposal, policy: Policy) -> int:

@@ -24,6 +24,7 @@ from node.ipc.messages import (
     BlockState,
     Committed,
     Done,
+    KeepBallot,
     Message,
     Network,
     NodeState,
@@ -74,6 +75,7 @@ EVERY: list[Message] = [
     AskPeers(),
     Prove(b"\x00\x01"),
     Accuse(b"evidence"),
+    KeepBallot(b"ballot"),
     Admin("cut", ("02ab", "03cd")),
     Submitted((Verdict(0), Verdict(30, "signature 0 does not hold"))),
     STATUS,
@@ -134,7 +136,7 @@ def test_every_kind_is_tried_here() -> None:
 @pytest.mark.parametrize("message", EVERY, ids=lambda m: type(m).__name__)
 def test_only_requests_are_taken_as_requests(message: Message) -> None:
     data = unframed(encode_message(1, message))
-    if isinstance(message, Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork):
+    if isinstance(message, Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot):
         assert decode_request(data) == (1, message)
     else:
         with pytest.raises(Rejected):

@@ -92,6 +92,8 @@ class Post:
 
 @pytest.fixture
 def post(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Post]:
+    # The board of the young village would hear of many limits; test_oversight_letters.py sets its own.
+    monkeypatch.setattr("node.oversight.watcher.load_limits", lambda view: {})
     for village in open_village(tmp_path, monkeypatch, is_private=True):
         village.advance(200 * DAY)
         with serve_mail() as box, serve_hook() as hook:

@@ -18,6 +18,7 @@ from node.ipc.messages import (
     AskPeers,
     AskStatus,
     Done,
+    KeepBallot,
     Peers,
     PeerState,
     Prove,
@@ -52,6 +53,7 @@ class FakeDaemon:
         self.verdict = Verdict(0)
         self.service: Service | None = None
         self.submitted: list[bytes] = []
+        self.ballots: Any = None
         self.evidence = EvidencePool(
             Path("/nowhere/evidence.bin"), chain.executor.check_accusation, lambda data: 0, lambda: None
         )
@@ -104,6 +106,9 @@ class FakeDaemon:
                 with self.chain.store.view() as state:
                     value = state.get(key)
                 return Proved(head.height, value, self.chain.executor.tree.prove(key))
+            case KeepBallot(ballot):
+                self.ballots.add(ballot, head.time_ms // 1_000)
+                return Done()
             case Accuse(evidence):
                 self.evidence.add(decode_evidence(evidence))
                 return Done()

@@ -38,8 +38,6 @@ TRUSTED_ALONE = """
     members_members net_getPeers opening_newest sched_due sched_history
     shares_position treasury_booking treasury_payment treasury_stream voting_leaving
     voting_objections surplus_noted
-    voting_objections
-    notify_getChanges notify_listDue
     watch_get
     notify_exchange notify_getChanges notify_listDue
 """

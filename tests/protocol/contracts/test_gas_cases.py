@@ -7,6 +7,7 @@ from tests.bench.coop_gas_cases import make_coop_cases, make_coop_world
 from tests.bench.gas_cases import Case, list_missing, make_cases, make_world, prepare, run_case
 from tests.bench.lending_gas_cases import make_later_cases
 from tests.bench.opening_gas_cases import make_opening_cases, make_opening_world
+from tests.bench.secret_gas_cases import make_secret_cases
 from tests.bench.surplus_gas_cases import make_calendar_case, make_surplus_cases, make_surplus_world
 from tests.protocol.ledger_world import World
 
@@ -27,7 +28,9 @@ def test_every_method_has_a_case_that_succeeds() -> None:
     of_opening = make_opening_cases(newcomer)
     sharing = make_surplus_world()
     of_surplus = make_surplus_cases(sharing)
-    assert list_missing(cases | of_coop | of_opening | of_surplus) == []
+    polling, of_polling = make_secret_cases()
+    run_all(polling, of_polling)
+    assert list_missing(of_polling | cases | of_coop | of_opening | of_surplus) == []
     run_all(world, cases)
     run_all(hall, of_coop)
     run_all(newcomer, of_opening)

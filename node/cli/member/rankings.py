@@ -1,0 +1,41 @@
+"""Read the paper of an election as a member types it."""
+
+from collections.abc import Sequence
+
+from node.cli.member.member_session import session
+from node.cli.member.submit import Actor
+from node.cli.terminal import Failure
+from node.messages.message import Bilingual
+from node.typed_input import read_number
+
+
+def read_ranking(actor: Actor, election: int, candidates: Sequence[str]) -> list[int]:
+    """Return the numbers under which some members stand.
+
+    Raises:
+        Failure: one of them does not.
+    """
+    standing = actor.client.call("voting_candidates", proposal=election)["value"]
+    numbers: dict[int | None, int] = {row["member"]: row["candidate"] for row in standing}
+    paper = [numbers.get(_number_of(actor, who), -1) for who in candidates]
+    if not paper or -1 in paper:
+        raise Failure(
+            Bilingual("This is no paper of the election.", "这不是这次选举的选票。"),
+            Bilingual("a paper names members who stand for it.", "选票应写明参选的社员。"),
+            Bilingual(
+                "see: coop query voting candidates {election}",
+                "请看：coop query voting candidates {election}",
+                election=election,
+            ),
+            "cli.nothing",
+        )
+    return paper
+
+
+def _number_of(actor: Actor, who: str) -> int | None:
+    """Return the number of another member, whose membership a gateway keeps private."""
+    if who.strip().isdecimal():
+        return read_number(who)
+    address = session.home.write_address(session.home.find_address(who))
+    number: int | None = actor.client.call("member_getPayee", address=address)["member"]
+    return number

@@ -1,0 +1,327 @@
+"""`coop vote secret`, `clerk` and `count`: the steps of a secret ballot, for voters and for clerks."""
+
+import secrets
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Final
+
+import msgspec
+
+from node.cli.member.actions import act, show_receipt
+from node.cli.member.member_home import Connection
+from node.cli.member.member_session import say, session
+from node.cli.member.rankings import read_ranking
+from node.cli.member.sealed import read_choice
+from node.cli.member.statement_proof import check_record_proof
+from node.cli.member.submit import Actor, open_actor
+from node.cli.member.vote_words import CHOICES
+from node.cli.rows import decode_row
+from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Exit, Failure, failure_of_entry, failure_of_rejection
+from node.files import wipe, write_new
+from node.messages.message import Bilingual
+from node.rpc.values import to_hex
+from node.typed_input import read_json_file
+from node.wallet.ballot_tokens import BlindedBallot, ClerkKey
+from protocol import codec
+from protocol.contracts.voting import elections, secret_ballots
+from protocol.contracts.voting.counting import go_on
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import Vote
+from protocol.contracts.voting.secret_records import KEY_BYTES, MARKS_MAX, UNSIGNED, SecretError
+from protocol.errors import Code, Rejected
+from protocol.params import QUERY_ITEMS_MAX
+from protocol.vm.records import to_value
+from protocol.vm.view import MemoryState, View
+
+_VOTES: Final = {"yes": Vote.YES, "no": Vote.NO, "abstain": Vote.ABSTAIN}
+
+
+def vote_secretly(proposal: int, /, *choice: str, dry_run: bool = False) -> None:
+    """Vote secretly: with your choice it asks for a token; once that is signed, without, it hands it in.
+
+    Args:
+        proposal: Its number.
+        choice: yes, no or abstain; in an election the members who stand, the best first.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    moduli = [int(clerk["modulus"], 16) for clerk in _ask_poll(actor.client, proposal)["clerks"]]
+    if not moduli:
+        raise _refuse(SecretError.CLERK, "voting.clerks")
+    if choice:
+        _ask_token(actor, proposal, choice, moduli, dry_run=dry_run)
+    else:
+        _hand_in(actor, proposal, moduli, dry_run=dry_run)
+
+
+def _ask_token(
+    actor: Actor, proposal: int, choice: tuple[str, ...], moduli: list[int], *, dry_run: bool
+) -> None:
+    if actor.client.call("voting_election", proposal=proposal)["value"] is None:
+        marks: tuple[int, ...] = (_VOTES[read_choice(" ".join(choice))],)
+    else:
+        marks = tuple(read_ranking(actor, proposal, choice))
+    if len(set(marks)) != len(marks) or len(marks) > MARKS_MAX:  # The chain sees them when it is too late.
+        raise _refuse(VotingError.RANKING, "voting.ranking")
+    kept = BlindedBallot.draw(proposal, actor.words.member(actor.account), marks, moduli)
+    try:
+        blinded = kept.blind(actor.genesis.compute_hash(), moduli)
+    except ValueError:
+        raise _refuse(SecretError.CLERK, "voting.clerk_key") from None
+    said = say(
+        "Ask for the token of a secret ballot on proposal {n}: {choice}. It cannot be changed.\n"
+        "That you take part is public; who sees your token sees your vote.",
+        "将领取 {n} 号提案的无记名票，选择：{choice}。领票后不能更改。\n"
+        "您参加了投票是公开的；看到票号的人就知道您投了什么。",
+        n=proposal,
+        choice=" ".join(choice),
+    )
+    # Each try has a file of its own: one without an answer may yet be the one that counts.
+    file = session.home.path / f"token-{actor.account}-{proposal}-{secrets.token_hex(4)}.json"
+    call = secret_ballots.ask_token.instruction(actor.address, proposal, blinded)
+    receipt = act(
+        actor, (call,), dry_run=dry_run, keep=lambda: write_new(file, msgspec.json.encode(kept)), said=said
+    )
+    show_receipt(receipt, actor.words)
+    session.terminal.note(
+        say(
+            "You have not voted yet. Once the clerks have signed, on this machine: coop vote secret {n}",
+            "票还没有投出。监票人签名后，请在本机输入：coop vote secret {n}",
+            n=proposal,
+        )
+    )
+
+
+def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -> None:
+    kept = list(_load_tokens(actor.account, proposal))
+    signed = (
+        actor.client.call("voting_token", proposal=proposal, member=kept[0].member)["value"] if kept else None
+    )
+    if signed is None:
+        raise _refuse(SecretError.SECRET, "voting.token")
+    if len(signed) < len(moduli):
+        raise Failure(
+            Bilingual("Your ballot cannot be handed in yet.", "这张票还不能投。"),
+            Bilingual(
+                "{n} of {of} clerks have signed.",
+                "{of} 位监票人中已有 {n} 位签名。",
+                n=len(signed),
+                of=len(moduli),
+            ),
+            Bilingual("type the same later; coop due says when", "请稍后再输入一次；可以这样查看：coop due"),
+            "vote.unsigned",
+        )
+    numbers, genesis_hash = [bytes.fromhex(one[2:]) for one in signed], actor.genesis.compute_hash()
+    ballot = next(filter(None, (one.unblind(genesis_hash, moduli, numbers) for one in kept)), None)
+    if ballot is None:
+        raise _refuse(SecretError.TOKEN, "voting.signature")
+    client = _open_stranger()
+    if dry_run:
+        said = say("{url} would get your ballot.", "这张票将交给 {url}；现在没有提交。", url=client.url)
+    else:
+        client.call("gov_castSecret", ballot=to_hex(codec.encode((proposal, to_value(ballot)))))
+        said = say(
+            "{url} has your ballot, and will cast it among others. See that it counts: coop vote count {n}",
+            "{url} 已收下这张票，会和别人的票一起投入。查看是否计入：coop vote count {n}",
+            url=client.url,
+            n=proposal,
+        )
+    session.terminal.show({"node": client.url, "isHandedIn": not dry_run}, said)
+
+
+def _open_stranger() -> RpcClient:
+    """Connect without sign-in or token; if it can, to a node that was not asked for the signatures."""
+    connection = Connection(session.rpc) if session.rpc else session.home.connection()
+    asked = session.client().url
+    others = [url for url in (connection.url, *connection.others) if url != asked]
+    if not others:
+        warning = say(
+            "Warning: this node could note who connects. With several known, another one gets the ballot.",
+            "注意：这台服务器可能记下是谁连接的。连接了多台服务器时，票会交给另一台。",
+        )
+        session.terminal.note(warning)
+    return RpcClient(secrets.choice(others or [asked]), language=session.terminal.language)
+
+
+def _load_tokens(account: str, proposal: int) -> Iterator[BlindedBallot]:
+    for file in sorted(session.home.path.glob(f"token-{account}-{proposal}-*.json")):
+        yield read_json_file(file, BlindedBallot)
+
+
+def serve_as_clerk(proposal: int, /, *, dry_run: bool = False) -> None:
+    """As a clerk of a secret vote: give a key first, then sign the tokens that wait; at last wipe the key.
+
+    Args:
+        proposal: Its number.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    clerks = _ask_poll(actor.client, proposal)["clerks"]
+    file = session.home.path / f"clerk-{actor.account}-{proposal}.json"
+    place = next((place for place, one in enumerate(clerks) if one["account"] == actor.account), None)
+    if actor.client.call("gov_get", proposal=proposal)["state"] not in ("draft", "open"):
+        if file.exists() and not dry_run:
+            wipe(file)
+        said = say("The vote is over, and its key is needed no more.", "表决已经结束，监票密钥不再需要。")
+        session.terminal.show({"signed": 0}, said)
+    elif place is None:
+        key = read_json_file(file, ClerkKey) if file.exists() else ClerkKey.draw()
+        call = secret_ballots.be_clerk.instruction(actor.address, proposal, _write_modulus(key, file))
+        said = say(
+            "Be a clerk of proposal {n}. No ballot counts until you have signed its token on this machine.",
+            "将担任 {n} 号提案的监票人。每张票都须由您在本机签名才有效。",
+            n=proposal,
+        )
+
+        def keep() -> None:
+            if not file.exists():
+                write_new(file, msgspec.json.encode(key))
+
+        show_receipt(act(actor, (call,), dry_run=dry_run, keep=keep, said=said), actor.words)
+    else:
+        key = read_json_file(file, ClerkKey)
+        if key.modulus != int(clerks[place]["modulus"], 16):
+            raise _refuse(SecretError.CLERK, "voting.clerk_key")
+        _sign_tokens(actor, proposal, place, key, dry_run=dry_run)
+
+
+def _write_modulus(key: ClerkKey, file: Path) -> bytes:
+    if key.modulus.bit_length() != 8 * KEY_BYTES:
+        raise _refuse(SecretError.CLERK, file.name)
+    return key.modulus.to_bytes(KEY_BYTES)
+
+
+def _sign_tokens(actor: Actor, proposal: int, place: int, key: ClerkKey, *, dry_run: bool) -> None:
+    """Sign all that waits. A signature leaves this machine with its trial, so a request is proven first."""
+    count = 0
+    while waiting := actor.client.call("voting_unsigned", proposal=proposal, clerk=place)["value"]:
+        count += len(waiting)
+        if dry_run:
+            break
+        signed = [
+            secret_ballots.TokenNumber(one["member"], key.sign(_prove_request(actor, proposal, place, one)))
+            for one in waiting
+        ]
+        call = secret_ballots.sign_tokens.instruction(actor.address, proposal, tuple(signed))
+        act(actor, (call,), said=say("Sign {n} tokens.", "将为 {n} 张票签名。", n=len(signed)))
+    texts = (
+        ("Tokens that wait: {n}", "等待签名的票：{n} 张")
+        if dry_run
+        else ("Tokens signed: {n}", "已签名：{n} 张")
+    )
+    session.terminal.show({"signed": 0 if dry_run else count}, say(*texts, n=count))
+
+
+def _prove_request(actor: Actor, proposal: int, place: int, waiting: dict[str, Any]) -> bytes:
+    """Return a blinded token as the chain proves it: a node that made one up would get a ballot for it."""
+    key = UNSIGNED.key(proposal, place, waiting["member"])
+    proof = actor.client.call("gov_proveToken", proposal=proposal, clerk=place, member=waiting["member"])
+    try:
+        _, value, _ = check_record_proof(proof, key, session.home.epochs())
+        if value is None:
+            raise Rejected(Code.BAD_PROOF, Bilingual("no such token was asked for", "没有人领过这张票"))
+    except Rejected as rejected:
+        raise failure_of_rejection(rejected, session.terminal.language) from None
+    return decode_row(UNSIGNED, value).number
+
+
+def count_secret(proposal: int, /) -> None:
+    """Count the ballots of a secret vote again on this machine, and find your own among them.
+
+    Args:
+        proposal: Its number.
+    """
+    actor = open_actor()
+    client, at = actor.client, actor.client.call("voting_poll", proposal=proposal)["height"]
+    poll = _ask_poll(client, proposal, at=at)
+    ballots = dict(_list_ballots(client, proposal, at, poll["ballots"]))
+    tally = client.call("voting_tally", proposal=proposal, at=at)["value"]
+    election = client.call("voting_election", proposal=proposal, at=at)["value"]
+    head = say(
+        "{askers:,} asked for a token, {n:,} ballots are cast",
+        "{askers:,} 位领票，已投 {n:,} 张",
+        n=len(ballots),
+        askers=poll["askers"],
+    )
+    result: dict[str, Any]
+    if election is None:
+        sums = Counter(ballots.values())
+        result = {name: sums[number,] for name, number in _VOTES.items()}
+        is_same = all(int(tally[name]) == count for name, count in result.items())
+        line = say(", ", "，").join(f"{say(name, CHOICES[name])} {count:,}" for name, count in result.items())
+    else:
+        standing = client.call("voting_candidates", proposal=proposal, at=at)["value"]
+        elected = _elect(proposal, election, standing, list(ballots.values()))
+        is_same = not election["termEnd"] or sorted(elected) == sorted(election["elected"])
+        result = {"elected": [standing[candidate]["member"] for candidate in elected]}
+        line = say(
+            "these ballots elect members {who}",
+            "按这些票，当选的社员号：{who}",
+            who=", ".join(map(str, result["elected"])) or "-",
+        )
+    is_sound = is_same and len(ballots) == poll["ballots"] <= poll["askers"]
+    own = [one for one in _load_tokens(actor.account, proposal) if ballots.get(one.token) == one.marks]
+    lines = [
+        head,
+        line,
+        say("Your ballot is among them.", "您的票在其中。")
+        if own
+        else say("No ballot of yours is among them.", "其中没有您的票。"),
+        say("The books say the same.", "与账本一致。")
+        if is_sound
+        else say("The books say otherwise, or ballots were added.", "与账本不一致，或有人加了票。"),
+    ]
+    shown = {
+        "askers": poll["askers"],
+        "ballots": len(ballots),
+        **result,
+        "hasOwn": bool(own),
+        "isSound": is_sound,
+    }
+    session.terminal.show(shown, "\n".join(lines))
+    if not is_sound:
+        raise SystemExit(Exit.REFUSED)
+
+
+def _list_ballots(
+    client: RpcClient, proposal: int, at: int, most: int
+) -> Iterator[tuple[bytes, tuple[int, ...]]]:
+    """List all ballots: asking for one token would tell the node whose it is."""
+    after = None
+    for _ in range(most // QUERY_ITEMS_MAX + 1):
+        page = client.call("voting_secretBallots", proposal=proposal, after=after, at=at)["value"]
+        yield from ((bytes.fromhex(one["token"][2:]), tuple(one["marks"])) for one in page)
+        after = page[-1]["token"] if page else after
+
+
+def _elect(
+    proposal: int, told: dict[str, Any], standing: list[Any], papers: list[tuple[int, ...]]
+) -> tuple[int, ...]:
+    """Count papers as the contract does, in a state that has nothing else."""
+    view = View(MemoryState())
+    terms = elections.ElectionTerms(told["role"], told["seats"], int(told["term"]), told["method"])
+    election = elections.Election(terms, len(standing))
+    elections.ELECTIONS.put(view, elections.ELECTIONS.key(proposal), election)
+    for one in standing:
+        candidate = elections.Candidate(one["member"], one["hasLeft"])
+        elections.CANDIDATES.put(view, elections.CANDIDATES.key(proposal, one["candidate"]), candidate)
+    for marks, count in Counter(papers).items():
+        elections.add_papers(view, proposal, elections.read_paper(election, marks), count)
+    while (elected := go_on(view, proposal)) is None:
+        pass
+    return elected
+
+
+def _ask_poll(client: RpcClient, proposal: int, **at: int) -> dict[str, Any]:
+    poll: dict[str, Any] | None = client.call("voting_poll", proposal=proposal, **at)["value"]
+    if poll is None:
+        raise _refuse(SecretError.NOT_SECRET, "voting.secret")
+    return poll
+
+
+def _refuse(error: int, rule: str) -> Failure:
+    from node.catalog import by_code  # It loads all contracts, for their errors.
+
+    return failure_of_entry(by_code(error), session.terminal.language, {"rule": rule})

@@ -1,0 +1,199 @@
+"""Collect secret ballots, and cast them together, so that the chain does not show when each one came.
+
+A ballot is a file named by its token until the chain has it; nothing is logged about one. Ballots go at the
+full hour, in the order of their tokens. While tokens are still given, fewer than `CROWD` stay in the box: one
+that followed its asker alone would be his.
+
+*Source*: docs/year/secret-ballots.md.
+"""
+
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+import trio
+
+from node.clock import Clock
+from node.files import sync, write_whole
+from node.log import get_logger
+from node.store.store import Store
+from node.transactions.executor import Executor
+from node.transactions.intake import Intake
+from node.transactions.own_transactions import sign_as_node
+from protocol import codec
+from protocol.chain.transaction import SignedTransaction
+from protocol.contracts import auth
+from protocol.contracts.policies import address_of_key
+from protocol.contracts.voting import secret_records as s
+from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.records import ProposalId, get_proposal
+from protocol.contracts.voting.secret_ballots import SIGNATURE_GAS, SIGNATURES_MAX, cast_secret, check_ballot
+from protocol.contracts.voting.tallies import check_open
+from protocol.crypto import SecretKey
+from protocol.errors import CallFailed, Code, Rejected
+from protocol.types import Hash32
+from protocol.vm.context import fail
+from protocol.vm.records import Record, from_value, shape_of
+from protocol.vm.view import View
+
+CROWD: Final = 10
+HOUR_SECONDS: Final = 3_600
+LAST_CALL_SECONDS: Final = 600
+"""So long before the end of a vote, ballots wait for no hour any more."""
+CLOSING_SECONDS: Final = 60
+"""So long before the end, a node takes none: it could not promise to cast it."""
+RETRY_SECONDS: Final = 20
+BALLOT_BYTES: Final = 2_048
+"""Above what a ballot with all signatures takes."""
+_LOOK_SECONDS: Final = 0.5
+_CALL_GAS: Final = 5_000
+_BALLOT_GAS: Final = 1_500
+"""Above what a ballot takes beside its signatures."""
+
+
+class HandedBallot(Record):
+    """A ballot with its vote."""
+
+    proposal: ProposalId
+    ballot: s.SecretBallot
+
+
+def decode_ballot(raw: bytes) -> HandedBallot:
+    """Read a ballot with its vote.
+
+    Raises:
+        Rejected: it is none.
+    """
+    value = codec.decode(raw, BALLOT_BYTES)
+    if not shape_of(HandedBallot).kind.holds(value):
+        raise Rejected(Code.MALFORMED, "no secret ballot")
+    return from_value(HandedBallot, value)
+
+
+def check_handed(view: View, genesis_hash: Hash32, handed: HandedBallot, now: int) -> None:
+    """Check that a node can take a ballot now, and that the chain will.
+
+    Raises:
+        CallFailed: as `voting.cast_secret` would.
+    """
+    proposal, poll = get_proposal(view, handed.proposal), s.get_poll(view, handed.proposal)
+    check_open(proposal, now)
+    if now >= proposal.ends - CLOSING_SECONDS:
+        fail(VotingError.STATE, "voting.ends", proposal.ends - CLOSING_SECONDS, now)
+    check_ballot(view, genesis_hash, handed.proposal, poll, handed.ballot)
+
+
+class BallotBox:
+    """The ballots that this node has taken and the chain lacks."""
+
+    def __init__(self, folder: Path, store: Store, executor: Executor, node_key: SecretKey) -> None:
+        self._folder, self._store, self._executor, self._node_key = folder, store, executor, node_key
+        self._log = get_logger("ballots")
+        self._held: dict[int, dict[bytes, s.SecretBallot]] = {}
+        self._released: dict[int, list[bytes]] = {}
+        """Tokens that go now, the greatest first."""
+        self._hour: int | None = None
+        self._sent: dict[int, tuple[bytes, int]] = {}
+        """Of each vote, the first token of the transaction that is under way, and when to send it again."""
+        for file in folder.glob("[0-9]*"):
+            try:
+                self._hold(decode_ballot(file.read_bytes()))
+            except (OSError, Rejected):
+                self._log.warning("ballots.file_damaged")
+
+    def add(self, raw: bytes, now: int) -> None:
+        """Take a ballot; it is on disk when this returns.
+
+        Raises:
+            Rejected: the chain would not take it, or not from this node; FULL: the disk does not.
+        """
+        handed = decode_ballot(raw)
+        with self._store.view() as state:
+            view = View(state)
+            try:
+                check_handed(view, self._executor.rules.genesis_hash, handed, now)
+            except CallFailed as failed:
+                raise Rejected(Code.MALFORMED, failed.reason.rule) from None
+            if not auth.is_open(view, address_of_key(self._node_key.public_key)):
+                raise Rejected(Code.NO_ACCOUNT, "this node has no account to cast ballots from")
+            token = handed.ballot.token
+            if token in self._held.get(handed.proposal, ()) or _is_counted(view, handed.proposal, token):
+                return
+        try:
+            if not self._folder.exists():
+                self._folder.mkdir(0o700)
+                sync(self._folder.parent)
+            write_whole(self._file_of(handed.proposal, token), raw)
+        except OSError as failure:
+            raise Rejected(Code.FULL, str(failure.strerror)) from None
+        self._hold(handed)
+
+    def make_transaction(self, now: int) -> SignedTransaction | None:
+        """Sign the next ballots whose time has come; None while there are none, or some are under way."""
+        with self._store.view() as state:
+            return self._make_transaction(View(state), now)
+
+    def _make_transaction(self, view: View, now: int) -> SignedTransaction | None:
+        is_new_hour, self._hour = self._hour not in (None, now // HOUR_SECONDS), now // HOUR_SECONDS
+        for number in list(self._held):
+            self._release(view, number, now, is_new_hour=is_new_hour)
+        for number, tokens in self._released.items():
+            while tokens and _is_counted(view, number, tokens[-1]):
+                self._forget(number, tokens.pop())
+            first, again_at = self._sent.get(number, (b"", 0))
+            if not tokens or (first == tokens[-1] and now < again_at):
+                continue
+            clerks = len(s.get_poll(view, number).clerks)
+            ballots = tuple([self._held[number][one] for one in tokens[-(SIGNATURES_MAX // clerks) :][::-1]])
+            gas = _CALL_GAS + len(ballots) * (_BALLOT_GAS + clerks * SIGNATURE_GAS)
+            self._sent[number] = tokens[-1], now + RETRY_SECONDS
+            calls = (cast_secret.instruction(number, ballots),)
+            return sign_as_node(self._executor.rules, self._node_key, calls, gas, now)
+        return None
+
+    def _release(self, view: View, number: int, now: int, *, is_new_hour: bool) -> None:
+        """Let the ballots of a vote go if it is time, and drop them once it is over."""
+        if s.find_poll(view, number) is None:  # The node catches up, and has not come to it yet.
+            return
+        held, ends = self._held[number], get_proposal(view, number).ends
+        if now >= ends or not held:
+            if lost := sum(not _is_counted(view, number, token) for token in held):
+                self._log.warning("ballots.not_cast", proposal=number, ballots=lost)
+            for token in list(held):
+                self._forget(number, token)
+            del self._held[number]
+            self._released.pop(number, None)
+        elif is_new_hour or (now >= ends - LAST_CALL_SECONDS and not self._released.get(number)):
+            for token in [token for token in held if _is_counted(view, number, token)]:
+                self._forget(number, token)
+            goes = len(held) >= CROWD or now >= ends - s.TOKENS_END_SECONDS
+            self._released[number] = sorted(held, reverse=True) if goes else []
+
+    def _hold(self, handed: HandedBallot) -> None:
+        self._held.setdefault(handed.proposal, {})[handed.ballot.token] = handed.ballot
+
+    def _forget(self, number: int, token: bytes) -> None:
+        del self._held[number][token]
+        with suppress(OSError):  # What stays is found at the next start, and dropped then.
+            self._file_of(number, token).unlink()
+
+    def _file_of(self, number: int, token: bytes) -> Path:
+        return self._folder / f"{number}-{token.hex()}"
+
+    async def run(self, intake: Intake, clock: Clock) -> None:
+        """Cast ballots when their time has come; for ever."""
+        while True:
+            await trio.sleep(_LOOK_SECONDS)
+            signed = self.make_transaction(self.read_time(clock))
+            if signed is not None:
+                (outcome,) = await intake.submit([signed.raw])
+                if outcome.refusal is not None:
+                    self._log.warning("ballots.not_sent", why=str(outcome.refusal))
+
+    def read_time(self, clock: Clock) -> int:
+        """Return the time of the next block, Unix seconds."""
+        return max(self._executor.head.time_ms, clock.wall_ms()) // 1_000
+
+
+def _is_counted(view: View, number: int, token: bytes) -> bool:
+    return s.COUNTED.get(view, s.COUNTED.key(number, token)) is not None

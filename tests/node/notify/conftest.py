@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import ExitStack, redirect_stderr, redirect_stdout
+from contextlib import ExitStack, contextmanager, redirect_stderr, redirect_stdout
 from functools import partial
 from io import StringIO
 from pathlib import Path
@@ -90,16 +90,22 @@ class Post:
             self.village.ok(f"-y --as {line}")
 
 
+@contextmanager
+def open_post(village: Village, folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Post]:
+    # The board of a young co-op would hear of many limits; a test that wants one sets it.
+    monkeypatch.setattr("node.oversight.watcher.load_limits", lambda view: {})
+    with serve_mail() as box, serve_hook() as hook:
+        made = Post(village, folder, box, hook)
+        monkeypatch.setattr("node.cli.member.notices.sleep", lambda _: made.notifier.run_round())
+        with made.stack:
+            made.start()
+            made.work()
+            yield made
+
+
 @pytest.fixture
 def post(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Post]:
-    # The board of the young village would hear of many limits; test_oversight_letters.py sets its own.
-    monkeypatch.setattr("node.oversight.watcher.load_limits", lambda view: {})
     for village in open_village(tmp_path, monkeypatch, is_private=True):
         village.advance(200 * DAY)
-        with serve_mail() as box, serve_hook() as hook:
-            made = Post(village, tmp_path, box, hook)
-            monkeypatch.setattr("node.cli.member.notices.sleep", lambda _: made.notifier.run_round())  # noqa: B023
-            with made.stack:
-                made.start()
-                made.work()
-                yield made
+        with open_post(village, tmp_path, monkeypatch) as made:
+            yield made

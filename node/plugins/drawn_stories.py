@@ -1,9 +1,9 @@
 """Drawn programs that mostly succeed: many stories at once on one co-op, told with slips.
 
 Calls with random arguments hardly ever get past the first check of a module. So each story is replayed from
-what succeeded in it, with its times shifted and its objects renumbered, while the others go on with the same
-people. By chance a call is left out, repeated, late, made by somebody else or given another argument, and an
-account is frozen. Whatever is refused is fine; a bug, a broken invariant or a job that fails is not.
+what succeeded in it, with its times shifted and its objects renumbered, while others go on, some with the
+same people. By chance a call is left out, repeated, late, made by somebody else or given another argument,
+and an account is frozen. Whatever is refused is fine; a bug, a broken invariant or a job that fails is not.
 """
 
 import heapq
@@ -15,7 +15,6 @@ from typing import Any, Final
 from node.plugins.kit import START, Act, Coop, Refused, Signers, StoryFailed
 from node.plugins.trial import Draw
 from protocol.codec import Value
-from protocol.contracts.ledger import methods as ledger
 from protocol.errors import Code
 from protocol.money import SECONDS_PER_DAY
 from protocol.params import PLUGIN_ID_MIN
@@ -31,17 +30,24 @@ LONGEST_STORY: Final = 90
 """Acts; longer stories are about size, and are left out."""
 SLIP: Final = 8
 """One call of a module in so many has a slip."""
+SHARING: Final = 3
+"""Stories that are told with the same people."""
 CHECK_EVERY: Final = 50
 AFTERWARDS_DAYS: Final = 100
+_RECENT: Final = 20
+"""People among whom a slip chooses."""
+_USED_ONCE: Final = {"ref": 8, "tag": 32}
+"""Arguments of the core that must differ each time, with their bytes."""
 _NUMBERED: Final = ("fund", "asset", "member")
 
 
 @dataclass(slots=True)
 class Telling:
-    """One story while it is replayed: by how many days later, and which numbers its objects have now."""
+    """One story while it is replayed: how many days later, with which people and numbers of objects."""
 
     acts: Sequence[Act]
     days: int
+    cast: int
     numbers: dict[tuple[str, int], int] = field(default_factory=dict)
 
 
@@ -67,9 +73,7 @@ class History:
         self._draw, self._checks = Draw(b"history %d" % seed), checks
         short = [one for one in told if len(one.acts) <= LONGEST_STORY and any(map(_is_of_module, one.acts))]
         self._stories = [one.acts[len(self.coop.acts) :] for one in short]
-        for one in short:
-            self.coop.keys |= one.keys
-        self._people = sorted(self.coop.keys)
+        self._people = [self.coop.officer]
         self._waiting: list[tuple[int, int, int, Telling]] = []
         self._begun = self._references = 0
 
@@ -98,7 +102,7 @@ class History:
     def _begin(self) -> None:
         days = (self.coop.time - START) // SECONDS_PER_DAY + 1 + self._draw.below(3)
         self._begun += 1
-        self._queue(Telling(self._pick(self._stories), days), self._begun, 0)
+        self._queue(Telling(self._pick(self._stories), days, self._begun // SHARING), self._begun, 0)
 
     def _queue(self, telling: Telling, order: int, at: int) -> None:
         if at < len(telling.acts):
@@ -108,17 +112,21 @@ class History:
 
     def _tell(self, telling: Telling, by: Signers | None, call: Any, result: Value) -> None:
         found = self.coop.registry.methods.get((call[0], call[1]))
-        if (
-            found is None or found[1] is ledger.freeze
-        ):  # a story that ends with a frozen account would spoil all
+        if found is None:
             return
         contract, method = found
         arguments = [
             self._shift(telling, f.kind, _plain(v)) for f, v in zip(method.arguments, call[3], strict=True)
         ]
-        if "ref" in [one.name for one in method.arguments] and contract.id < PLUGIN_ID_MIN:
-            self._references += 1
-            arguments[[one.name for one in method.arguments].index("ref")] = b"drawn %d" % self._references
+        for at, argument in enumerate(method.arguments):
+            if argument.name in _USED_ONCE and contract.id < PLUGIN_ID_MIN:
+                self._references += 1
+                arguments[at] = self._references.to_bytes(_USED_ONCE[argument.name], "big")
+        by = (
+            self._cast(telling, by)
+            if isinstance(by, bytes)
+            else by and tuple([self._cast(telling, a) for a in by])
+        )
         if contract.id >= PLUGIN_ID_MIN and not self._draw.below(SLIP):
             self._slip(contract, method, by, list(arguments))
             if not self._draw.below(3):
@@ -179,7 +187,15 @@ class History:
                 return value + telling.days
             case Integer() if isinstance(kind, Number) or kind.name in _NUMBERED:
                 return telling.numbers.get((kind.name, value), value)
-        return value
+        return self._cast(telling, value) if kind == ADDRESS else value
+
+    def _cast(self, telling: Telling, who: Address) -> Address:
+        """Return who plays somebody of a story in this telling."""
+        if who == self.coop.officer:
+            return who
+        player = self.coop.address_of(f"{telling.cast} {who.hex()}")
+        self._people = [*[one for one in self._people[-_RECENT:] if one != player], player]
+        return player
 
     def _change(self, kind: Kind, value: Any) -> Any:
         """Return another value of a kind: near, or at an edge."""

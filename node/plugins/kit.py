@@ -148,11 +148,11 @@ class Coop:
     """
 
     def __init__(self, *contracts: Contract, name: str = "kit-1") -> None:
-        self.keys: dict[Address, PublicKey] = {}
+        self._keys: dict[Address, PublicKey] = {}
         self._people: dict[str, Address] = {}
         self._brought: Counter[tuple[Address, int]] = Counter()
         self._sequence = 0
-        self.officer = self._key("officer")
+        self.officer = self.address_of("officer")
         self.genesis = self._make_genesis(name)
         self.rules = rules_of(self.genesis)
         self.state, self.height, self.time, self.digest = MemoryState(), 0, START, b""
@@ -199,10 +199,17 @@ class Coop:
         self.vote(issue.set_cashier, self.officer, asset, PLENTY, PLENTY, PLENTY)
         return asset
 
+    def address_of(self, name: str) -> Address:
+        """Return the address of a name, and sign for it from now on; no account is opened."""
+        public = crypto.SecretKey(hashlib.sha256(b"kit " + name.encode()).digest()).public_key
+        address = self._people[name] = address_of_key(public)
+        self._keys[address] = public
+        return address
+
     def stranger(self, name: str) -> Address:
         """Return the account of somebody who is no member and has no money."""
         if name not in self._people:
-            self.vote(auth.open_, self._key(name))
+            self.vote(auth.open_, self.address_of(name))
         return self._people[name]
 
     def member(self, name: str, money: int = MONEY, kind: int = MemberKind.PERSON) -> Address:
@@ -211,7 +218,7 @@ class Coop:
 
     def members(self, *names: str, money: int = MONEY, kind: int = MemberKind.PERSON) -> list[Address]:
         """Return the accounts of many members, as `member` does."""
-        new = [self._key(name) for name in dict.fromkeys(names) if name not in self._people]
+        new = [self.address_of(name) for name in dict.fromkeys(names) if name not in self._people]
         for at in range(0, len(new), CALLS_A_PROGRAM):
             some = new[at : at + CALLS_A_PROGRAM]
             numbers: Any = self.decide(*[members.apply.instruction(kind, a, bytes(32), None) for a in some])
@@ -309,7 +316,7 @@ class Coop:
         until, gas, program = Seconds(self.time + 1), Gas(TX_GAS_MAX // 4), ((), instructions)
         tx = Transaction(self.genesis.name, actors, first, UNORDERED, self._sequence, until, gas, 0, program)
         blank = Signature(bytes(64))
-        signatures = [TxSignature(at, self.keys[who], SCHEME_ECDSA, blank) for at, who in enumerate(actors)]
+        signatures = [TxSignature(at, self._keys[who], SCHEME_ECDSA, blank) for at, who in enumerate(actors)]
         return assemble(tx, self.rules.genesis_hash, tuple(signatures))
 
     def block(self, *transactions: SignedTransaction) -> tuple[Receipt, ...]:
@@ -389,14 +396,8 @@ class Coop:
 
     # --- inside
 
-    def _key(self, name: str) -> Address:
-        public = crypto.SecretKey(hashlib.sha256(b"kit " + name.encode()).digest()).public_key
-        address = self._people[name] = address_of_key(public)
-        self.keys[address] = public
-        return address
-
     def _make_genesis(self, name: str) -> Genesis:
-        public = self.keys[self.officer]
+        public = self._keys[self.officer]
         record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (Validator("kit", public, public),))
         calls = (
             auth.open_.instruction(self.officer),

@@ -6,10 +6,14 @@ the one to copy. Its stories are `node/plugins/stories/NAME.py`. A version in `r
 
 from typing import Final
 
+from protocol.modules.bonds import first as bonds
 from protocol.modules.campaigns import first as campaigns
+from protocol.modules.invoices import first as invoices
 from protocol.plugin.v2 import Module
 
 MODULES: Final[tuple[Module, ...]] = (
     # Every version of every module, the older one first.
     campaigns.MODULE,
+    bonds.MODULE,
+    invoices.MODULE,
 )

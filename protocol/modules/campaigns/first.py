@@ -304,21 +304,22 @@ def _due(known: Campaign, index: int) -> int:
     return known.terms.ends + _parts(known.terms)[index].days * SECONDS_PER_DAY
 
 
+def _pay_owner(ctx: Ctx, campaign: int, known: Campaign, amount: int) -> bool:
+    if known.owner is not None:
+        return ctx.try_pay(known.owner, known.terms.asset, amount, campaign, Why.PART)
+    ctx.to_fund(known.fund, known.terms.asset, amount, campaign, Why.PART)
+    return True
+
+
 def _pay_parts(ctx: Ctx, campaign: int, known: Campaign) -> Campaign:
     """Pay what is due and schedule the rest; an owner who can take no money is tried again each day."""
-    asset = known.terms.asset
     amounts = split(_raised(known), tuple([one.share for one in _parts(known.terms)]))
     for amount in amounts[known.parts_paid :]:
         due = _due(known, known.parts_paid)
-        if ctx.time >= due and known.owner is None:
-            ctx.to_fund(known.fund, asset, amount, campaign, Why.PART)
-        elif ctx.time < due or (
-            known.owner and not ctx.try_pay(known.owner, asset, amount, campaign, Why.PART)
-        ):
+        if ctx.time < due or not _pay_owner(ctx, campaign, known, amount):
             again = due if ctx.time < due else ctx.time + SECONDS_PER_DAY
-            return ctx.save(
-                CAMPAIGNS, campaign, replace(known, next=again, job=ctx.at(again, part, campaign))
-            )
+            job = ctx.at(again, part, campaign)
+            return ctx.save(CAMPAIGNS, campaign, replace(known, next=again, job=job))
         known = replace(known, held=known.held - amount, parts_paid=known.parts_paid + 1)
         ctx.emit(PartPaid(campaign, known.parts_paid, amount))
     ctx.emit(Changed(campaign, State.PAID))

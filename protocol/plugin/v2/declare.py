@@ -235,7 +235,15 @@ def module(
         setter, getter = _declare_parameters(number, kept, parameters)
         methods, queries = (*methods, setter), (*queries, getter)
     guarded = schema.make_contract(
-        *(_same, _same, number, name, version, words.purpose[0], (*tables, kept.counts, kept.settings)),
+        *(
+            _same,
+            _same,
+            number,
+            name,
+            version,
+            words.purpose[0],
+            (*tables, kept.counts, kept.settings, kept.allowances),
+        ),
         tuple([_plain_method(one) for one in methods]),
         tuple([_plain_query(one, lambda: made) for one in queries]),
         *(event_types(*events), () if errors is None else errors.types(), (), layer),

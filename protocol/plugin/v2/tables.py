@@ -6,7 +6,7 @@ from typing import Annotated, Any, Final, Generic, TypeVar
 
 from protocol.plugin import schema
 from protocol.vm.keys import KeyField, data_key, uint_key
-from protocol.vm.kinds import U32, U63, Data, Field, Flag, Integer
+from protocol.vm.kinds import AMOUNT, U32, U63, Data, Field, Flag, Integer
 from protocol.vm.records import Record, shape_of, summary_of
 from protocol.vm.tables import Index, Key
 from protocol.vm.view import Row
@@ -163,12 +163,19 @@ class Setting(Record):
     value: Annotated[int, U63]
 
 
+class Allowance(Record):
+    """Interest that votes have let the module take from the co-op, and that it has not taken yet."""
+
+    left: Annotated[int, AMOUNT]
+
+
 @dataclass(frozen=True, slots=True)
 class Kept:
     """The tables that the interface keeps for a module."""
 
     counts: Table[Count]
     settings: Table[Setting]
+    allowances: Table[Allowance]
 
     @classmethod
     def of(cls, contract: int) -> "Kept":
@@ -176,4 +183,5 @@ class Kept:
         return cls(
             Table(contract, NUMBER_MAX + 1, "count", (uint_key("table", 8),), Count),
             Table(contract, NUMBER_MAX + 2, "setting", (uint_key("parameter", 16),), Setting),
+            Table(contract, NUMBER_MAX + 3, "allowance", (uint_key("asset", 32),), Allowance),
         )

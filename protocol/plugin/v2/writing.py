@@ -10,17 +10,26 @@ from typing import Any, Final, ParamSpec, TypeVar
 from protocol.contracts import grants, sched
 from protocol.contracts.assets.payments import find_claim
 from protocol.contracts.assets.records import get_asset, get_moving
-from protocol.contracts.ledger.accounts import HOLDS, MEMBER_FREE, AccountName, account_key, get_account
+from protocol.contracts.ledger.accounts import (
+    HOLDS,
+    MEMBER_FREE,
+    NONNEG_CREDIT,
+    AccountName,
+    account_key,
+    get_account,
+    open_account,
+)
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.periods import Period, Unit
 from protocol.contracts.treasury import records as treasury
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.funds import Funded, fund_balance
+from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.voting.records import get_counter, get_frozen
 from protocol.errors import Code
 from protocol.plugin import world
 from protocol.plugin.v2.reading import Declared, QueryCtx
-from protocol.plugin.v2.tables import Count, Table
+from protocol.plugin.v2.tables import Allowance, Count, Table
 from protocol.plugin.v2.words import Movement, encode_reference
 from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
@@ -187,6 +196,33 @@ class Ctx(QueryCtx):
     def release(self, hold: int) -> int:
         """Give a hold back; returns the amount."""
         return self._acting.release(hold)
+
+    # --- what the co-op borrows
+
+    def allow_interest(self, asset: int, more: int) -> None:
+        """Let `from_coop` take more interest, by a vote on money; or less, when `more` is negative."""
+        if more > 0:
+            self._need_vote_on_money()
+        left = (self.get(self._module.kept.allowances, asset) or Allowance(0)).left
+        if left + more < 0:
+            fail(Code.GRANT_EXCEEDED, "module.interest", left, -more)
+        self.save(self._module.kept.allowances, asset, Allowance(left + more))
+
+    def to_coop(self, asset: int, amount: int, purse: int, why: Movement) -> None:
+        """Lend from a purse to the co-op, whose books show it among the borrowings."""
+        borrowed = account_key(self.address, GeneralClass.BORROWINGS, world._typed(ASSET, asset))
+        open_account(self._view, borrowed, NONNEG_CREDIT)
+        self._leg(self._ctx, self._purse(asset, purse), borrowed, amount, purse, why)
+
+    def from_coop(self, asset: int, principal: int, interest: int, purse: int, why: Movement) -> None:
+        """Take into a purse what `to_coop` has lent, at most, and interest that `allow_interest` covers."""
+        own, cost = self._purse(asset, purse), general_key(GeneralClass.INTEREST_COST, asset)
+        self._leg(
+            self._ctx, account_key(self.address, GeneralClass.BORROWINGS, asset), own, principal, purse, why
+        )
+        self.allow_interest(asset, -world._typed(AMOUNT, interest))
+        open_general(self._view, cost)
+        self._leg(self._ctx.enter(self._ctx.registry.by_name["ledger"].id), cost, own, interest, purse, why)
 
     # --- mandates
 

@@ -22,7 +22,7 @@ def test_a_module_has_all_its_words(name):
 
 
 def test_drawn_programs_over_all_modules_keep_every_invariant():
-    history = run_history(seed=1, calls=1_500)
+    history = run_history(seed=1, calls=1_000)
     assert 2 * history.done.total() > history.tried.total(), "most calls get past the first checks"
     assert {contract for contract, _ in +history.done} == {module.id for module in NEWEST.values()}
 

@@ -1,0 +1,1 @@
+"""Bonds: borrowing from many members, with coupons."""

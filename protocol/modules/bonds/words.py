@@ -1,0 +1,180 @@
+"""What people read of bonds, in English and Chinese."""
+
+from typing import Final
+
+from protocol.plugin.v2 import ContractError, Movement, Retry, Words
+
+
+class Error(ContractError):
+    """Why a call of bonds fails."""
+
+    # fmt: off
+    NO_BOND = (104_201, Retry.CHANGE,
+        ("There is no such bond.", "List the bonds, then name one of them."),
+        ("没有这只债券。", "请列出债券后再指定。"))
+    ISSUER = (104_202, Retry.NEVER,
+        ("Only a member that is an organisation issues bonds.", "Ask for a loan, or open a campaign."),
+        ("只有单位社员可以发行债券。", "可以申请贷款，或者发起众筹。"))
+    ISSUER_LATE = (104_203, Retry.LATER,
+        ("The issuer is late with another bond.", "Pay what is owed there first."),
+        ("发行人的另一只债券已经逾期。", "请先付清那只债券的欠款。"))
+    BONDS = (104_204, Retry.LATER,
+        ("The issuer has {limit} open bonds and may have no more.", "Wait until one is repaid."),
+        ("发行人已有 {limit} 只未了结的债券，不能再发行。", "请等其中一只还清。"))
+    DOCUMENT = (104_205, Retry.CHANGE,
+        ("The issue lacks the document that the law asks for.", "Give the digest of that document."),
+        ("缺少法律要求的发行文件。", "请提供发行文件的哈希值。"))
+    SIZE = (104_206, Retry.CHANGE,
+        ("The least units are above the most, or all units are above {limit:money}.", "Lower them."),
+        ("最少份数高于最多份数，或者总额超过 {limit:money}。", "请调低。"))
+    DATES = (104_207, Retry.CHANGE,
+        ("The dates of the bond do not fit.",
+         "Let it close within a year, and mature at least two days later and within 30 years."),
+        ("债券的日期不合要求。", "认购须在一年内截止；到期日须至少再晚两天，且在 30 年以内。"))
+    OWN_BOND = (104_208, Retry.NEVER,
+        ("An issuer neither approves his own bond nor asks for its units.", "Leave that to others."),
+        ("发行人不能批准或认购自己的债券。", "请由其他人办理。"))
+    STATE = (104_209, Retry.CHANGE,
+        ("That cannot be done with the bond now.", "Look at its state, and at what you can do in it."),
+        ("这只债券现在不能办理这项业务。", "请查看它的状态和现在可以办理的业务。"))
+    UNITS = (104_210, Retry.CHANGE,
+        ("There are {limit} units for this, not {actual}.", "Name fewer units."),
+        ("最多只有 {limit} 份，不够 {actual} 份。", "请减少份数。"))
+    HOLDERS = (104_211, Retry.LATER,
+        ("The bond has {limit} holders and takes no more.", "Take over all units of one holder."),
+        ("这只债券已有 {limit} 位持有人，不能再增加。", "可以整笔受让某位持有人的全部份额。"))
+    TAKER = (104_212, Retry.CHANGE,
+        ("Units go only to another active member.", "Name such a member."),
+        ("份额只能转给另一位正式社员。", "请另行指定。"))
+    RECORD_DAY = (104_213, Retry.LATER,
+        ("The holders of today's payment are being written down.", "Try again in a minute."),
+        ("正在登记今天兑付的持有人。", "请一分钟后再试。"))
+    NO_OFFER = (104_214, Retry.CHANGE,
+        ("This member offers no units of the bond.", "List the offers, then name a seller."),
+        ("这位社员没有出让这只债券。", "请列出转让报价后再指定卖方。"))
+    PRICE = (104_215, Retry.CHANGE,
+        ("A unit is offered at {limit:money}, not at {actual:money}.", "Buy at that price, or leave it."),
+        ("每份报价是 {limit:money}，不是 {actual:money}。", "请按报价购买，或者放弃。"))
+    NOTHING_DUE = (104_216, Retry.CHANGE,
+        ("No money of the bond waits for this member.",
+         "If the bond is late, its holders are paid as soon as the issuer pays."),
+        ("这只债券没有等待这位社员领取的款项。", "债券逾期的，发行人付款后会立即付给持有人。"))
+    # fmt: on
+
+
+class Why(Movement):
+    """Why money of a bond moves."""
+
+    ASKED = (1, "bond {number}: units asked for", "债券 {number}：认购")
+    BACK = (2, "bond {number}: given back", "债券 {number}：退还认购款")
+    PROCEEDS = (3, "bond {number}: proceeds", "债券 {number}：发行所得")
+    FUNDED = (4, "bond {number}: paid by the issuer", "债券 {number}：发行人付款")
+    COUPON = (5, "bond {number}: coupon", "债券 {number}：利息")
+    PRINCIPAL = (6, "bond {number}: repaid", "债券 {number}：还本")
+    TRADE = (7, "bond {number}: sale of units", "债券 {number}：份额转让")
+
+
+WORDS: Final = Words(
+    title=("Bonds", "债券"),
+    purpose=(
+        "An organisation or the co-op borrows from many members, pays interest and repays on a fixed day.",
+        "单位社员或合作社向多位社员借款，定期付息，到期还本。",
+    ),
+    calls={
+        "open": (
+            "Propose the bond {title}: up to {most} units of {nominal} at {rate} until {matures}.",
+            "申请发行债券 {title}：最多 {most} 份，每份 {nominal}，年利率 {rate}，{matures} 到期。",
+        ),
+        "open_for_coop": (
+            "Let the co-op issue {title}: up to {most} units of {nominal} at {rate} until {matures}.",
+            "由合作社发行债券 {title}：最多 {most} 份，每份 {nominal}，年利率 {rate}，{matures} 到期。",
+        ),
+        "approve": ("Approve the issue of {bond}.", "批准发行 {bond}。"),
+        "ask": ("Ask and pay for {units} units of {bond}.", "认购 {bond} {units} 份并付款。"),
+        "issue": ("Allot the units of {bond}.", "分配 {bond} 的份额。"),
+        "coupon": ("Write the coupon of {bond}.", "登记 {bond} 的本期利息。"),
+        "redeem": ("Repay {bond}.", "偿还 {bond} 的本金。"),
+        "fund": ("Pay all that is owed on {bond}.", "付清 {bond} 的全部欠款。"),
+        "pay": ("Pay the holders of {bond}.", "向 {bond} 的持有人付款。"),
+        "claim": ("Pay {member} what waits in {bond}.", "把 {bond} 中待领的款项付给 {member}。"),
+        "send": ("Give {units} units of {bond} to {to}.", "把 {bond} {units} 份转给 {to}。"),
+        "offer": (
+            "Offer {units} units of {bond} at {price} each.",
+            "以每份 {price} 出让 {bond} {units} 份。",
+        ),
+        "buy": (
+            "Buy {units} units of {bond} from {seller} at {price} each.",
+            "以每份 {price} 向 {seller} 买入 {bond} {units} 份。",
+        ),
+    },
+    events={
+        "changed": ("{bond} is now: {state}.", "{bond} 现在的状态：{state}。"),
+        "paid": ("{bond} paid {member} {amount}: {reason}.", "{bond} 向 {member} 支付 {amount}：{reason}。"),
+        "moved": (
+            "{units} units of {bond} went from {member} to {to}.",
+            "{bond} {units} 份由 {member} 转给 {to}。",
+        ),
+    },
+    next={
+        "proposed": ("It lapses at {next} unless the board approves it.", "理事会不批准的，{next} 失效。"),
+        "open": (
+            "Units are allotted at {next}. Below {least}, everybody has his money back.",
+            "{next} 分配份额。认购不足 {least} 份则全部退款。",
+        ),
+        "issued": ("Who holds units at {next} gets the next payment.", "下一次兑付给 {next} 时的持有人。"),
+        "late": (
+            "Late since {late_since}: {owed} stays due to those who held units then.",
+            "自 {late_since} 起逾期：{owed} 仍欠当时的持有人。",
+        ),
+    },
+    queries={
+        "bond": "查看一只债券，以及发行人在所有债券上的欠款。",
+        "bonds": "列出债券，最新的在前。",
+        "holding": "查看一位社员持有的份额和应收未收的款项。",
+        "holdings": "列出一位社员持有的债券，最新的在前。",
+        "offers": "列出一只债券的转让报价。",
+    },
+    names={
+        "allowed": "表决批准的剩余利息",
+        "bond": "债券",
+        "by_coop": "合作社发行",
+        "closes": "认购截止时间",
+        "document": "发行文件",
+        "due": "应收未收",
+        "funded": "已付期数",
+        "holders": "持有人数",
+        "issued": "发行日",
+        "issuer": "发行人",
+        "issuer_owes": "发行人债券欠款合计",
+        "late_since": "逾期起始日",
+        "least": "最少份数",
+        "matures": "到期日",
+        "months": "付息间隔月数",
+        "most": "最多份数",
+        "nominal": "每份面值",
+        "owed": "逾期欠款",
+        "paid_until": "利息已计至",
+        "payer": "付款人",
+        "places": "累计持有人次",
+        "price": "每份价格",
+        "rate": "年利率",
+        "reason": "事由",
+        "round": "期次",
+        "rounds": "已登记期数",
+        "seller": "卖方",
+        "to": "受让人",
+        "units": "份数",
+    },
+    states={
+        "proposed": "待批准",
+        "open": "认购中",
+        "issued": "已发行",
+        "late": "已逾期",
+        "repaid": "已还清",
+        "failed": "未发行",
+        "back": "退还认购款",
+        "proceeds": "发行所得",
+        "coupon": "利息",
+        "principal": "本金",
+    },
+)

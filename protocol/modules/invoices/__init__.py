@@ -1,0 +1,1 @@
+"""Invoices: money before the customer pays."""

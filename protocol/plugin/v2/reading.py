@@ -6,12 +6,14 @@ from typing import Any, Final, Protocol, TypeVar
 from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.assets.records import get_asset
 from protocol.contracts.credit.api import compute_for
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members.records import find_by_account, get_member
 from protocol.contracts.members.roles import is_active
-from protocol.contracts.treasury.records import get_fund
+from protocol.contracts.treasury.funds import fund_balance
+from protocol.contracts.treasury.records import FUNDS, get_fund
 from protocol.errors import Code
 from protocol.money import compute_midnight
 from protocol.params import PLUGIN_SCAN_MAX, QUERY_ITEMS_MAX
@@ -23,6 +25,7 @@ from protocol.vm.context import QueryContext, fail
 from protocol.vm.contract import Parameter, compute_contract_address
 from protocol.vm.errors import ContractError
 from protocol.vm.keys import KeyPart
+from protocol.vm.kinds import ASSET
 from protocol.vm.records import Record
 from protocol.vm.tables import Key
 
@@ -198,6 +201,19 @@ class QueryCtx:
     def fund_asset(self, fund: int) -> int:
         """Return the asset of a fund of the co-op, or fail when there is no such fund."""
         return get_fund(self._view, fund).asset
+
+    def free_reserves(self, asset: int) -> int:
+        """Return what the funds of the co-op have in an asset that is neither restricted nor in a budget."""
+        view, free = self._view, 0
+        for key, fund in islice(FUNDS.scan(view), PLUGIN_SCAN_MAX):
+            if fund.asset == asset and not fund.restricted:
+                free += max(0, fund_balance(view, FUNDS.parts(key)[0], fund) - fund.allotted)
+        return free
+
+    def currency(self, asset: int) -> tuple[str, int]:
+        """Return the symbol and the decimals of an asset, or fail when there is none."""
+        found = get_asset(self._view, world._typed(ASSET, asset))
+        return found.symbol, found.decimals
 
 
 def _as_key(key: KeyPart | Key) -> Key:

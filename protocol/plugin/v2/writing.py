@@ -310,12 +310,16 @@ class Ctx(QueryCtx):
             self._acting.call(method.contract, method.id, *method.signature.write(given, named))
         )
 
+    def can_ask(self, query: DeclaredQuery[..., Any]) -> bool:
+        """Return whether the module of a query is on: a way out must not depend on that."""
+        other = self._ctx.registry.by_id.get(query.contract)
+        return other is not None and other.version != RETIRED and other.layer < self._ctx.contract.layer
+
     def ask(self, query: DeclaredQuery[P, T], /, *given: P.args, **named: P.kwargs) -> T:
         """Ask a query of a module of a lower layer, in the version that is in force."""
         other = self._ctx.registry.by_id.get(query.contract)
-        is_on = other is not None and other.version != RETIRED and other.layer < self._ctx.contract.layer
         found: Any = other and next((one for one in other.queries if one.name == query.name), None)
-        if not is_on or not hasattr(found, "answer"):
+        if not self.can_ask(query) or not hasattr(found, "answer"):
             fail(Code.UNKNOWN_METHOD, "module.ask", None, query.contract)
         question = query.question(*given, **named)
         if not Fields(found.arguments).holds(question.arguments):

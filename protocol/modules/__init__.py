@@ -8,6 +8,9 @@ from typing import Final
 
 from protocol.modules.bonds import first as bonds
 from protocol.modules.campaigns import first as campaigns
+from protocol.modules.circles import first as circles
+from protocol.modules.cover import first as cover
+from protocol.modules.feeds import first as feeds
 from protocol.modules.invoices import first as invoices
 from protocol.plugin.v2 import Module
 
@@ -16,4 +19,7 @@ MODULES: Final[tuple[Module, ...]] = (
     campaigns.MODULE,
     bonds.MODULE,
     invoices.MODULE,
+    circles.MODULE,
+    feeds.MODULE,
+    cover.MODULE,
 )

@@ -1,0 +1,1 @@
+"""Saving circles: everybody pays each round, and everybody gets the pot once."""

@@ -1,0 +1,1 @@
+"""Cover against what a feed measures: nobody claims, nobody decides."""

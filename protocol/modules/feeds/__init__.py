@@ -1,0 +1,1 @@
+"""Feeds: a value from outside, as the median of what named reporters read."""

@@ -136,6 +136,11 @@ class Act:
     results: tuple[Value, ...]
 
 
+def make_key(name: str) -> crypto.SecretKey:
+    """Make the key of somebody in a story; that of `officer` is the validator's too."""
+    return crypto.SecretKey(hashlib.sha256(b"kit " + name.encode()).digest())
+
+
 class Coop:
     """A co-op with one currency, `CNY`, an `officer` who holds every office, and some modules switched on.
 
@@ -395,6 +400,12 @@ class Coop:
         return dict(+said)
 
     # --- inside
+
+    def _key(self, name: str) -> Address:
+        public = make_key(name).public_key
+        address = self._people[name] = address_of_key(public)
+        self.keys[address] = public
+        return address
 
     def _make_genesis(self, name: str) -> Genesis:
         public = self._keys[self.officer]

@@ -26,6 +26,7 @@ from protocol.plugin.v2.declare import (
     query,
 )
 from protocol.plugin.v2.failing import fail, require
+from protocol.plugin.v2.proving import EntryProof, FinalHeader, SignedHeader
 from protocol.plugin.v2.reading import QueryCtx, Standing
 from protocol.plugin.v2.tables import Lookup, Purse, Table, address_key
 from protocol.plugin.v2.values import (
@@ -143,6 +144,9 @@ __all__ = [
     "Ctx",
     "QueryCtx",
     "Standing",
+    "SignedHeader",
+    "FinalHeader",
+    "EntryProof",
     "MemberKind",
     "MemberStatus",
     "fail",

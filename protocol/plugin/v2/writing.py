@@ -7,6 +7,7 @@ came in. Every movement names a purse and a `Movement`; an amount of 0 moves not
 from collections.abc import Callable
 from typing import Any, Final, ParamSpec, TypeVar
 
+from protocol import codec
 from protocol.contracts import grants, sched
 from protocol.contracts.assets.payments import find_claim
 from protocol.contracts.assets.records import get_asset, get_moving
@@ -28,6 +29,8 @@ from protocol.contracts.treasury.general import GeneralClass, general_key, open_
 from protocol.contracts.voting.records import get_counter, get_frozen
 from protocol.errors import Code
 from protocol.plugin import world
+from protocol.plugin.v2 import proving
+from protocol.plugin.v2.proving import FinalHeader, SignedHeader
 from protocol.plugin.v2.reading import Declared, QueryCtx
 from protocol.plugin.v2.tables import Allowance, Count, Table
 from protocol.plugin.v2.words import Movement, encode_reference
@@ -325,6 +328,34 @@ class Ctx(QueryCtx):
         if not Fields(found.arguments).holds(question.arguments):
             fail(Code.TYPE, "module.ask", None, query.name)
         return question.read(found.answer(self._given, other, question.arguments))
+
+    # --- other chains
+
+    @property
+    def chain(self) -> bytes:
+        """Hash of the genesis of this chain, by which others know it; empty at the founding."""
+        return self._ctx.environment.genesis_hash or b""
+
+    def certified(self, chain: bytes, epoch: bytes, signed: SignedHeader) -> FinalHeader | None:
+        """Return a header of another chain that a quorum of an epoch has signed, or None.
+
+        Args:
+            chain: hash of its genesis.
+            epoch: hash of the record of the epoch that is trusted.
+        """
+        return proving.check_header(self._view, chain, epoch, signed)
+
+    def restarted(self, chain: bytes, epoch: bytes, last: SignedHeader, later: SignedHeader) -> bool:
+        """Return whether people have restarted another chain above the last header of a trusted epoch."""
+        return proving.check_restarted(self._view, chain, epoch, last, later)
+
+    def proves(self, proof: bytes, root: bytes, table: Table[R], key: Key, record: R | None) -> bool:
+        """Return whether this module on another chain has a record under a state root; None: has none.
+
+        Both chains must store the table alike, so no later version may change it.
+        """
+        value = None if record is None else codec.encode((table.schema, *table.shape.write(record)))
+        return proving.check_entry(self._view, root, table.table.key(*key), value, proof)
 
     # --- the interface's own
 

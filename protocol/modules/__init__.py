@@ -7,6 +7,7 @@ the one to copy. Its stories are `node/plugins/stories/NAME.py`. A version in `r
 from typing import Final
 
 from protocol.modules.bonds import first as bonds
+from protocol.modules.bridge import first as bridge
 from protocol.modules.campaigns import first as campaigns
 from protocol.modules.circles import first as circles
 from protocol.modules.cover import first as cover
@@ -22,4 +23,5 @@ MODULES: Final[tuple[Module, ...]] = (
     circles.MODULE,
     feeds.MODULE,
     cover.MODULE,
+    bridge.MODULE,
 )

@@ -1,0 +1,1 @@
+"""Payments between two co-ops, each proven to the other by its certificates."""

@@ -1,0 +1,1 @@
+"""A market between two currencies: all orders meet at one price."""

@@ -13,6 +13,8 @@ from protocol.modules.circles import first as circles
 from protocol.modules.cover import first as cover
 from protocol.modules.feeds import first as feeds
 from protocol.modules.invoices import first as invoices
+from protocol.modules.market import first as market
+from protocol.modules.tracker import first as tracker
 from protocol.plugin.v2 import Module
 
 MODULES: Final[tuple[Module, ...]] = (
@@ -24,4 +26,6 @@ MODULES: Final[tuple[Module, ...]] = (
     feeds.MODULE,
     cover.MODULE,
     bridge.MODULE,
+    market.MODULE,
+    tracker.MODULE,
 )

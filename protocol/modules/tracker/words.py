@@ -1,0 +1,131 @@
+"""What people read of tracker notes, in English and Chinese."""
+
+from typing import Final
+
+from protocol.plugin.v2 import ContractError, Movement, Retry, Words
+
+
+class Error(ContractError):
+    """Why a call of tracker fails."""
+
+    # fmt: off
+    NO_TRACKER = (104_601, Retry.CHANGE,
+        ("There are no such notes.", "List the trackers, then name one of them."),
+        ("没有这种保值凭证。", "请列出保值凭证后再指定。"))
+    OTHER_ASSET = (104_602, Retry.CHANGE,
+        ("The fund is in another currency than the notes.", "Name a fund in the same currency."),
+        ("这项专项资金与凭证的币种不同。", "请指定同一币种的专项资金。"))
+    TRACKERS = (104_603, Retry.LATER,
+        ("The co-op has {limit} kinds of notes, and can have no more.", "Close one of them first."),
+        ("本社已有 {limit} 种保值凭证，不能再增加。", "请先结清其中一种。"))
+    NO_VALUE = (104_604, Retry.LATER,
+        ("The feed is missing, or its value is doubtful or too old.", "Wait for its next value."),
+        ("没有这个观测项目，或其数值待确认、已过时。", "请等下一个数值。"))
+    SETTLED = (104_605, Retry.NEVER,
+        ("These notes are settled.", "Nothing: their holders are paid by themselves."),
+        ("这种凭证已经结清。", "无需操作：款项会自动付给持有人。"))
+    REPORTER = (104_606, Retry.NEVER,
+        ("Who reports a price buys no notes that follow it.", "Choose notes with another feed."),
+        ("观测员不能买入按自己的读数计价的凭证。", "请选择按别的观测项目计价的凭证。"))
+    WAITING = (104_607, Retry.LATER,
+        ("You have an order that waits for a value.", "Order again once it is done, after {limit:time}."),
+        ("您已有一笔申请在等待新的数值。", "请在 {limit:time} 之后、办完那一笔再申请。"))
+    ORDERS = (104_608, Retry.LATER,
+        ("{limit} orders wait for the next value, and no more can.", "Order after the next value."),
+        ("已有 {limit} 笔申请在等待，不能再增加。", "请在下一个数值之后再申请。"))
+    NOTES = (104_609, Retry.CHANGE,
+        ("You have {limit} notes, not {actual}.", "Give back no more than you have."),
+        ("您有 {limit} 份，本次为 {actual} 份。", "兑回的份数请不要超过持有的份数。"))
+    NOT_PAID = (104_610, Retry.LATER,
+        ("The member is due nothing, or his account still takes no money.", "Look at both."),
+        ("这位社员没有待付的款项，或账户仍不能收款。", "请查看其凭证和账户。"))
+    # fmt: on
+
+
+class Why(Movement):
+    """Why money of a tracker moves."""
+
+    RESERVE = (1, "notes {number}: reserve", "保值凭证 {number}：准备金")
+    ORDER = (2, "notes {number}: order", "保值凭证 {number}：申请买入")
+    PAID = (3, "notes {number}: paid or given back", "保值凭证 {number}：兑付或退还")
+
+
+WORDS: Final = Words(
+    title=("Tracker notes", "保值凭证"),
+    purpose=(
+        "Members keep the worth of something, such as fuel; the co-op bears the price up to a reserve.",
+        "社员按燃油等实物的价格保值；涨价由本社在准备金的范围内承担。",
+    ),
+    calls={
+        "open": (
+            "Offer the notes {title}, which follow {feed}, with {reserve} of fund {fund}.",
+            "推出按 {feed} 计价的保值凭证 {title}，从专项资金 {fund} 拨准备金 {reserve}。",
+        ),
+        "mint": (
+            "Buy {notes} of {tracker} at the next value, for at most {most}.",
+            "按下一个数值买入 {tracker} {notes} 份，最多付 {most}。",
+        ),
+        "burn": (
+            "Give {notes} of {tracker} back at the next value.",
+            "按下一个数值兑回 {tracker} {notes} 份。",
+        ),
+        "follow": ("Take the next value for {tracker}.", "按新的数值办理 {tracker}。"),
+        "close": ("Settle {tracker} at the last value.", "按最近的数值结清 {tracker}。"),
+        "pay": ("Pay the holders of {tracker}.", "向 {tracker} 的持有人付款。"),
+        "claim": ("Pay {member} what is due from {tracker}.", "从 {tracker} 向 {member} 支付应得的款项。"),
+    },
+    events={
+        "minted": (
+            "{member} bought {notes} of {tracker} for {amount}.",
+            "{member} 用 {amount} 买入 {tracker} {notes} 份。",
+        ),
+        "burned": (
+            "{member} gave {notes} of {tracker} back for {amount}.",
+            "{member} 兑回 {tracker} {notes} 份，得 {amount}。",
+        ),
+        "dropped": (
+            "The order of {member} for {tracker} was not carried out; what it paid in goes back.",
+            "{member} 对 {tracker} 的申请没有办成，已付的款项退还。",
+        ),
+        "settled": (
+            "{tracker} is settled: a note gets {each}, and the fund {left}.",
+            "{tracker} 已结清：每份得 {each}，{left} 退回专项资金。",
+        ),
+    },
+    next={
+        "open": (
+            "A note is worth {price}. Orders are carried out at the next value, {next} at the earliest.",
+            "每份现值 {price}。申请按下一个数值办理，最早在 {next}。",
+        ),
+        "burn only": (
+            "A note is worth {price}. The reserve is short: below 105 % all notes are settled.",
+            "每份现值 {price}。准备金不足：低于 105% 时全部结清。",
+        ),
+    },
+    queries={
+        "tracker": "查看一种保值凭证。",
+        "trackers": "列出保值凭证，最新的在前。",
+        "holding": "查看一位社员持有的凭证和等待中的申请。",
+    },
+    names={
+        "due": "待付款项",
+        "each": "每份实得",
+        "feed": "观测项目",
+        "heard": "最近数值的时间",
+        "left": "结余",
+        "most": "最多付款",
+        "notes": "份数",
+        "order": "等待中的申请",
+        "orders": "等待的申请笔数",
+        "place": "申请顺序",
+        "places": "累计申请笔数",
+        "price": "每份现值",
+        "reserve": "准备金",
+        "seen": "首个读数的时间",
+        "sold": "已售份数",
+        "spread": "买卖价差",
+        "time": "申请时间",
+        "tracker": "保值凭证",
+    },
+    states={"open": "可买可兑", "burn only": "只可兑回", "settled": "已结清"},
+)

@@ -17,7 +17,7 @@ IMPORTABLE: Final = {API: frozenset(v2.__all__), "typing": frozenset({"Annotated
 _BASES: Final = ("Record", "EventRecord", "Choice", "ContractError", "Movement")
 _DECORATORS: Final = ("method", "query", "event")
 _GIVEN_A_FUNCTION: Final = ("where", "always", "upgrade")
-_GIVEN: Final = (v2.Ctx, v2.Standing, v2.Retry, v2.MemberKind, v2.MemberStatus)
+_GIVEN: Final = (v2.Ctx, v2.Standing, v2.FinalHeader, v2.Retry, v2.MemberKind, v2.MemberStatus)
 
 
 def is_used(trees: Iterable[ast.Module]) -> bool:

@@ -27,7 +27,7 @@ from protocol.vm.program import literal
 AT_ONCE: Final = 8
 """Stories that go on at the same time."""
 LONGEST_STORY: Final = 90
-"""Acts; longer stories are about size, and are left out."""
+"""Acts, and calls of modules; longer stories are about size, and are left out."""
 SLIP: Final = 8
 """One call of a module in so many has a slip."""
 SHARING: Final = 3
@@ -71,7 +71,7 @@ class History:
             Counter[tuple[int, int]](),
         )
         self._draw, self._checks = Draw(b"history %d" % seed), checks
-        short = [one for one in told if len(one.acts) <= LONGEST_STORY and any(map(_is_of_module, one.acts))]
+        short = [one for one in told if _is_short(one)]
         self._stories = [one.acts[len(self.coop.acts) :] for one in short]
         self._people = [self.coop.officer]
         self._waiting: list[tuple[int, int, int, Telling]] = []
@@ -220,8 +220,9 @@ class History:
             check(self.coop)
 
 
-def _is_of_module(act: Act) -> bool:
-    return any(call[0] >= PLUGIN_ID_MIN for call in act.instructions)
+def _is_short(story: Coop) -> bool:
+    calls = sum(call[0] >= PLUGIN_ID_MIN for act in story.acts for call in act.instructions)
+    return 0 < calls <= LONGEST_STORY and len(story.acts) <= LONGEST_STORY
 
 
 def _plain(argument: Any) -> Any:

@@ -76,6 +76,7 @@ class Domain(Enum):
     MEMO_WRAP = "coopd/memo_wrap/1"
     PAPERS = "coopd/papers/1"
     REGISTER_COPY = "coopd/register_copy/1"
+    ENVELOPE = "coopd/envelope/1"
     SIGN_IN = "coopd/sign_in/1"
     NOTICE_REQUEST = "coopd/notice_request/1"
     NOTICE_BOX = "coopd/notice_box/1"

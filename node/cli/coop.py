@@ -39,6 +39,7 @@ PLUGINS = "COOP_PLUGINS"
 COMMANDS = {
     "apply": "membership:apply_for_membership",
     "attest": "membership:attest_member",
+    "audit": "auditing:audit_app",
     "call": "calls:call_contract",
     "call-election": "votes:call_election",
     "call-priorities": "votes:call_priorities",
@@ -47,6 +48,7 @@ COMMANDS = {
     "connect": "connecting:connect",
     "contacts": "names:contacts_app",
     "credit": "credit:credit_app",
+    "data": "own_data:export_data",
     "delegate": "votes:delegate",
     "desk": "desk:desk_app",
     "device": "devices:device_app",

@@ -9,6 +9,7 @@ from typing import Annotated, Any
 from cyclopts import App, Parameter
 
 from node.cli.chinese.help_page import choose_help
+from node.cli.operator.audit_commands import audit_app
 from node.cli.operator.backup import backup_app
 from node.cli.operator.books_commands import books_app
 from node.cli.operator.check import check
@@ -68,6 +69,7 @@ for group in (
     snapshot_app,
     backup_app,
     books_app,
+    audit_app,
     notify_app,
     year_app,
     localnet_app,

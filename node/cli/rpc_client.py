@@ -110,6 +110,12 @@ class RpcClient:
                 failure.is_applied_unknown, failure.code = True, Exit.UNKNOWN
             raise
 
+    def sign_in(self) -> None:
+        """Show a proof from now on, if there is one to be had, without waiting for a refusal."""
+        if self._sign_in is not None:
+            sign_in, self._sign_in = self._sign_in, None
+            self._headers["Authorization"] = f"Member {sign_in(self._host)}"
+
     def _call(self, method: str, params: dict[str, Any]) -> Any:
         body = msgspec.json.encode(
             {"jsonrpc": "2.0", "method": method, "params": params, "id": next(self._ids)}
@@ -117,8 +123,7 @@ class RpcClient:
         sends = "submit" in method
         answer = self._post(body, sends=sends)
         if self._sign_in is not None and _slug_of(answer) == NOT_YOURS:
-            sign_in, self._sign_in = self._sign_in, None
-            self._headers["Authorization"] = f"Member {sign_in(self._host)}"
+            self.sign_in()
             answer = self._post(body, sends=sends)
         while (
             _slug_of(answer) == WRONG_KEY and method != FIND_KEY and (proof := self.sign_in_again(self._host))

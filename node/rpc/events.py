@@ -21,6 +21,7 @@ from node.messages.message import Bilingual
 from node.rpc.failure import RpcFailure
 from node.rpc.forms import event_form, find_job, header_form, memo_text, program_form
 from node.rpc.json_text import write_json
+from node.rpc.own_legs import find_own_part
 from node.rpc.service import Call, ChainFacts
 from node.rpc.values import read_address, to_hex
 from node.store.records import TxPlace
@@ -138,14 +139,21 @@ def parse_cursor(text: str | None, head: Height, base: Height) -> Cursor:
 class Reading:
     """One page of the events behind a cursor up to a height, read in turns.
 
+    Args:
+        viewer: who sees only the own part of what concerns others; None for who reads everything.
+
     Attributes:
         reached: how far it came; it looks at `STEPS_MAX` blocks or transactions at most.
         is_end: whether that is the end for now.
     """
 
-    def __init__(self, call: Call, topic: Topic, after: Cursor, limit: int = EVENTS_MAX) -> None:
-        read = _account_events if topic.name == "account" else _block_events
-        self._steps = read(call.store, call.facts, topic, after, call.height)
+    def __init__(
+        self, call: Call, topic: Topic, after: Cursor, viewer: Address | None, limit: int = EVENTS_MAX
+    ) -> None:
+        if topic.name == "account":
+            self._steps = _account_events(call, topic, after, viewer)
+        else:
+            self._steps = _block_events(call.store, call.facts, topic, after, call.height)
         self._work = call.work
         self._events_left, self._steps_left = limit, STEPS_MAX
         self.reached = after
@@ -262,10 +270,10 @@ def _tx_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, hei
         yield cursor, event if is_wanted else None
 
 
-def _account_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, head: Height) -> _Steps:
+def _account_events(call: Call, topic: Topic, after: Cursor, viewer: Address | None) -> _Steps:
     """Walk an account's transactions by stretches of the chain, shorter ones where there are many."""
     assert topic.address is not None
-    low, span = after, STRETCH_BLOCKS
+    store, head, low, span = call.store, call.height, after, STRETCH_BLOCKS
     while low < Cursor(head, INDEX_MAX):
         top = min(head, low.height + span)
         places = _find_between(store, topic.address, low, top)
@@ -276,7 +284,11 @@ def _account_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor
         for place in places:
             found = store.receipt(place.tx_id)
             assert found is not None, "an indexed transaction has a receipt"
-            yield Cursor(place.height, place.index), _tx_event(store, facts, place, found[2])[0]
+            event = _tx_event(store, call.facts, place, found[2])[0]
+            if viewer and (own := find_own_part(call, viewer, decode_receipt(found[2]))):
+                event |= {"events": own.events, "legs": own.legs}
+                event |= {} if place.is_job else {"actors": [], "program": [], "memo": ""}
+            yield Cursor(place.height, place.index), event
         low, span = Cursor(top, INDEX_MAX), 2 * span
         yield low, None
 

@@ -126,7 +126,13 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     news = News()
     daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
     service = Service(
-        store, facts_of(store.genesis(), REGISTRY), daemon, news, _read_site(config), config.lists_path
+        store,
+        facts_of(store.genesis(), REGISTRY),
+        daemon,
+        news,
+        _read_site(config),
+        config.lists_path,
+        home=config.home,
     )
 
     def on_bug(method: str, bug: BaseException) -> None:

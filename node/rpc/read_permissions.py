@@ -7,13 +7,16 @@ whoever may call reads everything. Who may call at all is in `access.py`; how a 
 `sign_in.py`.
 
 Rows are a member's own when they are of his address, his membership, his loan or his savings account. A
-transaction is his when it touched his account, and is shown whole. Bodies of blocks are nobody's own.
+transaction is his when it touched his account, and `own_legs.py` says how much of it he sees. Bodies of
+blocks are nobody's own. What auditors read beyond is in `engagements.py`; which totals are not public, in
+`small_groups.py`.
 
 *Source*: docs/internals/ledger.md#privacy.
 """
 
 import time
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final, TypeAlias, TypeVar
 
@@ -22,14 +25,17 @@ import msgspec
 from node.modules.schema import list_newest
 from node.rpc.access import Trust
 from node.rpc.dispatch import Method
+from node.rpc.engagements import SCOPED, list_engagements, read_engaged
 from node.rpc.events import Topic, parse_topic
 from node.rpc.failure import RpcFailure
 from node.rpc.service import Call
 from node.rpc.sign_in import check_now
+from node.rpc.small_groups import TOTALS, hide_small_groups
 from node.rpc.values import camel, from_hex, read_address
 from protocol.addresses import parse_tx_id
 from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
+from protocol.contracts.audit.readers import find_other_office
 from protocol.contracts.auth import is_open
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
@@ -81,7 +87,7 @@ PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 """Totals, products, rules, proposals and what proves them; and what changes nothing but by a signature."""
 
 FOR_ACCOUNTS: Final = frozenset(
-    {"assets_getCashiers", "audit_engagement", "audit_engagements", "member_getPayee"}
+    {"assets_getCashiers", "audit_engagement", "audit_engagements", "audit_listSeeds", "member_getPayee"}
 )
 """For everybody who has an account."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
@@ -124,6 +130,11 @@ def _is_named_in(table: Table[R], list_parties: Callable[[R], tuple[Address, ...
         return row is not None and own in list_parties(row)
 
     return owns
+
+
+def _is_reader(call: Call, own: Address, value: Any) -> bool:
+    with call.view() as view:
+        return any(number == value for number, _ in list_engagements(call, view, own))
 
 
 def _signs_for(call: Call, own: Address, value: Any) -> bool:
@@ -183,6 +194,10 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     ),
     **_all_of("address", _is_address, "member_getDue"),
     **_all_of("address", _is_address, "surplus_getPart surplus_getRecord surplus_getStatement"),
+    **_all_of(
+        "address", _is_address, "audit_getFinding audit_listFindings audit_listReadings audit_putEnvelope"
+    ),
+    **_all_of("engagement", _is_reader, "audit_replied"),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
     **_all_of("holder", _is_address, "members_offices"),
@@ -227,14 +242,30 @@ def guard(method: Method[Call]) -> Method[Call]:
     run = method.run
 
     async def guarded(call: Call, params: Any) -> Any:
-        check_reader(call, method.name, params)
-        return await run(call, params)
+        if reader := check_reader(call, method.name, params):
+            return await read_engaged(call, reader, method, params)
+        result = await run(call, params)
+        if method.name in TOTALS and not _sees_small_groups(call):
+            return hide_small_groups(call, method.name, params, result)
+        return result
 
-    return replace(method, run=guarded, errors=(*method.errors, "rpc.not_yours"))
+    errors = ["rpc.not_yours", *(["reader.outside", "reader.no_log"] if method.name in SCOPED else [])]
+    return replace(method, run=guarded, errors=(*method.errors, *errors))
 
 
-def check_reader(call: Call, name: str, params: Any) -> None:
-    """Refuse what a caller may not read.
+def _sees_small_groups(call: Call) -> bool:
+    if reads_everything(call):
+        return True
+    with suppress(RpcFailure):  # a public method answers whose sign-in is over, too
+        if own := _own_address(call):
+            with call.view() as view:
+                office = find_other_office(call.facts.registry, view, own)
+                return bool(office or list_engagements(call, view, own))
+    return False
+
+
+def check_reader(call: Call, name: str, params: Any) -> Address | None:
+    """Refuse what a caller may not read; returns his address where only an engagement can open it.
 
     Raises:
         RpcFailure: rpc.not_yours, signin.expired, signin.wrong_key; what a wrong param gives.
@@ -245,23 +276,24 @@ def check_reader(call: Call, name: str, params: Any) -> None:
         or name in PUBLIC
         or (name == "loan_quote" and params.address is None)
     ):
-        return
+        return None
     if name in BY_TOPIC:
         check_topic(call, parse_topic(params.topic, params.filter, call.facts))
-        return
-    if _are_books_public(call):
-        return
+        return None
+    if _are_books_public(call) and name != "audit_putEnvelope":  # public books are read, not written
+        return None
     if (query := _find_module_query(name)) is not None:
         if not may_read_module(call, query, msgspec.structs.asdict(params)):
             raise RpcFailure("rpc.not_yours", method=name)
-        return
+        return None
     own = _own_address(call)
     if own is not None and name in OWN:
         param, owns = OWN[name]
         if owns(call, own, getattr(params, param)):
-            return
-    if own is None or not _is_shared_with(call, own, name):
+            return None
+    if own is None:
         raise RpcFailure("rpc.not_yours", method=name)
+    return None if _is_shared_with(call, own, name) else own
 
 
 def _find_module_query(name: str) -> Query | None:
@@ -298,17 +330,24 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
         return member is not None and get_member(view, member).status == MemberStatus.ACTIVE
 
 
-def check_topic(call: Call, topic: Topic) -> None:
-    """Refuse a topic that a caller may not follow, or may follow no longer.
+def check_topic(call: Call, topic: Topic) -> Address | None:
+    """Refuse a topic that a caller may not follow, or may follow no longer; returns whose own part he sees.
 
     Raises:
         RpcFailure: rpc.not_yours, signin.expired, signin.wrong_key.
     """
     if topic.name in PUBLIC_TOPICS or reads_everything(call):
-        return
+        return None
     own = _own_address(call)
     if own is None or topic.address != own:
         raise RpcFailure("rpc.not_yours", method=f"the topic {topic.name}")
+    return own
+
+
+def find_viewer(call: Call) -> Address | None:
+    """Return the caller who has passed the guard by rows of his own; None when he reads everything."""
+    proof = call.caller.proof
+    return None if proof is None or reads_everything(call) else proof.address
 
 
 def reads_everything(call: Call) -> bool:

@@ -14,6 +14,9 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Final
 
+from node.audit.populations import Holding
+from node.audit.read_log import ReadLog
+from node.audit.sampling import Population
 from node.ipc.client import DaemonClient, DaemonUnreachable
 from node.ipc.messages import Admin, Answer, Request, Verdict
 from node.messages.message import Bilingual
@@ -102,6 +105,8 @@ class Service:
         news: News,
         site: Site,
         lists: Path | None = None,
+        *,
+        home: Path,
     ) -> None:
         self.lists = lists
         """Folder of the lists of surplus plans."""
@@ -110,6 +115,9 @@ class Service:
         self.daemon = daemon
         self.news = news
         self.site = site
+        self.home = home
+        self.read_log = ReadLog(home)
+        self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = WaitingRoom()
         self.lookout = Lookout(store)
         self.relay = Relay()

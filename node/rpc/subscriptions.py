@@ -65,10 +65,10 @@ async def follow(
             bell = service.news.bell()
             call = service.open_call(caller(), work=work)
             try:
-                check_topic(call, topic)
+                viewer = check_topic(call, topic)
             except RpcFailure:
                 return  # the sign-in is over, or the books are public no longer
-            page = Reading(call, topic, after)
+            page = Reading(call, topic, after, viewer)
             async for cursor, event in page:
                 yield cursor, event
                 work.hold(0)

@@ -62,6 +62,7 @@ class SmallChain:
         is_village: bool = False,
         more_programs: tuple[Value, ...] = (),
     ) -> None:
+        self.home = path.parent
         self.operators = make_operators(operators + spare)
         self.genesis = (make_village if is_village else make_genesis)(
             self.operators[:operators], time_ms, load_members=load_members, spare=self.operators[operators:]

@@ -5,6 +5,7 @@ Everything is a call of the contracts `lending` and `security`; what they ask an
 
 import datetime
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, Literal
 
@@ -442,6 +443,10 @@ def risk(currency: str = "", /) -> None:
     client, words = _open()
     asset = words.find_asset(currency)
     found = client.call("loan_getRisk", asset=asset.number)
+    if "hidden" in found:
+        with suppress(Failure):  # Holders of an office see all; who has no key here, what is public.
+            client.sign_in()
+            found = client.call("loan_getRisk", asset=asset.number)
     session.terminal.show(found, "\n".join(told.show_risk(found, _money(words, asset.number))))
 
 

@@ -72,6 +72,12 @@ def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
         )
         for one in told["signers"]
     ]
+    if not told.get("isWhole", True):
+        yield _line(
+            "shown",
+            "范围",
+            say("your part alone: it concerns others, too", "只有您的部分，这笔业务还涉及他人"),
+        )
     if keys:
         yield _line("signed by", "签名人", comma.join(keys))
     if told["memo"]:

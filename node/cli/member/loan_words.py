@@ -203,6 +203,8 @@ def show_risk(found: dict[str, Any], money: Money) -> list[str]:
             show_percent(line["partBp"] * PPM_PER_BP),
         )
         lines.append(f"  {say(*name, days=line['days'])}  {count}  {out}  {part:>8}")
+    if "hidden" in found:
+        lines.append(say("  lines of fewer than 5 members are not shown", "  不足 5 位社员的各行不显示"))
     if not found["isComplete"]:
         lines.append(say("  there are more loans than one answer holds", "  贷款太多，这里只统计了一部分"))
     return lines

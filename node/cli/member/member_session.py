@@ -4,7 +4,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from node.cli.member.gateways import Gateways
 from node.cli.member.language import learn_vocabulary
@@ -12,7 +12,7 @@ from node.cli.member.lookups import try_asking
 from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.own_node import find_own_token
 from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Terminal, default_language
+from node.cli.terminal import Failure, Terminal, default_language
 from node.messages.translation import speak
 from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
@@ -65,6 +65,26 @@ class Session:
                 setup = try_asking(self._gateways[connection].client(), "page_getSetup")
                 learn_vocabulary(self.home.path, setup.get("chineseWords"))
         return self._gateways[connection].client()
+
+    def ask_each_node(self, method: str, **params: Any) -> list[tuple[RpcClient, Any]]:
+        """Call every known gateway, for what each keeps by itself; one that fails is named in a warning.
+
+        Raises:
+            Failure: all fail.
+        """
+        connection = Connection(self.rpc) if self.rpc else self.home.connection()
+        answers, failures = [], []
+        for url in (connection.url, *connection.others):
+            client = self.open_client(connection, url)
+            try:
+                answers.append((client, client.call(method, **params)))
+            except Failure as failure:
+                failures.append((url, failure))
+        if not answers:
+            raise failures[0][1]
+        for url, refusal in failures:
+            self.terminal.warn(f"{url}: {self.terminal.translate(refusal.what)}")
+        return answers
 
     def open_client(self, connection: Connection, url: str) -> RpcClient:
         """Return a client of one gateway; a token is shown to the node alone that it is of."""

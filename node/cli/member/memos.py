@@ -1,6 +1,7 @@
 """Private memos: publish the key with which others seal them for you, and read those that you may."""
 
 from itertools import chain
+from typing import Any
 
 from cyclopts import App
 
@@ -14,7 +15,7 @@ from node.messages.message import Bilingual
 from node.rpc.values import from_hex
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
-from protocol.chain.receipt import decode_receipt
+from protocol.addresses import parse_address
 from protocol.contracts import documents
 from protocol.contracts.assets.payments import Transferred
 from protocol.types import Address, PublicKey
@@ -45,8 +46,7 @@ def read(tx_id: str, /) -> None:
     """
     name, _ = session.me()
     answer = session.client().call("tx_getReceipt", id=tx_id)
-    events = decode_receipt(bytes.fromhex(str(answer["receipt"]["raw"])[2:])).events
-    found = [text for paid in Transferred.find_all(events) if (text := _open(paid, name)) is not None]
+    found = [text for paid in _list_payments(answer["receipt"]) if (text := _open(paid, name)) is not None]
     if not found:
         raise Failure(
             Bilingual("There is no private memo for you.", "没有给您的私密附言。"),
@@ -60,6 +60,22 @@ def read(tx_id: str, /) -> None:
             "memo.not_for_you",
         )
     session.terminal.show({"memos": found}, "\n".join(map(show_line, found)))
+
+
+def _list_payments(receipt: dict[str, Any]) -> list[Transferred]:
+    """List the payments of a receipt by its events: of one that concerns others there are no bytes."""
+    return [
+        Transferred(
+            parse_address(fields["from"])[1],
+            parse_address(fields["to"])[1],
+            fields["asset"],
+            int(fields["amount"]),
+            fields["memo"] and from_hex(fields["memo"]),
+        )
+        for event in receipt["events"]
+        if (event["contract"], event["event"]) == ("assets", Transferred.TYPE.name)
+        and (fields := event["fields"])
+    ]
 
 
 def _open(paid: Transferred, name: str) -> str | None:

@@ -4,12 +4,14 @@ The chain has commitments, tags and how long papers must be kept; the papers the
 machine (`node/wallet/vault.py`). A desk gets a sealed copy of the register's entries (`register.py`).
 """
 
+import base64
 import os
 import sys
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+import msgspec
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
@@ -17,7 +19,7 @@ from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
 from node.cli.member.memos import ask_view_key
 from node.cli.member.national_number import ask_national_number
-from node.cli.member.submit import ask, open_words
+from node.cli.member.submit import ask, ask_all, open_words
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure
 from node.errors import OperationError, disk_errors
@@ -27,13 +29,14 @@ from node.messages.stock_phrases import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTEN
 from node.messages.translation import as_message
 from node.rpc.values import from_hex
 from node.typed_input import read_json_file
+from node.wallet.envelopes import seal_envelope
 from node.wallet.home import find_vault
 from node.wallet.memo import derive_view_key
 from node.wallet.register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
 from node.wallet.vault import Papers, Vault, shape_name
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
-from protocol.types import Address, Hash32
+from protocol.types import Address, Hash32, PublicKey
 
 KIND = "papers"
 
@@ -209,15 +212,8 @@ def share(officer: str, file: Path, /) -> None:
         officer: Contact or address.
         file: Where to write them; it must not exist.
     """
-    if (key := ask_view_key(session.client(), session.home.find_address(officer))) is None:
-        raise Failure(
-            Bilingual("The papers were not written.", "没有写出证件。"),
-            Bilingual(
-                "{officer} has published no view key.", "{officer} 尚未公布查看密钥。", officer=officer
-            ),
-            Bilingual("ask the officer to type: coop memo publish", "请这位柜台人员执行：coop memo publish"),
-            "papers.no_view_key",
-        )
+    key = _need_view_key(officer, session.home.find_address(officer))
+    _check_may_know_names(officer)
     vault = open_vault()
     records = [one for one in map(vault.open, vault.commitments()) if one.name == ENTRY_FILE]
     with disk_errors("papers.file", KEEP_THE_PAPERS):
@@ -229,6 +225,44 @@ def share(officer: str, file: Path, /) -> None:
             "已加密 {count} 条记录。请 {officer} 执行：coop papers take {file}",
             count=len(records),
             officer=officer,
+            file=file,
+        ),
+    )
+
+
+@papers_app.command
+def tell(member: str, file: Path, /) -> None:
+    """Seal all that you hold of a member, so that only that member opens it, with coop data.
+
+    Args:
+        member: Contact or address.
+        file: Where to write them; it must not exist.
+    """
+    client, address, vault = session.client(), session.home.find_address(member), open_vault()
+    key = _need_view_key(member, address)
+    number = client.call("member_getPayee", address=session.home.write_address(address))["member"]
+    own = session.home.write_address(session.me().address)
+    kept = {
+        row["commitment"]: row["keepUntil"]
+        for row in ask_all(client, "docs_byOwner", "document", 0, owner=own)
+    }
+    papers = [
+        {
+            "name": one.name,
+            "keepUntil": kept.get("0x" + one.compute_commitment().hex(), 0),
+            "base64": base64.b64encode(one.content).decode(),
+        }
+        for one in map(vault.open, vault.commitments())
+        if one.member == number
+    ]
+    with disk_errors("papers.file", KEEP_THE_PAPERS):
+        write_new(file, seal_envelope(msgspec.json.encode({"registrar": own, "papers": papers}), key))
+    session.terminal.show(
+        {"papers": len(papers), "file": str(file)},
+        say(
+            "Papers sealed: {count}, in {file}",
+            "已加密 {count} 份证件，写入 {file}",
+            count=len(papers),
             file=file,
         ),
     )
@@ -282,6 +316,38 @@ def pepper(*, take: bool = False) -> None:
         return
     shown = "0x" + vault.pepper().hex()
     session.terminal.show({"pepper": shown}, shown)
+
+
+def _need_view_key(who: str, address: Address) -> PublicKey:
+    if (key := ask_view_key(session.client(), address)) is None:
+        raise Failure(
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual("{who} has published no view key.", "{who} 尚未公布查看密钥。", who=who),
+            Bilingual("ask them to type: coop memo publish", "请对方执行：coop memo publish"),
+            "papers.no_view_key",
+        )
+    return key
+
+
+def _check_may_know_names(who: str) -> None:
+    """Refuse a reader whose engagement does not open names."""
+    from protocol.contracts.audit.records import ID, Scope
+
+    if ID not in dict(session.ask_versions()):
+        return
+    client, address = session.client(), session.home.write_address(session.home.find_address(who))
+    now = open_words(client, session.home.chain().genesis).now
+    terms = [row["terms"] for row in ask_all(client, "audit_engagements", "engagement") if not row["ended"]]
+    scopes = [one["scope"] for one in terms if one["reader"] == address and one["until"] >= now]
+    if scopes and not any(scope & Scope.NAMES for scope in scopes):
+        raise Failure(
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual(
+                "{who} is a reader without the scope names.", "{who} 受托查账的范围不含姓名。", who=who
+            ),
+            Bilingual("ask a supervisor: coop audit engage", "请监事办理委托：coop audit engage"),
+            "papers.no_names",
+        )
 
 
 def _find_folder() -> Path:

@@ -5,6 +5,7 @@ What proves a receipt is `proving.py`, what is believed of the chain of epochs `
 
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import msgspec
 from cyclopts import App
@@ -104,6 +105,8 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
     elif receipt.startswith(("tx1", "0x")):
         client = session.client()
         state = client.call("tx_get", id=receipt)
+        if "legs" in (state["receipt"] or ()):
+            return _verify_own_legs(client, state, epochs)
         raw = "" if state["transaction"] is None else state["transaction"]["raw"]
         _fetch_epochs(client, epochs)
         proven, path = prove(client, _read_id(receipt), raw, epochs, accept_raft=accept_raft)
@@ -217,6 +220,46 @@ def _fetch_epochs(client: RpcClient, epochs: EpochChain) -> None:
         seals = msgspec.convert(page["seals"], list[Seal])
         epochs.follow(seals, number)
         number = page["next"] if seals else None
+
+
+def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChain) -> None:
+    """Prove by the own statement what came of a transaction that is not shown whole."""
+    from node.cli.member.statement_proof import fetch_statement
+    from node.rpc.amounts import format_amount
+    from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+
+    own, place, legs, lines = session.me().address, (state["height"], state["index"]), [], []
+    for asset in sorted({leg["asset"] for leg in state["receipt"]["legs"]}):
+        proven = fetch_statement(
+            client, account_key(own, MEMBER_FREE, asset), session.home.chain().hrp, epochs
+        )
+        for one in proven.postings:
+            if (one.height, one.index) == place:
+                legs.append({"asset": asset, "amount": str(one.signed)})
+                lines.append(format_amount(one.signed, proven.asset.decimals, proven.asset.symbol))
+    session.home.save_epochs(epochs)
+    if not legs:
+        raise Failure(
+            Bilingual("There is no such receipt.", "没有这份回执。"),
+            Bilingual(
+                "it concerns others, and moved nothing of your free balance.",
+                "这笔业务涉及他人，也没有变动您的可用余额。",
+            ),
+            Bilingual(
+                "prove the account that it moved: coop statement --help",
+                "请核对有变动的账户：coop statement --help",
+            ),
+            "cli.no_receipt",
+        )
+    session.terminal.show(
+        {"valid": True, "id": state["receipt"]["ref"], "height": state["height"], "legs": legs},
+        say(
+            "It concerns others. Your statement proves your part of block {height:,}, place {index}: {sums}",
+            "这笔业务还涉及他人。您的对账单证明了第 {height:,} 页、位置 {index} 中您的部分：{sums}",
+            sums=", ".join(lines),
+            **state,
+        ),
+    )
 
 
 def _read_id(text: str) -> TxId:

@@ -118,13 +118,24 @@ def open_wallet_key(
     Raises:
         Failure: there is no key, or one must be named.
     """
-    from node.cli.council import open_key
-    from node.typed_input import find_name, read_text_file
-    from node.wallet.home import DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_account, find_wallet
-    from node.wallet.keyring import Keyring
+    from node.wallet.home import FOUNDER_FOLDER, find_wallet
 
     founder = place.configs[0].home / FOUNDER_FOLDER
     wallet = folder or (founder if founder.exists() else find_wallet())
+    return wallet, *open_named_key(wallet, key)
+
+
+def open_named_key(wallet: Path, key: str | None) -> "tuple[Address, SecretKey]":
+    """Open the key that is named, the only one, or the one that `coop` prefers; with its account.
+
+    Raises:
+        Failure: there is no key, or one must be named.
+    """
+    from node.cli.council import open_key
+    from node.typed_input import find_name, read_text_file
+    from node.wallet.home import DEFAULT_KEY_FILE, find_account
+    from node.wallet.keyring import Keyring
+
     ring, chosen = Keyring(wallet / "keys"), wallet / DEFAULT_KEY_FILE
     names = ring.names()
     wanted = key or (read_text_file(chosen) if chosen.exists() else "")
@@ -143,7 +154,7 @@ def open_wallet_key(
             Exit.USAGE,
         )
     secret = open_key(ring, name)
-    return wallet, find_account(wallet, secret.public_key), secret
+    return find_account(wallet, secret.public_key), secret
 
 
 def _error_of(failure: Failure) -> OperationError:

@@ -10,8 +10,7 @@ from typing import Any, assert_never
 
 from msgspec.structs import replace
 
-from node.exports.model import Place, show_ref
-from node.exports.postings import Posting, asset_of, decode_posting
+from node.exports.model import Place
 from node.modules.refusals import say_bounds
 from node.modules.schema import list_newest
 from node.rpc.dispatch import Method
@@ -29,7 +28,8 @@ from node.rpc.forms import (
 from node.rpc.methods.modules import GatewayBooks
 from node.rpc.methods.param_types import Params, TxIdParam
 from node.rpc.methods.tx import find_done, read_id
-from node.rpc.read_permissions import reads_everything
+from node.rpc.own_legs import LegForm, find_own_part, list_legs
+from node.rpc.read_permissions import find_viewer
 from node.rpc.service import Call
 from node.rpc.values import camel, plain_json, to_hex
 from protocol import codec
@@ -39,7 +39,6 @@ from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import Value
 from protocol.contracts import auth, sched
-from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.vm.contract import Capability, Owner, Role, Signed, System
 from protocol.vm.contract import Method as ContractMethod
@@ -91,21 +90,8 @@ class FailureForm(Form):
     fix: str
 
 
-class LegForm(Form):
-    """Money that moved, with the balances it left; an account that keeps no journal has none."""
-
-    debit: str
-    credit: str
-    asset: int
-    amount: str
-    code: int
-    reference: str
-    debit_balance: str | None
-    credit_balance: str | None
-
-
 class Explanation(Form):
-    """What happened."""
+    """What happened; unless `isWhole`, only the caller's own legs and events."""
 
     id: str
     ref: str
@@ -127,11 +113,12 @@ class Explanation(Form):
     failure: FailureForm | None
     legs: list[LegForm]
     events: list[EventForm]
+    is_whole: bool = True
 
 
 async def explain(call: Call, params: ExplainParams) -> Explanation:
     """Tell what a transaction or the run of a job did, by whose authority, and why it failed."""
-    run_id = read_id(params.id)
+    run_id, viewer = read_id(params.id), find_viewer(call)
     with call.sound() as chain:
         found = find_done(call, chain, run_id)
         header, index, height = found.header, found.index, found.header.height
@@ -150,11 +137,10 @@ async def explain(call: Call, params: ExplainParams) -> Explanation:
         forms = program_form(program, actors, call.facts)
         calls = [_explain_call(call, before, form, at, receipt) for at, form in enumerate(forms)]
     place = Place(call.facts.genesis.name, call.facts.hrp, 0, {}, height, header.time_ms // 1_000)
-    legs = list_legs(call.store.journal_rows(height), index, place)
-    if not reads_everything(call):
-        # Who pays somebody must not learn what the other one has; a job may have served many at once.
-        legs = [replace(leg, debit_balance=None, credit_balance=None) for leg in legs if signed is not None]
-    return Explanation(
+    # Who pays somebody must not learn what the other one has; a job may have served many at once.
+    moved = list_legs(call.store.journal_rows(height), index) if signed or viewer is None else []
+    legs = [leg.write(place, with_balances=viewer is None) for leg in moved]
+    told = Explanation(
         to_hex(run_id),
         format_tx_id(run_id),
         "job" if signed is None else "transaction",
@@ -178,56 +164,11 @@ async def explain(call: Call, params: ExplainParams) -> Explanation:
         legs,
         [event_form(event, call.facts) for event in receipt.events],
     )
-
-
-def list_legs(raws: tuple[bytes, ...], index: int, place: Place) -> list[LegForm]:
-    """List the movements of one transaction or job out of the journal rows of its block, in order.
-
-    A movement has a row in the journal of each of its accounts, the debited one first; each names the other
-    account. One whose partner keeps no journal stands alone.
-    """
-    rows = [decode_posting(bytes(ACCOUNT_BYTES), 0, raw) for raw in raws]
-    rows = [row for row in rows if row.index == index]
-    legs, at = [], 0
-    while at < len(rows):
-        row, other = rows[at], rows[at + 1] if at + 1 < len(rows) else None
-        if other is not None and _are_one(row, other):
-            legs.append(_leg(other.contra, row.contra, row, row.balance, other.balance, place))
-            at += 2
-            continue
-        if row.is_credit:
-            legs.append(_leg(row.contra, None, row, None, row.balance, place))
-        else:
-            legs.append(_leg(None, row.contra, row, row.balance, None, place))
-        at += 1
-    return legs
-
-
-def _are_one(row: Posting, other: Posting) -> bool:
-    same = (row.amount, row.code, row.ref) == (other.amount, other.code, other.ref)
-    return same and not row.is_credit and other.is_credit and asset_of(row.contra) == asset_of(other.contra)
-
-
-def _leg(
-    debit: bytes | None,
-    credit: bytes | None,
-    row: Posting,
-    debit_balance: int | None,
-    credit_balance: int | None,
-    place: Place,
-) -> LegForm:
-    known = debit or credit
-    assert known is not None
-    return LegForm(
-        "?" if debit is None else place.account(debit),
-        "?" if credit is None else place.account(credit),
-        asset_of(known),
-        str(row.amount),
-        row.code,
-        show_ref(row.ref),
-        None if debit_balance is None else str(debit_balance),
-        None if credit_balance is None else str(credit_balance),
-    )
+    own = find_own_part(call, viewer, receipt)
+    if own is None:
+        return told
+    hidden: dict[str, Any] = {"actors": [], "payer": None, "signers": [], "memo": "", "calls": []}
+    return replace(told, **hidden, legs=own.legs, events=own.events, is_whole=False)
 
 
 def _job_program(before: StateReader, job: int) -> Value:

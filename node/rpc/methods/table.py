@@ -9,6 +9,7 @@ from node.rpc.events import EventFilter, Reading, parse_cursor, parse_topic
 from node.rpc.forms import Form
 from node.rpc.methods import (
     audit,
+    audit_findings,
     books,
     chain,
     claims,
@@ -24,6 +25,7 @@ from node.rpc.methods import (
     notice_requests,
     officers,
     oversight,
+    readers,
     savings_accounts,
     surplus_part,
     tools,
@@ -33,7 +35,7 @@ from node.rpc.methods.contracts import query_methods
 from node.rpc.methods.param_types import CursorParam, Limit, Params
 from node.rpc.methods.subscribe import SOCKET_METHODS
 from node.rpc.openrpc import describe
-from node.rpc.read_permissions import guard
+from node.rpc.read_permissions import check_topic, guard
 from node.rpc.service import Call
 from protocol.vm.contract import Registry
 
@@ -67,7 +69,7 @@ async def get_events(call: Call, params: EventsParams) -> EventPage:
     """Read the events behind a cursor: the polling twin of a subscription."""
     topic = parse_topic(params.topic, params.filter, call.facts)
     after = parse_cursor(params.cursor, call.height, call.store.base())
-    page = Reading(call, topic, after, params.limit)
+    page = Reading(call, topic, after, check_topic(call, topic), params.limit)
     items = [EventItem(str(cursor), cursor.height, event) async for cursor, event in page]
     return EventPage(items, str(page.reached), page.is_end)
 
@@ -87,6 +89,8 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *savings_accounts.METHODS,
         *gov.METHODS,
         *audit.METHODS,
+        *audit_findings.METHODS,
+        *readers.METHODS,
         *tools.METHODS,
         *members.METHODS,
         *due.METHODS,

@@ -17,6 +17,8 @@ from node.rpc.failure import RpcFailure
 from node.rpc.forms import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
 from node.rpc.methods.epochs import seal_form
 from node.rpc.methods.param_types import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
+from node.rpc.own_legs import find_own_part
+from node.rpc.read_permissions import find_viewer
 from node.rpc.service import Call, check_verdict
 from node.rpc.values import from_hex, read_address, to_hex
 from node.store.job_proof import HISTORY_KEY, decode_job_proof
@@ -129,7 +131,7 @@ class ReceiptBundle(Form):
 
     `proof` is the way from the receipt to the receipts root in the header, leaf first; for the run of a job,
     to the root that `job` proves. `seals` lead from the validators of genesis to those who certified the
-    header.
+    header. A receipt that concerns others comes with `legs`, the caller's own, and without proof.
     """
 
     genesis_hash: str
@@ -226,12 +228,13 @@ def _find_waiting(call: Call, tx_id: TxId) -> TxState:
 
 async def get_receipt(call: Call, params: ReceiptParams) -> ReceiptBundle:
     """Return a receipt; with `prove` also everything that proves it."""
-    tx_id = read_id(params.id)
+    tx_id, viewer = read_id(params.id), find_viewer(call)
     with call.sound() as chain:
         found = find_done(call, chain, tx_id)
-        form = receipt_form(decode_receipt(found.receipt), call.facts)
-        genesis_hash = to_hex(call.facts.genesis_hash)
-        if not params.prove:
+        receipt = decode_receipt(found.receipt)
+        own = find_own_part(call, viewer, receipt)
+        form, genesis_hash = own or receipt_form(receipt, call.facts), to_hex(call.facts.genesis_hash)
+        if own or not params.prove:
             return ReceiptBundle(genesis_hash, form)
         header, at = found.header, found.index
         raws = chain.runs(header) if found.is_job else chain.receipts(header)
@@ -344,13 +347,15 @@ def _find_any(call: Call, tx_id: TxId) -> TxState | None:
             return None
         raw = None if found.is_job else chain.transactions(found.header)[found.index]
     receipt = decode_receipt(found.receipt)
+    own = find_own_part(call, find_viewer(call), receipt)
+    signed = None if own or raw is None else decode_signed(raw, call.facts.genesis_hash)
     return TxState(
         to_hex(tx_id),
         "committed" if receipt.is_ok else "failed",
         found.header.height,
         found.index,
-        None if raw is None else transaction_form(decode_signed(raw, call.facts.genesis_hash), call.facts),
-        receipt_form(receipt, call.facts),
+        transaction_form(signed, call.facts) if signed else None,
+        own or receipt_form(receipt, call.facts),
         find_job(receipt)[0] if found.is_job else None,
         found.header.time_ms,
     )

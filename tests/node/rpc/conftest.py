@@ -172,7 +172,8 @@ def real_gateway(tmp_path: Path) -> Iterator[Caller]:
 
 def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: bool = True) -> Iterator[Caller]:
     daemon = FakeDaemon(chain)
-    service = Service(chain.store, facts_of(chain.genesis, REGISTRY), daemon, News(), Site(), chain.lists)  # type: ignore[arg-type]
+    facts = facts_of(chain.genesis, REGISTRY)
+    service = Service(chain.store, facts, daemon, News(), Site(), chain.lists, home=chain.home)
     daemon.service = service
     policy = AccessPolicy(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
     bugs: list[BaseException] = []

@@ -33,7 +33,7 @@ ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", 
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
     assets_cashier assets_custodians assets_escrow assets_freeze chain_getBlock credit_dispute
-    audit_finding audit_findings audit_replied audit_unsettled
+    audit_finding audit_findings audit_listHoldings audit_unsettled
     docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
     members_members net_getPeers opening_newest sched_due sched_history
     shares_position treasury_booking treasury_payment treasury_stream voting_leaving

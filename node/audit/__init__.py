@@ -1,0 +1,1 @@
+"""What auditors work with beside the contract: the log of their reading, samples, letters, sealed words."""

@@ -1,0 +1,258 @@
+"""`coop audit`: findings from raising to closing. Their words go sealed to who must know, by the gateways."""
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Final, Literal
+
+from node.audit.finding_words import read_words, salt_words
+from node.cli.columns import line_up
+from node.cli.member.actions import act, show_receipt
+from node.cli.member.arguments import Words
+from node.cli.member.member_session import say, session
+from node.cli.member.sealed_to_me import try_envelope
+from node.cli.member.submit import Actor, ask_all, open_actor
+from node.cli.member.value_words import name_of, show_choice, show_role
+from node.cli.terminal import Failure
+from node.errors import disk_errors
+from node.exports.memo_text import show_line
+from node.files import write_whole
+from node.messages.message import Bilingual
+from node.rpc.values import from_hex, to_hex
+from node.typed_input import read_number
+from node.wallet.envelopes import seal_envelope
+from node.wallet.memo import derive_view_key
+from protocol.addresses import parse_address
+from protocol.codec import Value
+from protocol.contracts.audit import methods
+from protocol.contracts.audit.records import FindingState, Weight
+from protocol.contracts.treasury.records import TREASURER
+from protocol.crypto import sha256
+from protocol.params import ROLE_NAME_BYTES_MAX, UINT32_MAX
+from protocol.types import PublicKey
+
+_PARTS: Final = {"text": ("Found", "问题"), "answer": ("Answer", "答复")}
+
+
+def raise_finding(
+    text: str,
+    /,
+    *,
+    weight: Literal["remark", "minor", "major"] = "minor",
+    owner: str = TREASURER,
+    due: str = "",
+    dry_run: bool = False,
+) -> None:
+    """Put on record what you found: as a reader, or as a member about your own rows.
+
+    Args:
+        text: What is wrong. Only its digest goes to the chain.
+        weight: How much it matters.
+        owner: The office that must answer; for readers.
+        due: Last day for the answer, for readers; in 14 days without it.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor, salted = open_actor(), salt_words(text)
+    engagement = max(_list_engagements(actor), default=0)
+    role = owner.encode()[: ROLE_NAME_BYTES_MAX + 1].decode(errors="ignore")
+    ends = actor.words.last_second(due) if due else 0
+    call = methods.raise_.instruction(
+        actor.address, engagement, getattr(Weight, weight.upper()), role, ends, sha256(salted)
+    )
+    receipt = _say_sealed(actor, call, salted, dry_run)
+    if not dry_run:
+        _hand_out(actor, int(receipt["results"][0]))
+
+
+def answer_finding(finding: int, text: str, /, *, dry_run: bool = False) -> None:
+    """Answer a finding, as a holder of the office that owns it.
+
+    Args:
+        finding: Number: see coop audit findings.
+        text: What was done. Only its digest goes to the chain.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor, salted, number = open_actor(), salt_words(text), _read_finding(finding)
+    _say_sealed(actor, methods.answer.instruction(actor.address, number, sha256(salted)), salted, dry_run)
+    if not dry_run:
+        _hand_out(actor, number)
+
+
+def close_finding(finding: int, /, *, dry_run: bool = False) -> None:
+    """Close a finding that was answered, as a reader or as the member who raised it.
+
+    Args:
+        finding: Number: see coop audit findings.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    _settle(finding, FindingState.CLOSED, dry_run)
+
+
+def reopen_finding(finding: int, /, *, dry_run: bool = False) -> None:
+    """Send a finding back to its owner, when the answer is not enough.
+
+    Args:
+        finding: Number: see coop audit findings.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    _settle(finding, FindingState.OPEN, dry_run)
+
+
+def findings() -> None:
+    """List the findings that concern you; the board, supervisors and readers see all."""
+    actor = open_actor()
+    rows = list(walk_findings(actor))
+    lines = [_describe(row, actor.words) for row in rows]
+    session.terminal.show(rows, line_up(lines) or say("No finding concerns you.", "没有与您有关的审计问题。"))
+
+
+def show_finding(finding: int, /) -> None:
+    """Show a finding with its words, which are checked against the chain's digests.
+
+    Args:
+        finding: Number: see coop audit findings.
+    """
+    actor = open_actor()
+    found, known = _fetch(actor, _read_finding(finding))
+    row = found["finding"]
+    said = {part: read_words(known[row[part]]) if row[part] in known else None for part in _PARTS}
+    missing = say(
+        "not sealed for you; who has the words can: coop audit share {n}",
+        "还没有加密给您；请知情的人执行：coop audit share {n}",
+        n=finding,
+    )
+    lines = [line_up([_describe(row, actor.words)])]
+    for part, label in _PARTS.items():
+        if row[part] is not None:
+            lines += [
+                say(*label) + say(":", "："),
+                *["  " + show_line(one) for one in (said[part] or missing).splitlines()],
+            ]
+    session.terminal.show({**row, "words": said}, "\n".join(lines))
+
+
+def share_words(finding: int, /) -> None:
+    """Seal the words of a finding again for all who must know them now, such as a new treasurer.
+
+    Args:
+        finding: Number: see coop audit findings.
+    """
+    count = _hand_out(open_actor(), _read_finding(finding))
+    session.terminal.show({"envelopes": count}, say("Envelopes sent: {n}", "已发出 {n} 份加密内容", n=count))
+
+
+COMMANDS: Final = (
+    raise_finding,
+    answer_finding,
+    close_finding,
+    reopen_finding,
+    findings,
+    show_finding,
+    share_words,
+)
+"""Each is typed by the first word of its name."""
+
+
+def walk_findings(actor: Actor) -> Iterator[dict[str, Any]]:
+    """Walk the findings that concern who acts."""
+    after = 0
+    while after is not None:
+        page = actor.client.call("audit_listFindings", address=actor.account, after=after)
+        yield from page["items"]
+        after = page["next"]
+
+
+def _read_finding(number: int) -> int:
+    return read_number(number, 1, UINT32_MAX, "FINDING")
+
+
+def _list_engagements(actor: Actor) -> list[int]:
+    return [
+        row["engagement"]
+        for row in ask_all(actor.client, "audit_engagements", "engagement")
+        if row["terms"]["reader"] == actor.account
+        and not row["ended"]
+        and row["terms"]["until"] >= actor.words.now
+    ]
+
+
+def _settle(finding: int, state: int, dry_run: bool) -> None:
+    actor = open_actor()
+    call = methods.settle.instruction(actor.address, _read_finding(finding), state)
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
+
+
+def _describe(row: dict[str, Any], words: Words) -> tuple[str, ...]:
+    return (
+        str(row["finding"]),
+        show_choice("weight", row["weight"]),
+        say("by {who}", "{who} 提出", who=name_of(parse_address(row["raisedBy"])[1])),
+        say(
+            "for {owner} until {due}",
+            "{owner}须在 {due} 前答复",
+            owner=show_role(row["owner"]),
+            due=words.show_time(row["due"]),
+        ),
+        say("OVERDUE", "已超期") if row["isOverdue"] else show_choice("finding state", row["state"]),
+    )
+
+
+def _find_copy(digest: str) -> Path:
+    return session.home.path / "findings" / f"{from_hex(digest).hex()}.sealed"
+
+
+def _say_sealed(actor: Actor, call: Value, salted: bytes, dry_run: bool) -> dict[str, Any]:
+    """Send a call that has the digest of words; they are kept here first, so no lost answer loses them."""
+
+    def keep() -> None:
+        copy, own_key = _find_copy(to_hex(sha256(salted))), derive_view_key(session.load_key(actor.name))
+        with disk_errors("finding.disk", Bilingual("keep the words", "保存内容")):
+            copy.parent.mkdir(mode=0o700, exist_ok=True)
+            write_whole(copy, seal_envelope(salted, own_key.public_key))
+
+    receipt = act(actor, (call,), dry_run=dry_run, keep=keep)
+    show_receipt(receipt, actor.words)
+    return receipt
+
+
+def _fetch(actor: Actor, finding: int) -> tuple[dict[str, Any], dict[str, bytes]]:
+    """Return a finding, and the salted words that who acts can open, by their digests."""
+    params = {"address": actor.account, "finding": finding}
+    found = actor.client.call("audit_getFinding", **params)
+    answers = [answer for _, answer in session.ask_each_node("audit_getFinding", **params)]
+    envelopes = [from_hex(one) for answer in answers for one in answer["envelopes"]]
+    copies = [_find_copy(digest) for part in _PARTS if (digest := found["finding"][part])]
+    envelopes += [copy.read_bytes() for copy in copies if copy.exists()]
+    return found, {to_hex(sha256(salted)): salted for salted in map(try_envelope, envelopes) if salted}
+
+
+def _hand_out(actor: Actor, finding: int) -> int:
+    """Seal the words that who acts has for all who must know; returns how many envelopes that were."""
+    count, again = 0, f"coop audit share {finding}"
+    try:
+        found, known = _fetch(actor, finding)
+        digests = [found["finding"][part] for part in _PARTS if found["finding"][part] in known]
+        for one in found["recipients"]:
+            if one["viewKey"] is None and one["address"] != actor.account:
+                warning = say(
+                    "{who} cannot read it yet. After their coop memo publish, type: ",
+                    "{who} 还不能阅读。请对方执行 coop memo publish，然后您执行：",
+                    who=name_of(parse_address(one["address"])[1]),
+                )
+                session.terminal.warn(warning + again)
+            for digest in digests if one["viewKey"] else ():
+                envelope = to_hex(seal_envelope(known[digest], PublicKey(from_hex(one["viewKey"]))))
+                params = {
+                    "address": actor.account,
+                    "finding": finding,
+                    "to": one["address"],
+                    "digest": digest,
+                }
+                count += bool(session.ask_each_node("audit_putEnvelope", **params, envelope=envelope))
+    except Failure as failure:
+        if session.has_sent:
+            failure.do = (
+                Bilingual("it is on record; send its words with: ", "已经登记。请这样补发内容：") + again
+            )
+            failure.is_applied_unknown = True
+        raise
+    return count

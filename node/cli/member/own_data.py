@@ -1,0 +1,157 @@
+"""`coop data`: one file with all that is kept of a member, who has read it, and what can be erased."""
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Final
+
+import msgspec
+
+from node.cli.member.auditing import walk_readings
+from node.cli.member.finding_commands import walk_findings
+from node.cli.member.member_session import say, session
+from node.cli.member.notices import ask_holding
+from node.cli.member.sealed_to_me import open_own_envelope
+from node.cli.member.statement_proof import PAGE_ROWS
+from node.cli.member.submit import Actor, ask_all, open_actor
+from node.cli.terminal import Failure, slug_of
+from node.errors import disk_errors
+from node.exports.postings import decode_posting
+from node.files import write_new
+from node.messages.message import Bilingual
+from node.rpc.values import from_hex
+from node.typed_input import decode_json, decode_text
+from protocol.contracts.audit import records as audit
+from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
+from protocol.contracts.lending import records as lending
+
+_NOTES: Final = {
+    "public": (
+        "Everybody sees totals of five members or more, rules and proposals; none of your rows, unless "
+        "members have voted to make the books public. Operators of nodes see all rows, without names.",
+        "人人可见的只有 5 位以上社员的合计、规则和提案，没有您的账目，除非社员表决公开账簿。"
+        "运营方能看到全部账目，但看不到姓名。",
+    ),
+    "encrypted": (
+        "Name and papers at the registrar's, your address at a notifier, private memos, words of findings.",
+        "登记员处的姓名和证件、通知程序里的地址、私密附言、审计问题的内容。",
+    ),
+    "erasable": (
+        "A notifier's address at once: coop notify off. Papers after their keepUntil: ask the registrar. "
+        "Rows of the books never; without the papers nothing in them says who you are.",
+        "通知地址随时可删：coop notify off。证件过了保存期（keepUntil）可请登记员销毁。"
+        "账目不能删除；证件销毁后，账上看不出您是谁。",
+    ),
+}
+
+
+def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
+    """Write one file with all rows of yours, who has read them, and what can be erased.
+
+    Args:
+        file: Where to write them; it must not exist.
+        registrar: What the registrar has sealed for you with coop papers tell.
+    """
+    actor = open_actor()
+    held = registrar and decode_json(
+        decode_text(open_own_envelope(registrar), registrar.name), dict, registrar.name
+    )
+    has_audit = audit.ID in dict(session.ask_versions())
+    data = {
+        "account": actor.account,
+        "notes": {name: say(*note) for name, note in _NOTES.items()},
+        **_gather_rows(actor),
+        "findings": [one for one in walk_findings(actor) if one["raisedBy"] == actor.account]
+        if has_audit
+        else [],
+        "readBy": list(walk_readings()),
+        "registrar": held,
+        "notifier": _ask_notifier(actor),
+    }
+    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
+        write_new(file, msgspec.json.format(msgspec.json.encode(data)))
+    lines = [say("Your data are in {file}", "您的资料已写入 {file}", file=file)]
+    if held is None:
+        lines.append(
+            say(
+                "For your papers, ask the registrar for coop papers tell; then add --registrar FILE.",
+                "证件资料请让登记员执行 coop papers tell，再加上：--registrar FILE",
+            )
+        )
+    session.terminal.show({"file": str(file)}, "\n".join(lines))
+
+
+def _gather_rows(actor: Actor) -> dict[str, Any]:
+    client, address = actor.client, actor.account
+    member, saved = actor.words.member(address), client.call("savings_get", address=address)["accounts"]
+    statements = [
+        _read_statement(actor, "member_getStatement", address=address, asset=one["asset"])
+        for one in client.call("assets_assets", after=0)["value"]
+    ]
+    statements += [_read_statement(actor, "savings_getStatement", account=one["account"]) for one in saved]
+    # A loan that is over is in no list of the member's; the statement still names it.
+    raws = [
+        from_hex(row["raw"]) for one in statements for row in one["rows"] if row["code"] // 100 == lending.ID
+    ]
+    named = {int.from_bytes(decode_posting(bytes(ACCOUNT_BYTES), 0, raw).ref, "big") for raw in raws}
+    named |= {one["loan"] for one in client.call("loan_list", address=address)["items"]}
+    return {
+        "member": client.call("members_member", member=member)["value"],
+        "keys": client.call("auth_account", address=address)["value"],
+        "offices": client.call("auth_roles", address=address)["value"],
+        "shares": client.call("shares_holdings", member=member)["value"],
+        "savings": saved,
+        "loans": list(_walk_loans(actor, sorted(named))),
+        "guarantees": client.call("security_given", member=member)["value"],
+        "credit": client.call("member_getCredit", address=address),
+        "documents": ask_all(client, "docs_byOwner", "document", after=0, owner=address),
+        "statements": statements,
+        "transactions": list(_walk_transactions(actor)),
+    }
+
+
+def _read_statement(actor: Actor, method: str, **params: Any) -> dict[str, Any]:
+    """Read all rows of an account that the node has."""
+    page = actor.client.call(method, first=(1 << 48) - 1, **params)
+    rows, first = [], page["firstRow"]
+    while first is not None:
+        page = actor.client.call(method, first=first, limit=PAGE_ROWS, **params)
+        rows += page["rows"]
+        first = page["next"]
+    return {
+        "account": page["account"],
+        "currency": page["currency"],
+        "decimals": page["decimals"],
+        "rows": rows,
+    }
+
+
+def _walk_loans(actor: Actor, numbers: list[int]) -> Iterator[dict[str, Any]]:
+    for loan in numbers:
+        try:
+            found = actor.client.call("loan_get", loan=loan)["loan"]
+        except Failure as failure:
+            if slug_of(failure) not in ("rpc.not_yours", "reader.outside"):
+                raise
+            continue  # he has paid on somebody else's
+        if found["address"] == actor.account:
+            yield {**found, "schedule": actor.client.call("lending_rows", loan=loan)["value"]}
+
+
+def _walk_transactions(actor: Actor) -> Iterator[dict[str, Any]]:
+    cursor = None
+    while True:
+        page = actor.client.call("tx_list", address=actor.account, limit=PAGE_ROWS, cursor=cursor)
+        yield from page["items"]
+        if (cursor := page["cursor"]) is None:
+            return
+
+
+def _ask_notifier(actor: Actor) -> Any:
+    """Return what the node's notifier holds; None where there is none."""
+    try:
+        return ask_holding(actor)
+    except Failure as failure:
+        if slug_of(failure) == "notify.no_notifier":
+            return None
+        session.terminal.warn(session.terminal.translate(failure.what))
+        return {"error": slug_of(failure)}

@@ -1,0 +1,64 @@
+"""`coopd audit log` and `coopd audit forget`: what a node's folder keeps for audits."""
+
+from contextlib import closing
+
+from node.audit.read_log import KIND, ReadLog
+from node.cli.columns import line_up
+from node.cli.session import say, session
+from node.cli.terminal import Exit, Failure
+from node.config import load
+from node.errors import disk_errors
+from node.files import write_over
+from node.messages.message import Bilingual
+from node.privacy import find_year_secret
+from node.store.store import Store
+from node.typed_input import digest_file
+from protocol.contracts.documents import BY_COMMITMENT, DOCUMENTS
+from protocol.vm.view import View
+
+
+def check_log() -> None:
+    """Show each day of the readers' log, and whether the chain has its digest."""
+    config = load(session.home)
+    log, rows = ReadLog(config.home), []
+    with closing(Store.open(config.store_path, readonly=True)) as store, store.view() as state:
+        for day in log.list_days():
+            found = DOCUMENTS.page(View(state), BY_COMMITMENT, digest_file(log.find_file(day)))
+            is_on_record = any(row.kind == KIND.format(day=day) for _, row in found)
+            rows.append({"day": day, "calls": sum(1 for _ in log.walk(day)), "isOnRecord": is_on_record})
+    lines = [
+        (
+            str(row["day"]),
+            say("calls: {calls:,}", "查阅 {calls:,} 次", **row),
+            say("on record", "已登记")
+            if row["isOnRecord"]
+            else say("not on record: too new, or changed", "未登记：太新，或被改动过"),
+        )
+        for row in rows
+    ]
+    session.terminal.show(rows, line_up(lines) or say("No reader has read here.", "没有人在这里查过账。"))
+
+
+def forget_year(year: int) -> None:
+    """Destroy the secret of a year; an empty file stays, so that no new one is drawn unnoticed."""
+    file = find_year_secret(load(session.home).home, year)
+    if not file.exists():
+        raise Failure(
+            Bilingual("Nothing was erased.", "没有销毁。"),
+            Bilingual("{path} is missing.", "缺少 {path}。", path=file),
+            Bilingual("check the year, and --home", "请核对年份和 --home"),
+            "cli.nothing",
+            Exit.USAGE,
+        )
+    session.terminal.confirm(
+        Bilingual(
+            "Nobody will be able to tell who is who in the lists of {year}. Destroy the secret?",
+            "销毁后，{year} 年名单上的编号再也对不上人。确定销毁吗？",
+            year=year,
+        )
+    )
+    with disk_errors("privacy.disk", Bilingual("destroy the secret of the year", "销毁年度编号密钥")):
+        write_over(file, b"")
+    session.terminal.show(
+        {"destroyed": year}, say("The secret of {year} is destroyed.", "已销毁 {year} 年的密钥。", year=year)
+    )

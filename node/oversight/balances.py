@@ -26,6 +26,18 @@ Balances: TypeAlias = dict[int, int]
 _PAGE_ROWS: Final = 1_000
 
 
+class NoJournal(OperationError):
+    """This node lacks the rows that tell of a day."""
+
+    def __init__(self, day: int, why: Bilingual, first_day: int) -> None:
+        super().__init__(
+            "books.no_journal",
+            Bilingual("This node cannot tell of {day}.", "本节点查不到 {day} 的账。", day=format_day(day)),
+            why,
+            Bilingual("name a day from {day} on", "请改用 {day} 及以后的日期", day=format_day(first_day)),
+        )
+
+
 class Sums(NamedTuple):
     """What was debited and credited to a class."""
 
@@ -46,20 +58,23 @@ class Books:
         pulse: is called often in a long walk, and may raise to end it.
 
     Attributes:
-        last_day: of that block.
+        time, last_day: of that block.
         first_day: of the founding, or of the snapshot with which this node began.
     """
 
     def __init__(self, store: Store, state: StateView, pulse: Callable[[], None] = lambda: None) -> None:
         self.store, self.state, self.view, self.pulse = store, state, View(state), pulse
         self.genesis, self._base = store.genesis(), store.base()
+        self._days: dict[int, int] = {}
+        self.time = state.head.time_ms // 1_000
         self.first_day, self.last_day = self.find_day(self._base), self.find_day(state.height)
 
     def find_day(self, height: int) -> int:
         """Return the day of a block."""
-        header = self.store.header(height) if height else None
-        time_ms = self.genesis.time_ms if header is None else header.time_ms
-        return self.day_of(time_ms // 1_000)
+        if height not in self._days:  # bisections for neighbouring days ask for the same blocks
+            header = self.store.header(height) if height else None
+            self._days[height] = self.day_of((header or self.genesis).time_ms // 1_000)
+        return self._days[height]
 
     def day_of(self, time: int) -> int:
         """Return the day of a time."""
@@ -78,7 +93,7 @@ class Books:
         """Return all that was debited and credited to each class up to the end of a day.
 
         Raises:
-            OperationError: as `sum_days`.
+            NoJournal: the day lies before what this node has.
         """
         year, month, _ = date_from_days(day)
         later = self.sum_days(asset, day + 1, find_month_end(day))
@@ -94,7 +109,7 @@ class Books:
         """Return the balance of each class at the end of a day.
 
         Raises:
-            OperationError: as `sum_days`.
+            NoJournal: the day lies before what this node has.
         """
         return {one: sums.compute_balance(one) for one, sums in self.sum_until(asset, day).items()}
 
@@ -102,7 +117,7 @@ class Books:
         """Add up the journal rows of some days by class; it does not look at the totals of the state.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
 
         Cost: about 3 us a row.
         """
@@ -126,22 +141,12 @@ class Books:
         """Check that this node has all journal rows after a day.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
         """
         if self._base and day < self.first_day:
             first = format_day(self.first_day)
-            raise OperationError(
-                "books.no_journal",
-                Bilingual(
-                    "This node cannot tell of {day}.", "本节点查不到 {day} 的账。", day=format_day(day)
-                ),
-                Bilingual("it began with a snapshot on {day}.", "它在 {day} 从快照开始。", day=first),
-                Bilingual(
-                    "ask a node that has all blocks, or name a day from {day} on",
-                    "请在有全部区块的节点上查询，或改用 {day} 及以后的日期",
-                    day=first,
-                ),
-            )
+            why = Bilingual("it began with a snapshot on {day}.", "它在 {day} 从快照开始。", day=first)
+            raise NoJournal(day, why, self.first_day)
 
     def _walk_rows(self, asset: int, first_day: int, last_day: int) -> Iterator[tuple[int, int, int]]:
         """Yield class, side and amount. The rows of a block name only the other account, so each stands for

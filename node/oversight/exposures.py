@@ -7,8 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from node.errors import OperationError
-from node.oversight.balances import Books, find_month_end
+from node.oversight.balances import Books, NoJournal, find_month_end
 from node.oversight.loans import Debt, PastLoans, Portfolio
 from node.oversight.survey import count_members
 from node.privacy import is_few, list_hidden
@@ -66,7 +65,7 @@ class Terms:
 def list_ageing(loans: PastLoans, day: int) -> list[Ageing]:
     """List a day and the twelve months' ends before it, newest first, as far as the journal goes."""
     found: list[Ageing] = []
-    with suppress(OperationError):
+    with suppress(NoJournal):
         for one in (day, *[find_month_end(add_months(day, -back)) for back in range(1, _MONTHS + 1)]):
             found += _age(loans.go_back(one), one)
     return found

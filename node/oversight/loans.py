@@ -12,10 +12,9 @@ from heapq import heappop, heappush, merge
 from operator import attrgetter
 from typing import NamedTuple
 
-from node.errors import OperationError
 from node.exports.postings import Posting, format_day
 from node.messages.message import Bilingual
-from node.oversight.balances import Books
+from node.oversight.balances import Books, NoJournal
 from protocol.contracts.lending.posting import CODE_MOVED
 from protocol.contracts.lending.product_records import PRODUCTS, Product, ledger_key
 from protocol.contracts.lending.records import (
@@ -127,7 +126,7 @@ class PastLoans:
         """Return the portfolio at the end of a day that is not after that of the last call.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
         """
         if day >= self._books.last_day:
             return self._today
@@ -182,11 +181,8 @@ def _walk_arrears(view: View, loan: int, product: Product) -> Iterator[tuple[int
         rows = ARCHIVE.scan(view, loan, schedule)
 
 
-def _brought_in(day: int, opening_day: int) -> OperationError:
-    first = format_day(opening_day)
-    return OperationError(
-        "books.no_journal",
-        Bilingual("The loans of {day} are not known.", "查不到 {day} 的贷款。", day=format_day(day)),
-        Bilingual("they were brought in from old books on {day}.", "它们在 {day} 才从旧账转入。", day=first),
-        Bilingual("name a day from {day} on", "请改用 {day} 及以后的日期", day=first),
+def _brought_in(day: int, opening_day: int) -> NoJournal:
+    why = Bilingual(
+        "loans came from old books on {day}.", "贷款在 {day} 才从旧账转入。", day=format_day(opening_day)
     )
+    return NoJournal(day, why, opening_day)

@@ -4,8 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from node.errors import OperationError
-from node.oversight.balances import Balances, Books, Sums
+from node.oversight.balances import Balances, Books, NoJournal, Sums
 from node.oversight.indicators import (
     DEFAULT_LIMITS,
     OPERATING_COST,
@@ -56,7 +55,7 @@ class BalanceCursor:
         """Return the balances at the end of a day; the same past day again costs nothing.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
         """
         if self._day is None or self._day - day not in (0, 1):
             self._sums = books.sum_until(self._asset, day)
@@ -88,13 +87,13 @@ class Survey:
         """Return the indicators at the end of a day that is not after that of the last call.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
         """
         portfolio, balances = self.loans.go_back(day), self._cursor.move_to(self._books, day)
         day_before = add_months(day, -12)
         try:
             before = self._year_before.move_to(self._books, day_before)
-        except OperationError:
+        except NoJournal:
             before = None
         closed = sum(amount for on, amount in self._closings if day_before < on <= day)
         late = list(portfolio.walk_late(day, FLOOR_FROM_DAYS))

@@ -6,8 +6,7 @@ Nothing is written down: the day follows from the books, so all nodes name the s
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from node.errors import OperationError
-from node.oversight.balances import Books
+from node.oversight.balances import Books, NoJournal
 from node.oversight.indicators import Limit, Side
 from node.oversight.loans import CurrentLoans, Portfolio
 from node.oversight.survey import BalanceCursor, Reading, Survey, load_limits
@@ -52,7 +51,7 @@ class Watcher:
         """Return how it stands at the end of a day, under the limits of today.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
         """
         today, limits = self.loans.catch_up(books), load_limits(books.view)
         reading = Survey(books, self.asset, today, self._year_before).read(day)
@@ -84,7 +83,7 @@ class Watcher:
                 return alarms
             try:
                 before = survey.read(day - 1) if day > floor else None
-            except OperationError:
+            except NoJournal:
                 before = None
             crossed = {} if before is None else _find_crossed(before, limits)
             for name, alarm in list(undated.items()):

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final, TypeVar
 
-from node.oversight.annual.figures import Stated
-from node.oversight.annual.making import state_year_ends
+from node.oversight.annual.figures import Figures, Stated, read_figures
+from node.oversight.annual.making import make_basis, state_year_ends
 from node.oversight.balances import Books
 from node.oversight.watcher import Watch, Watcher
 from node.store.store import Store
@@ -36,7 +36,8 @@ class Lookout:
         self._store, self._is_closed = store, False
         self._thread = ThreadPoolExecutor(1, "lookout")
         self._watchers: dict[int, Watcher] = {}
-        self._year_ends: dict[tuple[int, int], Future[tuple[Stated, Stated]]] = {}
+        self._year_ends: dict[tuple[int, int], tuple[Stated, Stated]] = {}
+        self._reading: dict[tuple[int, int], Future[tuple[Figures, int]]] = {}
         self._newest: Look | None = None
         self._scraping: Future[Look] | None = None
 
@@ -44,7 +45,7 @@ class Lookout:
         """Return the indicators of a day; without one, of the newest block.
 
         Raises:
-            OperationError: books.no_journal.
+            NoJournal: the day lies before what this node has.
         """
         return await asyncio.wrap_future(self._thread.submit(self._open, partial(self._look, day=day)))
 
@@ -55,15 +56,12 @@ class Lookout:
         done, _ = await asyncio.wait([asyncio.wrap_future(self._scraping)], timeout=SCRAPE_WAIT_SECONDS)
         return done.pop().result() if done else self._newest
 
-    async def state_year_ends(self, asset: int, year: int) -> tuple[Stated, Stated]:
-        """Return what a report states of a year that has ended; anybody may ask, so it is computed once."""
-
-        def work(books: Books) -> tuple[Stated, Stated]:
-            return state_year_ends(books, asset, year, self._find_watcher(asset).loans.catch_up(books))
-
-        coming = self._year_ends.get((asset, year))
-        if coming is None or (coming.done() and coming.exception()):
-            coming = self._year_ends[asset, year] = self._thread.submit(self._open, work)
+    async def read_year(self, asset: int, year: int) -> tuple[Figures, int]:
+        """Return the figures of a year that has ended, and their height. All who wait share one reading."""
+        coming = self._reading.get((asset, year))
+        if coming is None or coming.done():
+            work = partial(self._read_year, asset=asset, year=year)
+            coming = self._reading[asset, year] = self._thread.submit(self._open, work)
         return await asyncio.shield(asyncio.wrap_future(coming))
 
     def close(self) -> None:
@@ -81,6 +79,13 @@ class Lookout:
     def _pulse(self) -> None:
         if self._is_closed:
             raise CancelledError
+
+    def _read_year(self, books: Books, asset: int, year: int) -> tuple[Figures, int]:
+        if (asset, year) not in self._year_ends:
+            today = self._find_watcher(asset).loans.catch_up(books)
+            self._year_ends[asset, year] = state_year_ends(books, asset, year, today)
+        basis = make_basis(books, asset, year, self._year_ends[asset, year])
+        return read_figures(books.state.get, basis, books.genesis, books.time), books.state.height
 
     def _look(self, books: Books, day: int | None = None) -> Look:
         if day is None and self._newest is not None and self._newest.height == books.state.height:

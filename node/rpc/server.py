@@ -26,6 +26,7 @@ from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from node.catalog import by_number, by_slug, choose_language
 from node.config import VERSION
+from node.errors import OperationError
 from node.ipc.messages import AskStatus, Status
 from node.log import get_logger
 from node.rpc.access import (
@@ -338,7 +339,10 @@ class Web:
         return await self._write_metrics(request)
 
     async def _write_metrics(self, request: Request) -> Response:
-        look = await self._service.lookout.glance()
+        try:
+            look = await self._service.lookout.glance()
+        except OperationError:  # a damaged store: then the other numbers are needed most
+            look = None
         text = self._numbers.write(await self._status(), look)
         return Response(text, media_type="text/plain; version=0.0.4")
 

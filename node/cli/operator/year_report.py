@@ -56,6 +56,13 @@ def write_annual_report(config: Config, year: int, out: Path, currency: str) -> 
     with disk_errors("export.disk", Bilingual("write the report", "写入报告")):
         beside.write_bytes(msgspec.json.encode(proofs))
         out.write_bytes(html.encode())
+    if proofs.basis.has_few_savers:
+        session.terminal.warn(
+            say(
+                "Fewer than 5 members save, and the proofs hold the sum of their savings: ask them first.",
+                "有存款的社员不足 5 位，证明文件里有他们的存款合计。发出前请先征得他们同意。",
+            )
+        )
     done = say(
         "{title} is in {out}, its proofs in {beside}. Hand out both; members check them with: "
         "coop verify report {out.name}",

@@ -57,6 +57,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     Args:
         classes: that are in use beside the `CHART`.
         of_members: findings that members raised. Their records name them, so they are only counted.
+        has_few_savers: then their interest has no row of its own.
     """
 
     asset: _Number
@@ -65,6 +66,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     stated: tuple[Stated, Stated]
     of_members: tuple[_Number, ...]
     of_members_overdue: _Count
+    has_few_savers: bool
 
 
 @dataclass(frozen=True, slots=True)

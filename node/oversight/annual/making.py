@@ -1,17 +1,18 @@
 """Make an annual report from the books of a node, and the proofs of all records that it reads."""
 
-from node.errors import OperationError
 from node.oversight.annual.figures import CHART, Basis, Stated, check_year, read_figures
 from node.oversight.annual.proofs import ProvenRecord
-from node.oversight.balances import Books
+from node.oversight.balances import Books, NoJournal
 from node.oversight.loans import PastLoans, Portfolio
 from node.oversight.survey import count_members
 from node.privacy import is_few
 from protocol.contracts.audit.records import ENGAGEMENTS, FINDINGS
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
+from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.years import get_calendar, list_classes
 from protocol.finance.provisioning import FLOOR_FROM_DAYS
 from protocol.merkle.tree import StateTree
+from protocol.vm.view import View
 
 
 def list_ended_years(books: Books) -> range:
@@ -42,7 +43,7 @@ def _state_day(books: Books, loans: PastLoans, day: int) -> Stated:
     height = next((HEIGHT_LAST - ELIGIBLE.parts(key)[0] for key, _ in changes), None)
     try:
         late = [debt for _, debt in loans.go_back(day).walk_late(day, FLOOR_FROM_DAYS)]
-    except OperationError:
+    except NoJournal:
         return Stated(height)
     if is_few(count_members(late)):
         return Stated(height, is_late_of_few=True)
@@ -56,9 +57,20 @@ def make_basis(books: Books, asset: int, year: int, stated: tuple[Stated, Stated
         engagement = ENGAGEMENTS.get(view, ENGAGEMENTS.key(finding.engagement))
         if engagement is None or engagement.terms.reader != finding.raised_by:
             of_members.append(FINDINGS.parts(key)[0])
-            overdue += finding.is_overdue(books.state.head.time_ms // 1_000)
+            overdue += finding.is_overdue(books.time)
     classes = tuple(one for one in list_classes(view, asset) if one not in CHART)
-    return Basis(asset, year, classes, stated, tuple(of_members), overdue)
+    return Basis(asset, year, classes, stated, tuple(of_members), overdue, _has_few_savers(view, asset))
+
+
+def _has_few_savers(view: View, asset: int) -> bool:
+    savers = set()
+    for key, account in savings.ACCOUNTS.scan(view):
+        product = savings.get_product(view, account.product)
+        if product.asset == asset and savings.find_balance(view, savings.ACCOUNTS.parts(key)[0], product):
+            savers.add(account.member)
+            if not is_few(len(savers)):
+                break
+    return is_few(len(savers))
 
 
 def prove_records(books: Books, basis: Basis) -> list[ProvenRecord]:
@@ -67,7 +79,6 @@ def prove_records(books: Books, basis: Basis) -> list[ProvenRecord]:
     Cost: the state tree is built, as when a node starts. That of the running node may be a block further.
     """
     read: dict[bytes, bytes | None] = {}
-    time = books.state.head.time_ms // 1_000
-    read_figures(lambda key: read.setdefault(key, books.state.get(key)), basis, books.genesis, time)
+    read_figures(lambda key: read.setdefault(key, books.state.get(key)), basis, books.genesis, books.time)
     tree = StateTree.build(books.genesis.tree_bits, books.state.items())
     return [ProvenRecord(key, value, *tree.prove(key).to_value()) for key, value in sorted(read.items())]

@@ -30,6 +30,10 @@ _COSTS: Final = (
     (Bilingual("Running the co-op", "日常开支"), (5020,)),
     (Bilingual("Set aside for bad loans", "提取贷款损失准备"), (5030,)),
 )
+_COSTS_WITH_FEW_SAVERS: Final = (
+    (Bilingual("Interest, and running the co-op", "付出的利息和日常开支"), (5010, 5020)),
+    _COSTS[-1],
+)
 _ASSETS: Final = (
     (Bilingual("At the bank and in the tills", "银行存款和库存现金"), (1010, 1020)),
     (Bilingual("Lent to members", "社员贷款"), (1110,)),
@@ -236,7 +240,10 @@ class _Report:
                 Bilingual("All income", "收入合计"),
             ),
             *self._rows_by_class(
-                _COSTS, of_kind(5), Bilingual("Other costs", "其他支出"), Bilingual("All costs", "支出合计")
+                _COSTS_WITH_FEW_SAVERS if self._figures.basis.has_few_savers else _COSTS,
+                of_kind(5),
+                Bilingual("Other costs", "其他支出"),
+                Bilingual("All costs", "支出合计"),
             ),
             self._row(
                 Bilingual("Left over: the surplus", "收入减支出：本年盈余"),

@@ -4,14 +4,12 @@ from typing import Annotated, Any
 
 import msgspec
 
-from node.errors import OperationError
 from node.exports.postings import format_day
 from node.messages.message import Bilingual
 from node.messages.translation import translate
-from node.oversight.annual.figures import read_figures
-from node.oversight.annual.making import list_ended_years, make_basis
+from node.oversight.annual.making import list_ended_years
 from node.oversight.annual.sheet import Sheet, make_sheet
-from node.oversight.balances import Books
+from node.oversight.balances import Books, NoJournal
 from node.oversight.indicator_words import MEANINGS, write_alarm
 from node.oversight.indicators import Limit
 from node.oversight.watcher import Watch
@@ -90,7 +88,7 @@ async def get_watch(call: Call, params: WatchParams) -> WatchForm:
         )
     try:
         look = await call.service.lookout.look(day)
-    except OperationError as lack:
+    except NoJournal as lack:
         raise RpcFailure("chain.no_journal", detail=lack.why.without_stop()) from None
     form = WatchForm(look.height, [], [])
     for (asset, currency), watch in look.watches.items():
@@ -107,11 +105,8 @@ async def get_report(call: Call, params: ReportParams) -> ReportForm:
         year = max(years, default=0) if params.year is None else params.year
         if year not in years or ASSETS.get(books.view, ASSETS.key(params.asset)) is None:
             return ReportForm(state.height, list(years), None)
-    stated = await call.service.lookout.state_year_ends(params.asset, year)
-    with call.store.view() as state:
-        basis = make_basis(Books(call.store, state), params.asset, year, stated)
-        figures = read_figures(state.get, basis, call.facts.genesis, state.head.time_ms // 1_000)
-        return ReportForm(state.height, list(years), make_sheet(figures, state.height, call.language))
+    figures, height = await call.service.lookout.read_year(params.asset, year)
+    return ReportForm(height, list(years), make_sheet(figures, height, call.language))
 
 
 def list_indicators(

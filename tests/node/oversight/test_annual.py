@@ -18,9 +18,11 @@ from node.cli.session import session as operator
 from node.cli.terminal import Failure, Terminal
 from node.config import Config
 from node.errors import OperationError
+from node.localnet import demo_coop, demo_genesis
 from node.localnet.demo_genesis import demo_address
 from node.oversight.annual import proofs as files
 from node.oversight.annual.proofs import Proofs
+from node.oversight.watcher import Watcher
 from node.typed_input import BadInput
 from protocol.chain.validators import EngineKind
 from protocol.contracts.ledger import methods as ledger
@@ -32,6 +34,7 @@ from tests.node.oversight.village_report import TITLE, make_reported_village
 from tests.node.oversight.village_years import Village
 from tests.node.rpc.conftest import open_gateway
 from tests.node.small_chain import SmallChain
+from tests.protocol.calls import savings, treasury
 
 
 @pytest.fixture(scope="module")
@@ -203,6 +206,7 @@ def test_a_draft_with_few_late_and_a_class_of_its_own(write, tmp_path, capsys):
     young = Village(
         tmp_path / "young", "2025-10-06", *opened, ledger.leg.instruction(claim, odd, 700, 0, 1, b"")
     )
+    young.do("ada", savings.open(demo_address("ada"), 1, 900_000))
     young.borrow("lin", 1_000, 12)
     young.go_to("2026-01-02", step_days=50)
     young.config = young.copy_home(tmp_path / "node")
@@ -210,11 +214,32 @@ def test_a_draft_with_few_late_and_a_class_of_its_own(write, tmp_path, capsys):
     verify_report(report)
     rows = read_rows(report)
     assert rows["of it over 30 days late\xa0†"] == ["fewer than 5", "—"] and rows["Other debts"][0] == "7.00"
+    assert "Interest, and running the co-op" in rows and "Interest to savers and lenders" not in rows
     assert "A draft" in report.read_text() and "have not decided" in report.read_text()
     change_proofs(report, lambda proofs: replace(proofs, basis=replace(proofs.basis, classes=())))
     with pytest.raises(OperationError, match="do not balance"):
         verify_report(report)
     young.store.close()
+
+
+def test_a_year_that_the_first_treasury_closed_has_its_result_alone(write, tmp_path, monkeypatch):
+    versions = tuple(pin for pin in demo_genesis.NEWEST if pin[0] != treasury.id)
+    monkeypatch.setattr(demo_genesis, "NEWEST", versions)
+    monkeypatch.setattr(demo_coop, "_voting", list)  # some types of votes name newer methods
+    old = Village(tmp_path / "old", "2025-10-06")
+    old.spend(2, 90)
+    old.go_to("2026-01-02", step_days=50)
+    old.do("dan", treasury.close_year(1, 2025))
+    old.config = old.copy_home(tmp_path / "node")
+    report = write(year=2025, chain=old)
+    verify_report(report)
+    assert (read_rows(report)["All income"][0], read_rows(report)["Left over: the surplus"][0]) == (
+        "—",
+        "910.00",
+    )
+    with old.books() as books:
+        assert Watcher(1).look(books, books.last_day).reading.facts.operating_cost == 9_000
+    old.store.close()
 
 
 def test_a_report_of_a_later_epoch_brings_its_seals_along(write, tmp_path, capsys):

@@ -8,11 +8,10 @@ import pytest
 from node.cli.operator.watch_tables import show_watch
 from node.cli.session import session
 from node.cli.terminal import Terminal
-from node.errors import OperationError
 from node.localnet.demo_coop import YUAN
 from node.localnet.demo_genesis import demo_address
 from node.oversight import loans
-from node.oversight.balances import Books
+from node.oversight.balances import Books, NoJournal
 from node.oversight.exposures import list_ageing
 from node.oversight.loans import CurrentLoans, PastLoans
 from node.oversight.watcher import Alarm, Watcher
@@ -21,6 +20,7 @@ from node.sync.snapshot_files import SnapshotFolder
 from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
 from node.typed_input import BadInput
 from protocol.contracts.ledger.books import list_balances
+from tests.node.moving.moved_in import moved_chain
 from tests.node.oversight.village_years import Village, day_of, live_two_years
 from tests.node.rpc.conftest import open_gateway
 from tests.protocol.calls import audit, lending, treasury
@@ -227,9 +227,26 @@ def test_a_node_that_began_with_a_snapshot_says_what_it_lacks(years, tmp_path):
         }
         assert watch.alarms["A1"] == Alarm("above", 500, books.last_day, is_older=True)
         assert len(list_ageing(PastLoans(books, 1, watcher.loans.catch_up(books)), books.last_day)) == 1
-        with pytest.raises(OperationError, match="began with a snapshot on 2027-01-03"):
+        with pytest.raises(NoJournal, match="began with a snapshot on 2027-01-03"):
             watcher.look(books, books.last_day - 1)
     store.close()
+
+
+def test_loans_of_old_books_are_late_from_the_first_day_and_unknown_before(tmp_path):
+    with moved_chain(tmp_path) as chain:
+        opening_day = chain.executor.head.time_ms // 1_000
+        chain.commit_later(2 * 86_400)
+        with chain.store.view() as state:
+            books, watcher = Books(chain.store, state), Watcher(1)
+            day = books.day_of(opening_day)
+            facts, today = watcher.look(books, day).reading.facts, watcher.loans.catch_up(books)
+            assert (
+                facts.late_months
+                and sum(PastLoans(books, 1, today).go_back(day).owed.values()) == facts.balances[1110]
+            )
+            assert watcher.look(books, books.last_day).alarms["A1"].since == day
+            with pytest.raises(NoJournal, match="loans came from old books"):
+                watcher.look(books, day - 1)
 
 
 def test_the_command_shows_the_tables_and_members_own_numbers_only_in_private(

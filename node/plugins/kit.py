@@ -206,7 +206,7 @@ class Coop:
 
     def address_of(self, name: str) -> Address:
         """Return the address of a name, and sign for it from now on; no account is opened."""
-        public = crypto.SecretKey(hashlib.sha256(b"kit " + name.encode()).digest()).public_key
+        public = make_key(name).public_key
         address = self._people[name] = address_of_key(public)
         self._keys[address] = public
         return address
@@ -400,12 +400,6 @@ class Coop:
         return dict(+said)
 
     # --- inside
-
-    def _key(self, name: str) -> Address:
-        public = make_key(name).public_key
-        address = self._people[name] = address_of_key(public)
-        self.keys[address] = public
-        return address
 
     def _make_genesis(self, name: str) -> Genesis:
         public = self._keys[self.officer]

@@ -9,6 +9,7 @@ from typing import Any
 
 from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.codec import Value
+from protocol.modules import MODULES
 from protocol.vm.contract import GOV, Contract, Method
 from protocol.vm.program import NO_ACTOR, TAG_RESULT, acted_by, literal
 
@@ -62,7 +63,7 @@ def result_of(instruction: int) -> Value:
     return (TAG_RESULT, instruction)
 
 
-_NEWEST = {contract.name: Calls(contract) for contract in (*BUILTINS, *LATER_VERSIONS)}
+_NEWEST = {contract.name: Calls(contract) for contract in (*BUILTINS, *LATER_VERSIONS, *MODULES)}
 
 assets = _NEWEST["assets"]
 audit = _NEWEST["audit"]

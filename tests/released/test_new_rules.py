@@ -51,6 +51,7 @@ def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:
             village = Village(net, client)
             village.decide()
             village.go_on()
+            village.take_a_module()
         net = LocalNet.open(net.home)
         join_with_no_block(net)
     finally:
@@ -127,6 +128,16 @@ class Village:
         saved = self.client.call("savings_get", address=format_address(demo_address("ada"), HRP_TEST))
         kept = saved["accounts"][-1]
         assert (kept["rates"], kept["isRateFixed"]) == (rates, True) and int(kept["interest"]) > before
+
+    def take_a_module(self) -> None:
+        """The chain has no type of votes for modules, so that of upgrades decides; no operator acts."""
+        self.carry(self.type("propose", "module", "on", "campaigns")["results"][0])
+        wait_until(lambda: [one["version"] for one in self.ask("registry_modules")] == [1], "it is on")
+        ends = self.now() + SECONDS_PER_DAY
+        well = self.do("ada", "campaigns.open", "well", 1, 500, 500, ends, ())
+        self.do("bo", "campaigns.pledge", well, 500)
+        self.wait_for(ends)
+        wait_until(lambda: self.ask("campaigns_campaign", campaign=well)["state"] == "paid", "it has paid")
 
 
 def join_with_no_block(net: LocalNet) -> None:

@@ -38,8 +38,12 @@ def bare(kind: Kind) -> Kind:
 
 
 def list_versions() -> list[Module]:
-    """List every version of every module that this process has, the older one first."""
-    return sorted([one for one in REGISTRY.newer if isinstance(one, Module)], key=lambda one: one.version)
+    """List every version of every module here, the older one first; a plugin hides one of its number."""
+    hidden = {one.id for one in REGISTRY.newer if one.code_hash}
+    modules = [one for one in REGISTRY.newer if isinstance(one, Module)]
+    return sorted(
+        [one for one in modules if one.code_hash or one.id not in hidden], key=lambda one: one.version
+    )
 
 
 def list_newest() -> dict[str, Module]:

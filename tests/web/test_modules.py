@@ -7,7 +7,7 @@ from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe
 from tests.web.village import Village, at
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 SIGHTS = ((1280, "dark"), (390, "light"))
 

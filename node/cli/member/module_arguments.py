@@ -1,6 +1,7 @@
 """Read the arguments of a module as people type them: objects by title, per cent, lists of names."""
 
 import re
+import unicodedata
 from collections.abc import Mapping, Sequence
 from typing import Final
 
@@ -89,6 +90,8 @@ class ArgumentReader:
                 return self.read_all(
                     fields, {f.name: part for f, part in zip(fields, parts, strict=True)}, scope
                 )
+            case Text():
+                return unicodedata.normalize("NFC", text)
             case Number() if not straighten(text).isdecimal():
                 return self._find_object(kind.name, text)
             case Named() if found := self._find_state(kind, text):

@@ -5,10 +5,11 @@ a vote may call is proposed to the members. A query is a command too, unless a m
 """
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.cli.columns import line_up
-from node.cli.member.actions import act, show_receipt
+from node.cli.member.actions import act, describe_receipt
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.module_arguments import ArgumentReader, explain_argument, refuse
 from node.cli.member.module_books import list_rows
@@ -22,6 +23,7 @@ from node.modules.schema import (
     ASSET,
     Given,
     Scope,
+    bare,
     find_own_argument,
     is_for_signers,
     is_optional,
@@ -30,6 +32,8 @@ from node.modules.schema import (
     name_values,
 )
 from node.modules.sentences import Wording
+from node.rpc.values import from_hex
+from protocol.chain.receipt import decode_receipt
 from protocol.plugin.v2 import VOTE, Module
 from protocol.plugin.v2.declare import ModuleQuery
 from protocol.vm.contract import Method, Query, Role
@@ -61,7 +65,8 @@ def run_module(name: str, tokens: Sequence[str]) -> None:
     assert isinstance(module, Module), "it has the name of one"
     methods, queries = {one.name: one for one in list_commands(module)}, _list_queries(module)
     word = word.replace("-", "_")
-    check_on(module, may_be_retired=word not in methods)
+    if not check_on(module, may_be_retired=word not in methods):
+        module = replace(module, methods=())
     if word in methods:
         _call(actor, module, methods[word], rest)
     elif word in ("list", "ls") and not rest:
@@ -89,12 +94,21 @@ def _call(actor: Actor, module: Module, method: Method, tokens: list[str]) -> No
         f"{module.name} {method.name}", method.arguments, list_required(module, method), tokens, switches
     )
     known = _fill_in(actor, method.arguments, own)
-    values = ArgumentReader(module, actor.words, method).read_all(method.arguments, typed.texts, known)
+    reader = ArgumentReader(module, actor.words, method)
+    values = reader.read_all(method.arguments, typed.texts, known)
     if PROPOSE in typed.switches or not is_for_signers(method):
         propose_call(actor, module, method, values, dry_run=DRY_RUN in typed.switches)
         return
     call = (module.id, method.id, 0, tuple(map(literal, values)))
-    show_receipt(act(actor, (call,), dry_run=DRY_RUN in typed.switches), actor.words)
+    receipt = act(actor, (call,), dry_run=DRY_RUN in typed.switches)
+    lines = describe_receipt({**receipt, "results": []}, actor.words)
+    (result,) = decode_receipt(from_hex(receipt["raw"])).results
+    if all(event["contract"] != module.name for event in receipt["events"]) and not isinstance(
+        result, bool | None
+    ):
+        said = reader.speaker.show(Given(bare(method.result), result), name_values(method.arguments, values))
+        lines.insert(-1, say("Result: ", "结果：") + said)
+    session.terminal.show(receipt, "\n".join(lines))
 
 
 def _ask(actor: Actor, module: Module, query: Query, tokens: list[str]) -> None:

@@ -94,8 +94,8 @@ def _say_standing(words: Words, newest: Module, standing: Standing) -> str:
     return say(", ", "，").join(said)
 
 
-def check_on(module: Module, *, may_be_retired: bool) -> None:
-    """Check that a module is on; one that was taken out can still be read.
+def check_on(module: Module, *, may_be_retired: bool) -> bool:
+    """Check that a module is on, or was: its records can still be read. Returns whether it is.
 
     Raises:
         Failure: module.off.
@@ -112,6 +112,7 @@ def check_on(module: Module, *, may_be_retired: bool) -> None:
             ),
             "module.off",
         )
+    return version != RETIRED
 
 
 def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_run: bool) -> None:
@@ -162,7 +163,10 @@ def _check_switch(
     needing = [
         name for name, one in list_newest().items() if module.name in one.needs and standings[name].version
     ]
-    if own.decided is not None:
+    if module.code_hash:
+        why = Bilingual("it is a plugin, which operators must install", "这是插件，须由运营方安装")
+        see = Bilingual("see: docs/plugins.md", "请看：docs/plugins.md")
+    elif own.decided is not None:
         why = Bilingual("version {n} is decided already", "第 {n} 版已经通过", n=own.decided)
     elif bool(own.version) == (switch == "on"):
         why = (

@@ -2,11 +2,16 @@
 
 import re
 import shlex
+from collections.abc import Callable, Mapping
 from pathlib import Path
+
+import pytest
 
 from node.localnet.demo_coop import NAMES, NEWCOMERS, STAFF, board_policy
 from node.localnet.demo_genesis import demo_key
+from protocol.builtins import REGISTRY
 from protocol.contracts.policies import compute_address
+from protocol.vm.contract import Contract
 from tests.cluster.transcript import ROOT, check_page, read_steps
 from tests.node.cli.member.typing_member import Village
 
@@ -48,8 +53,22 @@ def type_step(typed: Village, command: str) -> str:
     return ""
 
 
-def check_transcript(typed: Village, page: Path) -> None:
+def check_transcript(
+    typed: Village, page: Path, others: Mapping[str, Callable[[], None]] | None = None
+) -> None:
+    """Type a transcript; `others` stand for commands that this process cannot run."""
     meet_everybody(typed)
     steps = read_steps(page.read_text(encoding="utf-8"))
     assert steps
-    check_page(page, {step.line: type_step(typed, step.command) for step in steps})
+    shown = {}
+    for step in steps:
+        other = (others or {}).get(step.command)
+        shown[step.line] = (other() or "") if other else type_step(typed, step.command)
+    check_page(page, shown)
+
+
+def install(monkeypatch: pytest.MonkeyPatch, *versions: Contract) -> None:
+    """Let this process have more versions for one test."""
+    monkeypatch.setattr(REGISTRY, "newer", (*REGISTRY.newer, *versions))
+    monkeypatch.setattr(REGISTRY, "_at", {})
+    monkeypatch.setattr(REGISTRY, "_fingerprints", {})

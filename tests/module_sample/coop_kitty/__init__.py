@@ -1,0 +1,1 @@
+"""Kitty: members collect for a present."""

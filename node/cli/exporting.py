@@ -11,12 +11,12 @@ from node.typed_input import BadInput, fold_name, read_date
 
 
 def read_form(text: str, forms: Collection[str]) -> str:
-    """Read the name of a form, also as CSV or camt.053.
+    """Read the name of a form, also as CSV, camt.053 or SAF-T.
 
     Raises:
         BadInput: it is none of them.
     """
-    form = fold_name(text).replace(".", "")
+    form = fold_name(text).replace(".", "").replace("-", "")
     if form not in forms:
         raise BadInput(
             "cli.usage",
@@ -51,11 +51,11 @@ def read_days(from_day: str, to_day: str, today: str) -> Days:
     return Days.between(first, last)
 
 
-def save_export(path: Path, text: str) -> None:
+def save_export(path: Path, content: str | bytes) -> None:
     """Write an export with the line ends that it has.
 
     Raises:
         OperationError: export.disk.
     """
     with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
-        path.write_bytes(text.encode())
+        path.write_bytes(content.encode() if isinstance(content, str) else content)

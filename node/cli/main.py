@@ -15,6 +15,7 @@ from node.cli.operator.books_commands import books_app
 from node.cli.operator.check import check
 from node.cli.operator.consensus import consensus_app
 from node.cli.operator.contract import contract_app
+from node.cli.operator.export_command import export
 from node.cli.operator.found import found_app
 from node.cli.operator.gateway_child import GatewayChild, end_with_node, fork_gateway, start_gateway
 from node.cli.operator.init import init, make_token
@@ -39,7 +40,6 @@ from node.cli.session import say, session
 from node.cli.terminal import QUIET, Exit, Terminal, check_utf8, default_language, peek_options, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render
 from node.messages.message import Bilingual
-from node.messages.vocabulary import choose_vocabulary
 
 app = App(name="coopd", help="A node of a financial co-operative's ledger.", version=VERSION)
 keys_app = App(name="keys", help="Keys of this node.")
@@ -52,6 +52,7 @@ app.command(status)
 app.command(health)
 app.command(top)
 app.command(watch)
+app.command(export)
 app.command(proxy)
 app.command(check)
 app.command(service)
@@ -244,23 +245,6 @@ def db_check(*, books: bool = False) -> None:
     )
     if not report.is_sound:
         raise SystemExit(Exit.REFUSED)
-
-
-@app.command(name="export")
-def export_command(form: str, /, *, out: Path, from_day: str = "", to_day: str = "") -> None:
-    """Write the journal of the whole books to a file, from a stopped or running node.
-
-    Args:
-        form: csv or beancount. A statement of one account, as camt.053 too: coop export.
-        out: File to write.
-        from_day: First day, such as 2026-07-01.
-        to_day: Last day.
-    """
-    from node.cli.operator.export import export_books
-
-    config = load(session.home)
-    choose_vocabulary(config.chinese_words)
-    export_books(config.store_path, form, out, from_day, to_day)
 
 
 @config_app.command(name="show")

@@ -78,9 +78,12 @@ def write_account(export: AccountExport, place: Place) -> str:
 def name_account(account: bytes, place: Place) -> str:
     """Return the name of an account, as beancount can read it."""
     name = AccountName.from_key(account)
-    return (
-        f"{_ROOTS[name.class_ // 1_000]}:C{name.class_}:M-{format_address(name.owner, place.hrp)}:S{name.sub}"
-    )
+    return f"{name_class_account(name.class_)}:M-{format_address(name.owner, place.hrp)}:S{name.sub}"
+
+
+def name_class_account(account_class: int) -> str:
+    """Return the name of the account above all those of a class."""
+    return f"{_ROOTS[account_class // 1_000]}:C{account_class}"
 
 
 def name_asset(number: int, place: Place) -> str:

@@ -17,6 +17,7 @@ from protocol.chain.validators import EngineKind
 from protocol.codec import decode
 from protocol.contracts import sched
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.surplus.records import CLAIMS, FREE_GAS
 from protocol.errors import Rejected
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX, STATE_VALUE_BYTES_MAX
 from protocol.transition import BlockContext, build_block, execute_block, simulate
@@ -48,6 +49,8 @@ HALTED: Final = 0.2
 """Share of the towns in which payments do not go out by themselves for a week, and have to be asked for."""
 ON_BFT: Final = 0.2
 """Share of the towns that run BFT, from which a door of its own leads back to Raft."""
+WAITED_OUT: Final = 0.1
+"""Share of the steps after which a month passes while a surplus is unpaid, so that claims lapse."""
 LIMITS: Final = (BLOCK_TXS_MAX, BLOCK_BYTES_MAX, BLOCK_GAS_MAX)
 
 
@@ -121,7 +124,11 @@ class History:
     def _step(self, count: int) -> None:
         """Draw programs and run them: those of the board, then a block of the rest."""
         drafts = [self._drawer.draft() for _ in range(self.random.randint(1, count))]
-        self._run(drafts, self.random.choice(self._pauses))
+        view = View(self.town.state)
+        is_waiting = (
+            any(CLAIMS.scan(view)) or any(FREE_GAS.scan(view))
+        ) and self.random.random() < WAITED_OUT
+        self._run(drafts, 32 * DAY if is_waiting else self.random.choice(self._pauses))
 
     def _run(self, drafts: list[Draft], seconds: int) -> None:
         town, report = self.town, self.report

@@ -3,6 +3,7 @@
 An export is made on this machine, from what `statement_proof.py` has checked.
 """
 
+from collections.abc import Callable
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -22,7 +23,7 @@ from node.cli.member.statement_proof import (
 from node.cli.member.submit import ask, open_words
 from node.cli.member.value_words import name_of
 from node.cli.payments import find_asset
-from node.cli.terminal import Failure
+from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import SEALED_PREFIX
 from node.exports.model import AccountExport, Asset, Days, Place
 from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
@@ -95,7 +96,7 @@ def export_statement(
     """Write your statement for other programs, from rows that are checked on this machine.
 
     Args:
-        form: csv, camt053, beancount or ofx.
+        form: csv, xlsx, camt053, beancount or ofx.
         currency: Its symbol; the first currency of the chain without it.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
@@ -104,7 +105,22 @@ def export_statement(
     """
     from node.exports.formats import FORMS
 
-    write = FORMS[read_form(form, FORMS)]
+    form = read_form(form, [*FORMS, "xlsx"])
+    write: Callable[[AccountExport, Place], str | bytes]
+    if form in FORMS:
+        write = FORMS[form]
+    elif out is None:
+        raise Failure(
+            Bilingual("Nothing was exported.", "没有导出。"),
+            Bilingual("a workbook cannot be shown on the screen.", "工作簿不能显示在屏幕上。"),
+            Bilingual("name a file: --out statement.xlsx", "请指定文件：--out statement.xlsx"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    else:
+        from node.exports.xlsx_form import write_account
+
+        write = write_account
     account, place = _open_account(currency, savings)
     _, export, place = _prove(account, place, read_days(from_day, to_day, place.day(place.time)))
     try:
@@ -118,6 +134,7 @@ def export_statement(
         ) from None
     rows = len(export.postings)
     if out is None:
+        assert isinstance(text, str), "a workbook has its file"
         session.terminal.show({"rows": rows, "text": text}, text)
         return
     save_export(out, text)

@@ -1,145 +1,125 @@
-"""`coopd export`: the books of a node as CSV or beancount, whole or by days; reads the database only."""
+"""`coopd export`: a report of a node's books in a form that other programs read; reads the database only."""
 
-from collections import defaultdict
-from dataclasses import replace
+from collections.abc import Callable
+from contextlib import closing
 from functools import partial
 from pathlib import Path
 from typing import Final
 
+from node.accounting.catalog import REPORTS, Writer, Written
+from node.accounting.source import Options, open_source, refuse
 from node.cli.exporting import read_days, read_form, save_export
-from node.cli.session import session
-from node.cli.terminal import Failure
-from node.exports import beancount_form, csv_form
-from node.exports.model import Asset, Place
-from node.exports.postings import Posting, format_day, owner_of, read_record
-from node.exports.remarks import add_remarks
+from node.cli.session import say, session
 from node.messages.message import Bilingual
 from node.messages.translation import speak
-from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
-from node.store.state import StateView
+from node.store.journal import find_first_whole_day
 from node.store.store import Store
-from protocol.addresses import HRP_MAIN, HRP_TEST
-from protocol.chain.genesis import Genesis
-from protocol.contracts.assets.records import ASSETS
-from protocol.contracts.ledger.accounts import ACCOUNT, compute_balance
-from protocol.contracts.members.records import find_by_account
-from protocol.types import Address
-from protocol.vm.view import View
+from node.typed_input import BadInput, fold_name
+from node.wallet.register import ENTRY_FILE, read_entry
+from node.wallet.vault import Vault
 
-FORMS: Final = ("csv", "beancount")
+JOURNAL: Final = "journal"
+_NO_OPTIONS: Final = Options()
+_OPTIONS_OF_ONE: Final = {"account": "statement", "plan": "plan", "budget": "results"}
+"""Options that one report alone reads."""
 
 
-def export_books(store_path: Path, form: str, out: Path, from_day: str, to_day: str) -> None:
-    """Write the journal of the books to a file.
+def export_books(
+    store_path: Path,
+    form: str,
+    out: Path,
+    from_day: str,
+    to_day: str,
+    report: str = "",
+    options: Options = _NO_OPTIONS,
+) -> None:
+    """Write a report to a file.
 
     Raises:
-        Failure: the node lacks the first days that were asked for.
-        OperationError: a form or day that cannot be read; those of the store and of the file.
+        OperationError: what was asked cannot be read or told; those of the store and of the file.
     """
-    form, say = read_form(form, FORMS), speak(session.terminal.language)
-    store = Store.open(store_path, readonly=True)
-    try:
+    with closing(Store.open(store_path, readonly=True)) as store:
         first_day = find_first_whole_day(store)
-        text, rows = write_books(store, form, from_day, to_day)
-    finally:
-        store.close()
-    save_export(out, text)
-    lines = [say("{rows:,} movements in {file}", "已把 {rows:,} 笔分录写入 {file}", rows=rows, file=out)]
+        content, rows = write_books(store, form, from_day, to_day, report, options)
+    save_export(out, content)
+    if report:
+        lines = [say("{rows:,} rows in {file}", "已把 {rows:,} 行写入 {file}", rows=rows, file=out)]
+    else:
+        lines = [say("{rows:,} movements in {file}", "已把 {rows:,} 笔分录写入 {file}", rows=rows, file=out)]
     if first_day:
         lines.append(
             say("This node has the books from {day} on.", "本节点的账簿从 {day} 起完整。", day=first_day)
+        )
+    if read_form(form, REPORTS[_read_report(report)]) == "saft" and options.settings is None:
+        lines.append(
+            say(
+                "It has Norway's standard accounts, and no number or contact of the co-op: --settings FILE",
+                "文件用的是挪威的标准科目，也没有本社的登记号和联系人：--settings FILE",
+            )
         )
     session.terminal.show(
         {"rows": rows, "file": str(out), "completeFrom": first_day or None}, "\n".join(lines)
     )
 
 
-def write_books(store: Store, form: str, from_day: str = "", to_day: str = "") -> tuple[str, int]:
-    """Write the journal of the books in a form; returns it with the number of its movements.
-
-    *Cost*: about 0.1 ms and 1 KiB of memory a movement.
-    """
-    genesis, first_day = store.genesis(), find_first_whole_day(store)
-    with store.journal_walk() as (peek, state):
-        place = _find_place(genesis, state)
-        days = read_days(from_day, to_day, place.day(place.time))
-        if format_day(days.first or 0) < first_day:
-            raise _days_missing(first_day)
-        _, moves, later = place.split(days, sorted(walk_moves(peek, state), key=by_place))
-        moves = list(add_remarks(moves, partial(read_receipt, peek)))
-        place = replace(place, name_of=_name_members(state, moves, place).get)
-        closings = _take_back(_load_balances(state), later)
-    if form == "csv":
-        return csv_form.write_journal(moves, place), len(moves)
-    return beancount_form.write_journal(moves, place, _take_back(closings, moves), closings, days), len(moves)
+def write_books(
+    store: Store,
+    form: str,
+    from_day: str = "",
+    to_day: str = "",
+    report: str = "",
+    options: Options = _NO_OPTIONS,
+) -> Written:
+    """Write a report in a form; without a name the journal."""
+    write, days = _find_writer(form, _read_report(report), options), partial(read_days, from_day, to_day)
+    with open_source(store, speak(session.terminal.language), days, options) as source:
+        return write(source)
 
 
-def _find_place(genesis: Genesis, state: StateView) -> Place:
-    return Place(
-        genesis.name,
-        HRP_TEST if genesis.is_dev else HRP_MAIN,
-        genesis.utc_offset_seconds,
-        _list_assets(state),
-        state.head.height,
-        state.head.time_ms // 1_000,
-        say=speak(session.terminal.language),
-    )
-
-
-def _name_members(state: StateView, moves: list[Posting], place: Place) -> dict[Address, str]:
-    """Name owners by their numbers as members, else by address: the books hold no names of people."""
-    names = {}
-    for owner in {owner_of(account) for move in moves for account in (move.account, move.contra)}:
-        number = find_by_account(View(state), owner)
-        names[owner] = (
-            place.owner(owner) if number is None else place.say("member {n}", "{n} 号社员", n=number)
+def _read_report(text: str) -> str:
+    name = "-".join(fold_name(text).replace("_", " ").split()).removeprefix("general-") or JOURNAL
+    if name not in REPORTS:
+        raise _misused(
+            Bilingual("there is no report {text!r}.", "没有 {text!r} 这种报表。", text=text[:20]),
+            Bilingual("use {names}", "请用 {names}", names=", ".join(REPORTS)),
         )
-    return names
+    return name
 
 
-def _load_balances(state: StateView) -> dict[bytes, int]:
-    """Return debits less credits of every account."""
-    found = {}
-    for key, value in state.scan(ACCOUNT.prefix):
-        account = key[len(ACCOUNT.prefix) :]
-        found[account] = compute_balance(account, 1, 0) * read_record(account, value).balance
-    return found
+def _find_writer(typed: str, report: str, options: Options) -> Writer:
+    form = read_form(typed, REPORTS[report])
+    needed = {name: f"--report {one}" for name, one in _OPTIONS_OF_ONE.items() if one != report}
+    for name, what in (needed if form == "saft" else needed | {"settings": "saf-t"}).items():
+        if getattr(options, name):
+            raise _misused(
+                Bilingual("--{name} is for {what} alone.", "--{name} 只用于 {what}。", name=name, what=what),
+                Bilingual("leave it out, or ask for {what}", "请去掉它，或改用 {what}", what=what),
+            )
+    return REPORTS[report][form]
 
 
-def _take_back(balances: dict[bytes, int], moves: list[Posting]) -> dict[bytes, int]:
-    """Return the balances before movements: older ones may lie below a snapshot, so nothing is added up."""
-    before = defaultdict(int, balances)
-    for move in moves:
-        debited = -move.amount if move.is_credit else move.amount
-        before[move.account] -= debited
-        before[move.contra] += debited
-    return before
+def _misused(why: Bilingual, do: Bilingual) -> BadInput:
+    return BadInput("cli.usage", Bilingual("Nothing was exported.", "没有导出。"), why, do)
 
 
-def _days_missing(first_day: str) -> Failure:
-    return Failure(
-        Bilingual(
-            "Nothing was exported: this node does not have the first days.",
-            "没有导出：本节点没有最初几天的账目。",
-        ),
-        Bilingual(
-            "it began with a snapshot, and its books are complete from {first_day} on.",
-            "它从快照开始，账目自 {first_day} 起完整。",
-            first_day=first_day,
-        ),
-        Bilingual(
-            "export it on a node that has all blocks, or begin there: --from-day {first_day}",
-            "请在有全部区块的节点上导出，或从该日开始：--from-day {first_day}",
-            first_day=first_day,
-        ),
-        "export.incomplete",
-    )
+def open_names(vault: Vault) -> Callable[[bytes], str]:
+    """Return what finds a name in a registrar's vault; one that is not there, or is erased, is empty.
 
+    Raises:
+        OperationError: export.no_register; those of the vault.
+    """
+    if not vault.commitments():
+        raise refuse(
+            "export.no_register",
+            Bilingual("this key has no register on this machine.", "这把密钥在本机没有名册。"),
+            Bilingual(
+                "leave --names out, or name the registrar's folder and key: --wallet DIR --as NAME",
+                "请去掉 --names，或指定登记员的文件夹和密钥：--wallet 文件夹 --as 密钥名",
+            ),
+        )
 
-def _list_assets(state: StateView) -> dict[int, Asset]:
-    found = {}
-    for key, row in ASSETS.scan(View(state)):
-        (number,) = ASSETS.parts(key)
-        assert isinstance(number, int)
-        found[number] = Asset(row.symbol, row.decimals)
-    return found
+    def find_name(commitment: bytes) -> str:
+        record = vault.open(commitment) if vault.has(commitment) else None
+        return read_entry(record.content).name if record and record.name == ENTRY_FILE else ""
+
+    return find_name

@@ -37,20 +37,16 @@ def plan(
         wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
         key: Name of your key, where there are several.
     """
-    from node.cli.council import send_call
-    from node.cli.operator.books_access import open_wallet_key
+    from node.cli.operator.board_access import send_as_board
     from node.cli.operator.target_node import find_place
     from node.cli.operator.year_trial import describe_trial, run_trial
-    from node.cli.payments import sign_transaction
     from protocol.contracts.surplus import plans
 
     place = find_place()
     trial = run_trial(place.configs[0], file)
     session.terminal.note(describe_trial(trial))
-    _, address, secret = open_wallet_key(place, wallet, key)
     session.terminal.confirm(Bilingual("Sign this plan for the board?", "代表理事会签署这个方案吗？"))
-    client, genesis, call = place.client(), place.genesis, plans.plan.instruction(trial.terms)
-    receipt = send_call(client, genesis, address, call, lambda tx: sign_transaction(genesis, tx, secret))
+    receipt = send_as_board(place, wallet, key, plans.plan.instruction(trial.terms))
     number = int(receipt["results"][0])
     session.terminal.note(
         say(
@@ -59,7 +55,7 @@ def plan(
             plan=number,
         )
     )
-    root = _await_root(client, number)
+    root = _await_root(place.client(), number)
     if root is None:
         said = say(
             "Too few nodes have confirmed plan {plan} so far: coop query surplus confirmations {plan}",

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
+from node.exports.class_names import CLASS_NAMES
 from node.messages.message import Bilingual
 from node.moving.old_books import OldAccount, OldBudgetLine
 from node.moving.reading.account_classes import AccountClasses
@@ -20,34 +21,8 @@ UNCLASSED: Final = 0
 RESERVES, FUNDS = 3020, 3030
 
 _CREDIT: Final = re.compile(r"(?i)c|贷")
-_CLASS_NAMES: Final = {
-    1010: Bilingual("bank", "银行存款"),
-    1020: Bilingual("cash", "库存现金"),
-    1110: Bilingual("loans to members", "社员借款"),
-    1120: Bilingual("interest receivable", "应收利息"),
-    1130: Bilingual("penalties receivable", "应收罚息"),
-    1190: Bilingual("provision for loans", "损失准备"),
-    1410: Bilingual("investments", "对外投资"),
-    1510: Bilingual("equipment and buildings", "固定资产"),
-    1610: Bilingual("prepaid, other claims", "预付款、其他应收款"),
-    2010: Bilingual("current accounts", "成员往来"),
-    2020: Bilingual("savings", "存款"),
-    2030: Bilingual("term deposits", "定期存款"),
-    2060: Bilingual("interest payable on savings", "应付利息"),
-    2110: Bilingual("accounts payable", "应付款"),
-    2120: Bilingual("borrowings", "对外借款"),
-    2190: Bilingual("what is not clear yet", "待查款项"),
-    3010: Bilingual("share capital", "股金"),
-    3020: Bilingual("reserves", "盈余公积"),
-    3030: Bilingual("funds", "专项资金"),
-    3050: Bilingual("retained surplus", "未分配盈余"),
-    4010: Bilingual("interest on loans", "利息收入"),
-    4020: Bilingual("fees", "手续费收入"),
-    4090: Bilingual("other income", "其他收入"),
-    5010: Bilingual("interest on deposits", "利息支出"),
-    5020: Bilingual("other expenses", "其他支出"),
-    5030: Bilingual("cost of provisions", "计提的损失准备"),
-}
+_NOT_OFFERED: Final = (2040, 2050, 2080, 2090, 3990, 4030, 4040, 4990, 5990, 9010, 9011)
+_CLASS_NAMES: Final = {number: name for number, name in CLASS_NAMES.items() if number not in _NOT_OFFERED}
 
 
 @dataclass(slots=True)

@@ -402,3 +402,8 @@ def payable_key(plan: int, asset: int) -> bytes:
 def make_ref(plan: int, member: int, line: int = 0) -> bytes:
     """Return what the journal says of a leg that pays a member: plan, member and line, 4 + 4 + 1 bytes."""
     return plan.to_bytes(4, "big") + member.to_bytes(4, "big") + bytes([line])
+
+
+def read_member(ref: bytes) -> int:
+    """Return the member of what `make_ref` has made."""
+    return int.from_bytes(ref[4:8], "big")

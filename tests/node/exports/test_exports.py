@@ -17,6 +17,7 @@ from hypothesis import strategies as st
 from node.exports import bank_xml, beancount_form, camt053, csv_form, ofx
 from node.exports.model import AccountExport, Asset, Days, Place, show_ref, write_amount
 from node.exports.postings import Posting, check_statement, read_record
+from node.exports.table import safe_text
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from node.store.journal import by_place, walk_moves
 from protocol.addresses import HRP_TEST, format_address
@@ -109,7 +110,7 @@ def test_no_reference_becomes_a_formula_or_breaks_a_form(books: Books, ref: byte
 
 @given(st.text(max_size=40))
 def test_texts_stay_one_cell_and_are_never_a_formula(text: str) -> None:
-    safe = csv_form.safe_text(text)
+    safe = safe_text(text)
     assert not safe.startswith(("=", "+", "-", "@", "\t", "\r", "\n")) and safe.endswith(text)
     document = ET.fromstring(f"<a>{_escape(bank_xml.clean_text(text, 35))}</a>")
     assert len(document.text or "") <= 35

@@ -24,6 +24,7 @@ from protocol.contracts.surplus.records import (
     Sums,
     Terms,
     Where,
+    read_member,
 )
 from protocol.contracts.surplus.rows import Payout, count_samples, encode_part
 from protocol.contracts.treasury import closing
@@ -224,7 +225,7 @@ def test_each_row_is_paid_as_the_member_chose_or_waits(case: dict[str, Any]) -> 
     def name(member: int, debit: AccountName, credit: AccountName, amount: int) -> list[Any]:
         return [member, str(debit.class_), str(credit.class_), amount]
 
-    found = [name(int.from_bytes(ref[4:8]), *leg) for *leg, ref in world.list_legs(CODE_KEPT, CODE_PAID)]
+    found = [name(read_member(ref), *leg) for *leg, ref in world.list_legs(CODE_KEPT, CODE_PAID)]
     found += [name(leg[1].sub, *leg) for *leg, _ in (Counter(world.list_legs(CODE_BUY)) - bought).elements()]
     assert sorted(found) == sorted(expect["entries"])
     claims = [

@@ -14,8 +14,8 @@ import pytest
 from node.backup.create import write_backup
 from node.backup.folder import BackupFolder
 from node.backup.restore import make_store, open_backup
-from node.cli.operator.export import FORMS, export_books, write_books
-from node.cli.terminal import Failure
+from node.cli.operator.export import export_books, write_books
+from node.errors import OperationError
 from node.store.store import Store
 from node.sync.snapshot_files import SnapshotFolder
 from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
@@ -109,14 +109,14 @@ def test_books_that_begin_with_a_snapshot_say_where(tmp_path: Path) -> None:
 
     out = tmp_path / "books.csv"
     for first in ("", "2000-01-01"):
-        with pytest.raises(Failure) as caught:
+        with pytest.raises(OperationError) as caught:
             export_books(tmp_path / "young", "csv", out, first, "")
-        assert caught.value.label == "export.incomplete" and not out.exists()
+        assert caught.value.slug == "export.incomplete" and not out.exists()
     day = caught.value.do[-10:]
     export_books(tmp_path / "young", "csv", out, day, "")
     assert read_csv(out.read_text())[0]["date"] >= day
     young = Store.open(tmp_path / "young")
-    for form in FORMS:
+    for form in ("csv", "beancount", "saf-t"):
         assert write_books(young, form, day) == write_books(store, form, day)
     young.close()
     store.close()

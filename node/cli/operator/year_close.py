@@ -1,0 +1,62 @@
+"""`coopd year` and `coopd year close`; what they show is made in `year_standing.py`."""
+
+from pathlib import Path
+from typing import Annotated
+
+from cyclopts import Parameter
+
+from node.cli.session import say, session
+from node.messages.message import Bilingual
+
+
+def show_year(*, currency: str = "") -> None:
+    """Show how far the end of the year has come, what is missing, and the next step.
+
+    Args:
+        currency: Its symbol; the first currency of the chain without it.
+    """
+    from node.cli.operator.target_node import find_place
+    from node.cli.operator.year_standing import load_standing
+
+    standing = load_standing(find_place().configs[0], currency)
+    session.terminal.show(standing.to_json(), lambda: f"{standing.describe()}\n{standing.tell_next()}")
+
+
+def close(
+    year: int,
+    /,
+    *,
+    currency: str = "",
+    wallet: Path | None = None,
+    key: Annotated[str | None, Parameter(name="--as")] = None,
+) -> None:
+    """Close a business year for the board, for good: what is found afterwards belongs to the running one.
+
+    Args:
+        year: The calendar year in which it ended.
+        currency: Its symbol; the first currency of the chain without it.
+        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
+        key: Name of your key, where there are several.
+    """
+    from node.cli.operator.board_access import send_as_board
+    from node.cli.operator.target_node import find_place
+    from node.cli.operator.year_standing import load_standing
+    from protocol.contracts.treasury.closing import close_year
+
+    place = find_place()
+    standing = load_standing(place.configs[0], currency, year)
+    session.terminal.note(standing.describe())
+    session.terminal.confirm(
+        Bilingual("Close {year} for good?", "确定结清 {year} 年的账目吗？结账后不能撤销。", year=year)
+    )
+    receipt = send_as_board(place, wallet, key, close_year.instruction(standing.asset, year))
+    result = int(receipt["results"][0])
+    session.terminal.show(
+        {"id": receipt["id"], "year": year, "result": str(result)},
+        say(
+            "{year} is closed with a result of {result}. Next: coopd year try plan.toml",
+            "{year} 年已结账，盈余 {result}。下一步：coopd year try plan.toml",
+            year=year,
+            result=standing.money(result),
+        ),
+    )

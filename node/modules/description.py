@@ -14,7 +14,7 @@ from node.modules.schema import (
 from node.modules.sentences import AMOUNTS, Wording
 from protocol.plugin.v2 import ContractError, Module, Money, Number, Object, Retry
 from protocol.vm.contract import Method, Query, Role
-from protocol.vm.kinds import Data, Field, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text
+from protocol.vm.kinds import HASH, Data, Field, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text
 
 
 def describe_module(module: Module, language: str, running: Iterable[Module]) -> dict[str, Any]:
@@ -31,11 +31,27 @@ def describe_module(module: Module, language: str, running: Iterable[Module]) ->
         "objects": [
             _describe_object(Wording(one, language), kind) for one in keepers for kind in one.objects
         ],
-        "methods": [_describe_method(wording, one) for one in list_commands(module) if is_for_signers(one)],
+        "methods": [_describe_method(wording, one) for one in list_commands(module) if _is_for_page(one)],
         "finalErrors": [
             int(one) for one in codes if isinstance(one, ContractError) and one.retry is Retry.NEVER
         ],
     }
+
+
+def _is_for_page(method: Method) -> bool:
+    """Leave out what only votes call, and what takes proofs or other bytes that programs alone can give."""
+    return is_for_signers(method) and all(_can_be_typed(field.kind) for field in method.arguments)
+
+
+def _can_be_typed(kind: Kind) -> bool:
+    match kind:
+        case Maybe(kind=inner) | Many(kind=inner):
+            return _can_be_typed(inner)
+        case Fields(fields=fields):
+            return all(_can_be_typed(field.kind) for field in fields)
+        case Data(high=high):
+            return high <= HASH.high
+    return isinstance(kind, Integer | Text | Flag)
 
 
 def _describe_object(wording: Wording, kind: Object) -> dict[str, Any]:

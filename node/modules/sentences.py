@@ -161,8 +161,7 @@ class Speaker(Wording):
         if isinstance(kind, Number) and isinstance(value, int):
             found = find_object(self.module, kind.name)
             field = field or (found[1].asset if found else ASSET)
-            is_itself = field in scope and scope[field].kind.name == ASSET
-            _, value = (scope if is_itself else self.find(kind.name, value)).get(field, (None, None))
+            _, value = self.find(kind.name, value).get(field, (None, None))
         elif kind is None or kind.name != ASSET:
             return None
         return value if isinstance(value, int) else None

@@ -1,8 +1,11 @@
 """A module on the page: switched on by a real vote, drawn from its schema, used in both languages."""
 
+import hashlib
+
 import pytest
 
 from node.localnet.demo_coop import NAMES
+from node.modules.schema import list_newest
 from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe
 from tests.web.village import Village, at
@@ -29,17 +32,24 @@ def choose_time(device, label, text):
     device.run(f"((field) => ({script}))(document.activeElement)")
 
 
-def test_campaigns_on_the_page(village, phone):
-    need_axe()
-    village.coop("ada", "propose", "module", "on", "campaigns")
-    ada = village.let_in(phone(), "ada")
-    ada.go("decide/1")
-    ada.see("Campaigns: run version 1 of the module", 'A vote of the type "budget" may')
+def pass_vote(village, proposal, *modules):
     village.advance("25h")
     for who in NAMES[:8]:
-        village.do(who, "voting.vote", ..., 1, 1)
+        village.do(who, "voting.vote", ..., proposal, 1)
     village.advance("9d")
-    wait_until(lambda: village.ask("page_getSetup")["modules"], "the node has said that it has it")
+    wait_until(
+        lambda: {one["name"] for one in village.ask("page_getSetup")["modules"]} >= {*modules},
+        "the node has said that it has them",
+    )
+
+
+def test_campaigns_on_the_page(village, phone):
+    need_axe()
+    (proposal,) = village.coop("ada", "propose", "module", "on", "campaigns")["results"]
+    ada = village.let_in(phone(), "ada")
+    ada.go(f"decide/{proposal}")
+    ada.see("Campaigns: run version 1 of the module", 'A vote of the type "budget" may')
+    pass_vote(village, proposal, "campaigns")
 
     ada.go("home")
     ada.see("More in your co-op")
@@ -93,5 +103,51 @@ def test_campaigns_on_the_page(village, phone):
 
     ada.see("120.50 CNY")
     look_at(ada, "module-object", ["en"], SIGHTS)
-    ada.go("module/circles")
+    ada.go("module/nothing")
     ada.see("This is not switched on in your co-op.")
+
+
+def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
+    need_axe()
+    others = {name: one for name, one in list_newest().items() if name != "campaigns"}
+    calls = [
+        f"registry.adopt {one.id} {one.version} 0x{one.compute_fingerprint().hex()} 0"
+        for one in others.values()
+    ]
+    proposed = village.coop("bo", "propose", "module", "All of them", "; ".join(calls))
+    pass_vote(village, proposed["results"][0], *others)
+    dan = village.let_in(phone(), "dan")  # of the board
+    for who in ("ada", "bo", "cy"):
+        dan.call("me", "({ name }, ...given) => name(...given)", at(who), who.title())
+    for name, module in others.items():
+        dan.go(f"module/{name}")
+        dan.see(module.words.purpose[0])
+        for offer in dan.run("[...document.querySelectorAll('main button')].map((one) => one.innerText)"):
+            dan.click(offer)
+            look_at(dan, f"module-{name}-form", ["en"], SIGHTS[1:])
+            dan.click("Close")
+
+    dan.go("module/circles")
+    dan.click("Open the circle …", "bid", "Members: Add one", "Members: Add one")
+    typed = {"Title": "market", "Payment (CNY)": 20, "Seats": 2, "Days": 7, "Deposits": 1}
+    for label, text in {**typed, "Members 1": "ada", "Members 2": at("dan")}.items():
+        dan.fill(label, text)
+    dan.click("Continue")
+    dan.sign("2 seats pay 20.00 CNY every 7 days", "Order bid", "members Ada; Dan")
+    dan.click("market", "Take a seat in circle 1 “market” and leave the deposit", "yes", "Continue")
+    dan.sign("Mandate yes")
+    dan.see("Your part")
+    look_at(dan, "module-circle", ["en"], SIGHTS[1:])
+
+    paper = tmp_path / "invoice.txt"
+    paper.write_text("Milk, March.")
+    dan.go("module/invoices")
+    dan.click("Register invoice … to …")
+    for label, text in (("Buyer", "Bo"), ("Number", "7/60"), ("Amount (CNY)", "900")):
+        dan.fill(label, text)
+    choose_time(dan, "Due", "2060-04-30")
+    field = dan.send("Runtime.evaluate", expression="document.querySelector('[type=file]')")["result"]
+    dan.send("DOM.setFileInputFiles", files=[str(paper)], objectId=field["objectId"])
+    dan.wait("document.querySelector('#field-document').value")
+    dan.click("Continue")
+    dan.sign("to Bo: 900.00 CNY, due on 30 Apr", hashlib.sha256(paper.read_bytes()).hexdigest())

@@ -3,7 +3,6 @@
 import json
 import os
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable
@@ -20,6 +19,7 @@ from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.contracts.policies import address_of_key
 from tests.node.transfers import build_transfer
 from tests.patience import PATIENCE_SECONDS
+from tests.warm_start import get_command
 
 
 def own_port() -> int:
@@ -44,9 +44,8 @@ def coop(
 def run(
     module: str, *arguments: str, check: bool = True, typed: str = ""
 ) -> subprocess.CompletedProcess[str]:
-    code = f"import sys; from {module if module != 'node' else 'node.__main__'} import main; main()"
     done = subprocess.run(
-        [sys.executable, "-c", code, *arguments],
+        [*get_command("node.__main__" if module == "node" else module), *arguments],
         input=typed,
         capture_output=True,
         text=True,

@@ -18,6 +18,7 @@ from node.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import coopd, own_port
 from tests.node.cli.member.typing_member import type_command
 from tests.patience import PATIENCE_SECONDS
+from tests.warm_start import get_command
 
 ROOT = Path(__file__).parents[2]
 TRANSCRIPTS = Path(__file__).with_name("transcripts")
@@ -150,8 +151,7 @@ def make_programs(folder: Path) -> Path:
     folder.mkdir()
     for name, module in (("coop", "node.cli.coop"), ("coopd", "node.__main__")):
         path = folder / name
-        start = f'{sys.executable} -c "from {module} import main; main()" "$@"'
-        path.write_text(f"#!/bin/sh\nPYTHONPATH={ROOT}:$PYTHONPATH exec {start}\n")
+        path.write_text(f'#!/bin/sh\nexec {shlex.join(get_command(module))} "$@"\n')
         path.chmod(0o755)
     pip = folder / "pip"
     pip.write_text(f'#!/bin/sh\nexec {sys.executable} -m pip "$@"\n')

@@ -1,4 +1,4 @@
-"""What every test shares: how Hypothesis searches. Knows no part of the project."""
+"""What every test shares: how Hypothesis searches, and which tests run first."""
 
 import os
 
@@ -10,3 +10,10 @@ settings.register_profile(
 )
 settings.register_profile("ci", settings.get_profile("local"), derandomize=True)
 settings.load_profile("ci" if os.environ.get("CI") else "local")
+
+LONGEST = ("tests/cluster/", "tests/web/", "tests/packaging/", "tests/nemesis/")
+
+
+def pytest_collection_modifyitems(items):
+    """Begin with the tests on real processes, so that no worker runs one of them alone at the end."""
+    items.sort(key=lambda item: not item.nodeid.startswith(LONGEST))

@@ -1,10 +1,9 @@
 """Read permissions: every method is public, shared in the co-op, of own rows, or for trusted callers.
 
 A method that is not named here is for trusted callers alone, so a new one tells nobody anything until it is
-named; a query of a module names its readers itself.
- Where the members decided that their books are public (`books_public`, a parameter of the registry),
-whoever may call reads everything. Who may call at all is in `access.py`; how a member proves who he is, in
-`sign_in.py`.
+named; a query of a module names its readers itself. Where the members decided that their books are public
+(`books_public`, a parameter of the registry), whoever may call reads everything. Who may call at all is in
+`access.py`; how a member proves who he is, in `sign_in.py`.
 
 Rows are a member's own when they are of his address, his membership, his loan or his savings account. A
 transaction is his when it touched his account, and `own_legs.py` says how much of it he sees. Bodies of
@@ -90,6 +89,8 @@ FOR_ACCOUNTS: Final = frozenset(
     {"assets_getCashiers", "audit_engagement", "audit_engagements", "audit_listSeeds", "member_getPayee"}
 )
 """For everybody who has an account."""
+WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange"})
+"""They change what the gateway holds, so public books open neither."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
@@ -280,7 +281,7 @@ def check_reader(call: Call, name: str, params: Any) -> Address | None:
     if name in BY_TOPIC:
         check_topic(call, parse_topic(params.topic, params.filter, call.facts))
         return None
-    if _are_books_public(call) and name != "audit_putEnvelope":  # public books are read, not written
+    if _are_books_public(call) and name not in WRITING:
         return None
     if (query := _find_module_query(name)) is not None:
         if not may_read_module(call, query, msgspec.structs.asdict(params)):

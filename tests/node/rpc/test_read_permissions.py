@@ -173,6 +173,12 @@ def test_public_books_show_everybody_everything(gateway: Any, monkeypatch: pytes
     assert ask(gateway, "assets_balance", proof_of(gateway), address=BO, asset=1)["height"] == 3
 
 
+def test_public_books_let_nobody_pose_as_the_notifier(gateway: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
+    for proof in (None, proof_of(gateway)):
+        assert ask(gateway, "notify_exchange", proof, key="0x02", channels=[], answers={}) == "rpc.not_yours"
+
+
 @pytest.mark.parametrize(
     ("terms", "slug"),
     [

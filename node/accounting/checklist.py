@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from node.exports.model import write_amount
 from node.messages.message import Bilingual
-from node.oversight.balances import Books
+from node.oversight.day_balances import Books
 from protocol.contracts.assets.records import CUSTODIANS, get_asset
 from protocol.contracts.audit.records import FINDINGS, UNSETTLED
 from protocol.contracts.ledger.months import find_closing

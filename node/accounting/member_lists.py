@@ -13,7 +13,7 @@ from node.accounting.source import Source, date_of, refuse
 from node.exports.postings import owner_of
 from node.exports.table import Cell, Column, Table, make_columns
 from node.messages.message import Bilingual
-from node.oversight.loans import CurrentLoans, PastLoans, Portfolio, list_products
+from node.oversight.portfolio import CurrentLoans, PastLoans, Portfolio, list_products
 from node.privacy import compute_year_numbers, load_year_secret
 from node.year.balances import Year
 from node.year.listing import compute_list

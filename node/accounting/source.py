@@ -14,7 +14,7 @@ from node.exports.postings import Posting, format_day, read_record
 from node.exports.table import Figure
 from node.messages.message import Bilingual
 from node.messages.translation import Say
-from node.oversight.balances import Books
+from node.oversight.day_balances import Books
 from node.store.environment import Peek
 from node.store.store import Store
 from protocol.addresses import HRP_MAIN, HRP_TEST

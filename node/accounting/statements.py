@@ -14,7 +14,7 @@ from node.exports.class_names import name_class
 from node.exports.postings import format_day
 from node.exports.table import Cell, Figure, Table, make_columns
 from node.messages.message import Bilingual
-from node.oversight.balances import find_month_end
+from node.oversight.day_balances import find_month_end
 from protocol.contracts.ledger.accounts import account_key, compute_balance
 from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, COST, FUNDS, LINES, SURPLUS, Line
 from protocol.contracts.treasury.years import LATE_DAYS, get_calendar, is_income_or_cost

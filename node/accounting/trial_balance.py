@@ -8,7 +8,7 @@ from node.exports.class_names import name_class
 from node.exports.postings import format_day
 from node.exports.table import Cell, Table, make_columns
 from node.messages.message import Bilingual
-from node.oversight.balances import Sums
+from node.oversight.day_balances import Sums
 
 _COLUMNS: Final = make_columns(
     class_="科目",

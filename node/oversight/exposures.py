@@ -7,8 +7,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from node.oversight.balances import Books, NoJournal, find_month_end
-from node.oversight.loans import Debt, PastLoans, Portfolio
+from node.oversight.day_balances import Books, NoJournal, find_month_end
+from node.oversight.portfolio import Debt, PastLoans, Portfolio
 from node.oversight.survey import count_members
 from node.privacy import is_few, list_hidden
 from protocol.contracts.lending.records import INSTALMENTS, get_loan, get_state

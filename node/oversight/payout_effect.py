@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from node.oversight.balances import Books
+from node.oversight.day_balances import Books
 from node.oversight.indicators import SHARES, compute_ratios
-from node.oversight.loans import CurrentLoans
+from node.oversight.portfolio import CurrentLoans
 from node.oversight.survey import Survey, load_limits
 from node.store.store import Store
 from protocol.contracts.ledger.accounts import MEMBER_FREE

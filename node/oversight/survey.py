@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from node.oversight.balances import Balances, Books, NoJournal, Sums
+from node.oversight.day_balances import Balances, Books, NoJournal, Sums
 from node.oversight.indicators import (
     DEFAULT_LIMITS,
     OPERATING_COST,
@@ -14,7 +14,7 @@ from node.oversight.indicators import (
     compute_ratios,
     sum_classes,
 )
-from node.oversight.loans import Debt, PastLoans, Portfolio
+from node.oversight.portfolio import Debt, PastLoans, Portfolio
 from node.privacy import is_few
 from protocol.contracts import auth
 from protocol.contracts.audit.records import LIMITS

@@ -6,9 +6,9 @@ Nothing is written down: the day follows from the books, so all nodes name the s
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from node.oversight.balances import Books, NoJournal
+from node.oversight.day_balances import Books, NoJournal
 from node.oversight.indicators import Limit, Side
-from node.oversight.loans import CurrentLoans, Portfolio
+from node.oversight.portfolio import CurrentLoans, Portfolio
 from node.oversight.survey import BalanceCursor, Reading, Survey, load_limits
 from protocol.money import date_from_days, days_from_date
 

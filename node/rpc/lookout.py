@@ -8,8 +8,8 @@ from functools import partial
 from typing import Final, TypeVar
 
 from node.oversight.annual.figures import Figures, Stated, read_figures
-from node.oversight.annual.making import make_basis, state_year_ends
-from node.oversight.balances import Books
+from node.oversight.annual.from_books import make_basis, state_year_ends
+from node.oversight.day_balances import Books
 from node.oversight.watcher import Watch, Watcher
 from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS

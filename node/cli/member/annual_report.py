@@ -22,7 +22,7 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
         accept_raft: Accept that the chain went back from BFT to Raft.
     """
     from node.oversight.annual import proofs as files
-    from node.oversight.annual.sections import NOTHING, STATED
+    from node.oversight.annual.questions import NOTHING, STATED
     from node.typed_input import read_json_file, read_text_file
 
     shown = read_text_file(report, files.FILE_BYTES_MAX)

@@ -14,7 +14,7 @@ from node.cli.session import say, session
 from node.config import Config
 from node.exports.postings import format_day
 from node.messages.message import Bilingual
-from node.oversight.balances import Books
+from node.oversight.day_balances import Books
 from node.oversight.exposures import AGES, Total, compare_terms, list_ageing, list_due
 from node.oversight.indicator_words import MEANINGS, write_limit, write_since, write_value
 from node.oversight.indicators import (
@@ -27,7 +27,7 @@ from node.oversight.indicators import (
     sum_classes,
     write_percent,
 )
-from node.oversight.loans import PastLoans, Portfolio, list_products
+from node.oversight.portfolio import PastLoans, Portfolio, list_products
 from node.oversight.survey import list_insiders
 from node.oversight.watcher import Watch, Watcher
 from node.privacy import FEWER, compute_year_numbers, is_few, load_year_secret

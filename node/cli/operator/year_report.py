@@ -11,7 +11,7 @@ from node.typed_input import BadInput, fold_name, read_number
 
 if TYPE_CHECKING:
     from node.oversight.annual.proofs import Proofs
-    from node.oversight.balances import Books
+    from node.oversight.day_balances import Books
 
 
 def report(year: str, /, *, out: Path, currency: str = "") -> None:
@@ -34,7 +34,7 @@ def write_annual_report(config: Config, year: int, out: Path, currency: str) -> 
     import msgspec
 
     from node.oversight.annual.proofs import find_proofs_file, write_report
-    from node.oversight.balances import Books
+    from node.oversight.day_balances import Books
     from node.store.store import Store
 
     if out.suffix.lower() not in (".html", ".htm"):
@@ -81,9 +81,9 @@ def write_annual_report(config: Config, year: int, out: Path, currency: str) -> 
 def _make_proofs(config: Config, books: "Books", asset: int, year: int) -> "Proofs":
     from msgspec.structs import astuple
 
-    from node.oversight.annual.making import make_basis, prove_records, state_year_ends
+    from node.oversight.annual.from_books import make_basis, prove_records, state_year_ends
     from node.oversight.annual.proofs import Proofs
-    from node.oversight.loans import CurrentLoans
+    from node.oversight.portfolio import CurrentLoans
     from node.rpc.methods.epochs import seal_form
     from node.rpc.values import to_hex
 

@@ -1,1 +1,1 @@
-"""The annual report. Only `making.py` reads a store: members run all the rest to check one."""
+"""The annual report. Only `from_books.py` reads a store: members run all the rest to check one."""

@@ -11,7 +11,7 @@ from msgspec import Struct
 from node.messages.message import Bilingual
 from node.messages.translation import Say, speak
 from node.oversight.annual.figures import Figures
-from node.oversight.annual.sections import STATED, list_sections
+from node.oversight.annual.questions import STATED, list_sections
 from node.wallet.printed_letter import draw_weave
 from protocol.money import compute_day, date_from_days
 

@@ -7,9 +7,9 @@ import msgspec
 from node.exports.postings import format_day
 from node.messages.message import Bilingual
 from node.messages.translation import translate
-from node.oversight.annual.making import list_ended_years
+from node.oversight.annual.from_books import list_ended_years
 from node.oversight.annual.sheet import Sheet, make_sheet
-from node.oversight.balances import Books, NoJournal
+from node.oversight.day_balances import Books, NoJournal
 from node.oversight.indicator_words import MEANINGS, write_alarm
 from node.oversight.indicators import Limit
 from node.oversight.watcher import Watch

@@ -8,7 +8,7 @@ import pytest
 
 from node.cli.operator.export import open_names
 from node.errors import OperationError
-from node.oversight.balances import Books, Sums
+from node.oversight.day_balances import Books, Sums
 from node.privacy import compute_year_numbers, load_year_secret
 from node.wallet.register import Entry
 from node.wallet.vault import Vault

@@ -10,10 +10,10 @@ from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.localnet.demo_coop import YUAN
 from node.localnet.demo_genesis import demo_address
-from node.oversight import loans
-from node.oversight.balances import Books, NoJournal
+from node.oversight import portfolio as loans
+from node.oversight.day_balances import Books, NoJournal
 from node.oversight.exposures import list_ageing
-from node.oversight.loans import CurrentLoans, PastLoans
+from node.oversight.portfolio import CurrentLoans, PastLoans
 from node.oversight.watcher import Alarm, Watcher
 from node.store.store import Store
 from node.sync.snapshot_files import SnapshotFolder

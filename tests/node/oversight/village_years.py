@@ -9,7 +9,7 @@ from node.config import Config
 from node.exports.postings import format_day
 from node.localnet.demo_coop import COOP, CREDIT, NAMES, SMALL_LOAN, YUAN, decide
 from node.localnet.demo_genesis import UTC_OFFSET_SECONDS, demo_address, demo_key
-from node.oversight.balances import Books
+from node.oversight.day_balances import Books
 from node.terms.products import LOAN
 from protocol import codec
 from protocol.builtins import NEWEST

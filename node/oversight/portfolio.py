@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from node.exports.postings import Posting, format_day
 from node.messages.message import Bilingual
-from node.oversight.balances import Books, NoJournal
+from node.oversight.day_balances import Books, NoJournal
 from protocol.contracts.lending.posting import CODE_MOVED
 from protocol.contracts.lending.product_records import PRODUCTS, Product, ledger_key
 from protocol.contracts.lending.records import (

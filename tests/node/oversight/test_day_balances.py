@@ -1,7 +1,7 @@
 """The balances of a past day are those that the state had as that day ended."""
 
 from node.localnet.demo_genesis import demo_address
-from node.oversight.balances import Sums
+from node.oversight.day_balances import Sums
 from protocol.contracts.ledger.books import list_balances
 from tests.node.oversight.village_years import Village, day_of
 from tests.protocol.calls import savings

@@ -272,7 +272,9 @@ class _Report:
         )
         if not any(year and year.sharing for year in self._figures.years):
             return Section(title, (), [], text)
+        return Section(title, self._years, self._list_shared(), text)
 
+    def _list_shared(self) -> list[Row]:
         def sum_lines(value: Callable[[surplus.Line, surplus.Sums], int]) -> _Value:
             return _shared(lambda sharing: sum(value(*pair) for pair in _list_lines(sharing)))
 
@@ -283,7 +285,7 @@ class _Report:
         names = {
             line.name: "" for year in self._figures.years if year for line, _ in _list_lines(year.sharing)
         }
-        rows = [
+        return [
             self._row(Bilingual("The surplus", "本年盈余"), lambda year: year.result),
             *self._row_if_any(
                 Bilingual("Costs that went to members", "已列入支出、分给社员的部分"),
@@ -318,7 +320,6 @@ class _Report:
                 Bilingual("Stays for later years", "留到以后年度"), _shared(lambda one: one.steps.left)
             ),
         ]
-        return Section(title, self._years, rows, text)
 
     def tell_owned(self) -> Section:
         """The assets."""

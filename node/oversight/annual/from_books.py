@@ -2,8 +2,8 @@
 
 from node.oversight.annual.figures import CHART, Basis, Stated, check_year, read_figures
 from node.oversight.annual.proofs import ProvenRecord
-from node.oversight.balances import Books, NoJournal
-from node.oversight.loans import PastLoans, Portfolio
+from node.oversight.day_balances import Books, NoJournal
+from node.oversight.portfolio import PastLoans, Portfolio
 from node.oversight.survey import count_members
 from node.privacy import is_few
 from protocol.contracts.audit.records import ENGAGEMENTS, FINDINGS

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from node.messages.dates import say_day, say_time
+from node.messages.calendar_words import say_day, say_time
 from node.messages.message import Bilingual
 from protocol.contracts import auth
 from protocol.money import compute_day, compute_midnight

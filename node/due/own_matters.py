@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
 from node.due.matter import Matter, Moment
-from node.messages.dates import say_day
-from node.messages.message import Bilingual
+from node.messages.calendar_words import say_day
+from node.messages.message import Bilingual, Template
 from protocol.contracts import auth, recovery, sched
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
@@ -22,6 +22,8 @@ INSTALMENT_DAYS: Final = 3
 """So long before its day an instalment is told."""
 SAVINGS_DAYS: Final = 7
 """So long before and after its day the end of a term or of a notice is listed."""
+_TERM_ENDS: Final = Template("Savings {n}: the term ends on {day}", "{n} 号账户的定期于 {day} 到期")
+_NOTICE_ENDS: Final = Template("Savings {n}: your notice can be used from {day}", "{n} 号账户通知的钱 {day} 起可取")
 
 
 class Owner(NamedTuple):
@@ -162,23 +164,10 @@ def _list_savings(at: Moment, owner: Owner) -> Iterator[Matter]:
     for _, number in savings.ACCOUNTS.scan_index(at.view, savings.BY_MEMBER, owner.member):
         account = savings.ACCOUNTS.get(at.view, savings.ACCOUNTS.key(number))
         assert account is not None, "the index names it"
-        for kind, day, texts in (
-            (
-                "term",
-                account.matures,
-                ("Savings {n}: the term ends on {day}", "{n} 号账户的定期于 {day} 到期"),
-            ),
-            (
-                "notice",
-                account.notice_day if account.notice else 0,
-                (
-                    "Savings {n}: your notice can be used from {day}",
-                    "{n} 号账户通知的钱 {day} 起可取",
-                ),
-            ),
-        ):
+        notice_day = account.notice_day if account.notice else 0
+        for kind, day, words in (("term", account.matures, _TERM_ENDS), ("notice", notice_day, _NOTICE_ENDS)):
             if abs(day - at.today) <= SAVINGS_DAYS:
-                text, time = Bilingual(*texts, n=number, day=say_day(day)), at.begin_of(day)
+                text, time = words(n=number, day=say_day(day)), at.begin_of(day)
                 yield Matter(kind, f"{number}.{day}", "near", text, time=time, facts={"account": number})
 
 

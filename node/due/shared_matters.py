@@ -166,7 +166,7 @@ def _list_findings(at: Moment) -> Iterator[Shared]:
     for *_, number in audit.FINDINGS.scan_index(at.view, audit.UNSETTLED):
         finding = audit.FINDINGS.get(at.view, audit.FINDINGS.key(number))
         assert finding is not None, "the index names it"
-        command, day = f"coop query audit finding {number}", at.say_day_of(finding.due)
+        command, day = f"coop audit show {number}", at.say_day_of(finding.due)
         if finding.state == audit.FindingState.ANSWERED:
             text = Bilingual("Finding {n} is answered", "{n} 号审计问题已有答复", n=number)
             stage = f"answered {finding.changed}"

@@ -2,7 +2,7 @@
 
 from string import Formatter
 
-from node.messages.dates import say_day
+from node.messages.calendar_words import say_day
 from node.messages.translation import translate
 from node.modules.schema import list_versions
 from node.modules.sentences import Books

@@ -6,7 +6,7 @@ from string import Formatter
 from typing import Final, Protocol
 
 from node.exports.memo_text import show_line
-from node.messages.dates import say_day
+from node.messages.calendar_words import say_day
 from node.messages.translation import speak, translate
 from node.messages.vocabulary import reword
 from node.modules.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values

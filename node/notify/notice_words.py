@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from node.exports.memo_text import show_line
-from node.messages.dates import say_day
+from node.messages.calendar_words import say_day
 from node.messages.message import Bilingual
 from node.messages.translation import translate
 from node.wallet.notice_request import Contact

@@ -234,6 +234,6 @@ METHODS: tuple[Method[Any], ...] = (
         DueChanges,
         "Whose lists of what is due may have something new.",
         get_changes,
-        param_texts={"after": "height of the answer before"},
+        param_texts={"after": "height of the last answer"},
     ),
 )

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from node.messages.dates import say_time
+from node.messages.calendar_words import say_time
 from node.messages.rule_changes import Saying
 from node.messages.translation import speak, translate
 from node.modules.description import describe_module

@@ -75,7 +75,7 @@ def be_clerk(
     proposal: ProposalId,
     modulus: Annotated[s.Number, "of an RSA key of 2,048 bits with the exponent 65537, made for this vote"],
 ) -> s.ClerkId:
-    """Be a clerk of a secret vote, before its first token is asked for; returns the clerk's number."""
+    """Be a clerk of a secret vote, while no token is asked for; returns the clerk's number."""
     view = ctx.view
     row, poll = get_proposal(view, proposal), s.get_poll(view, proposal)
     if not row.is_undecided or poll.askers or poll.ballots:

@@ -29,11 +29,11 @@ class SecretError(ContractError):
         ("这项提案不是无记名投票。", "请查看投票方式：coop vote show 编号"))
     CLERK = (2228, Retry.CHANGE,
         ("A clerk is missing, or this account cannot be one.",
-         "Let up to five holders of the office type, before the vote: coop vote clerk NUMBER"),
+         "Let up to five holders of the office type, ahead of the vote: coop vote clerk NUMBER"),
         ("还没有监票人，或这个账户不能担任。",
          "请担任这个职务的人（最多五位）在投票前输入：coop vote clerk 编号"))
     TOKENS_ENDED = (2229, Retry.NEVER,
-        ("Tokens are no longer given.", "Nothing: they end 24 hours before the vote does."),
+        ("Tokens are no longer given.", "Nothing: none is given in the last 24 hours of a vote."),
         ("领票已经截止。", "领票比投票早 24 小时截止。"))
     TOKEN = (2230, Retry.CHANGE,
         ("The token or a signature on it does not hold.", "Use the machine on which it was asked for."),

@@ -534,6 +534,7 @@ OPERATION_NUMBERS: Final = {
     "books.no_journal": 370, "report.no_year": 371, "report.unbalanced": 372,
     "privacy.disk": 440, "privacy.secret": 441,
     "finding.words": 442, "finding.disk": 443, "letter.code": 444, "sample.disk": 445,
+    "pack.refused": 446,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""

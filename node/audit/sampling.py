@@ -1,4 +1,4 @@
-"""Samples that nobody chose: from a secret of the auditor and a block that he did not know.
+"""Random samples for audits, seeded by a secret of the auditor and a block that he did not know.
 
 *Source*: docs/year/audit.md.
 """

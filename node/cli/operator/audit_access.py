@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.cli.council import send_call
-from node.cli.operator.audit_commands import ReaderOptions
+from node.cli.operator.audit_options import ReaderOptions
 from node.cli.operator.books_access import open_named_key
 from node.cli.payments import read_time, sign_transaction
 from node.cli.rpc_client import RpcClient

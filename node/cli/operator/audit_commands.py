@@ -3,27 +3,14 @@
 What they do is loaded when they run.
 """
 
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.audit_options import ReaderOptions
+
 audit_app = App(name="audit", help="Samples, letters to members, and reports for regulators.")
-
-
-@Parameter(name="*")
-@dataclass(frozen=True)
-class ReaderOptions:
-    """Options of the commands that a reader types; they need no node on this machine.
-
-    Args:
-        wallet: Folder of your keys and your node's address, as `coop` has it; COOP_HOME without it.
-        key: Name of the key to act with.
-    """
-
-    wallet: Path | None = None
-    key: Annotated[str | None, Parameter(name="--as")] = None
 
 
 @audit_app.command
@@ -86,6 +73,21 @@ def letters(
     from node.cli.operator.audit_letters import write_letters
 
     write_letters(reader or ReaderOptions(), sample, contact, day, agrees or [], differs or [])
+
+
+@audit_app.command
+def pack(engagement: int, /, *, until: str, out: Path, currency: str = "") -> None:
+    """Seal the reports of a quarter in one file for a regulator, from a stopped or running node.
+
+    Args:
+        engagement: Number: see coop audit engagements.
+        until: Last day; the reports begin with its calendar quarter.
+        out: File to write.
+        currency: Its symbol, when there are several.
+    """
+    from node.cli.operator.audit_pack import write_pack
+
+    write_pack(engagement, until, out, currency)
 
 
 @audit_app.command

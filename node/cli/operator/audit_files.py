@@ -4,9 +4,9 @@ from contextlib import closing
 
 from node.audit.read_log import KIND, ReadLog
 from node.cli.columns import line_up
+from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
-from node.config import load
 from node.errors import disk_errors
 from node.files import write_over
 from node.messages.message import Bilingual
@@ -19,7 +19,7 @@ from protocol.vm.view import View
 
 def check_log() -> None:
     """Show each day of the readers' log, and whether the chain has its digest."""
-    config = load(session.home)
+    config = find_place().configs[0]
     log, rows = ReadLog(config.home), []
     with closing(Store.open(config.store_path, readonly=True)) as store, store.view() as state:
         for day in log.list_days():
@@ -41,7 +41,7 @@ def check_log() -> None:
 
 def forget_year(year: int) -> None:
     """Destroy the secret of a year; an empty file stays, so that no new one is drawn unnoticed."""
-    file = find_year_secret(load(session.home).home, year)
+    file = find_year_secret(find_place().configs[0].home, year)
     if not file.exists():
         raise Failure(
             Bilingual("Nothing was erased.", "没有销毁。"),

@@ -11,7 +11,7 @@ from node.audit.reply_codes import ReplyCode
 from node.audit.sampling import Population
 from node.cli.columns import line_up
 from node.cli.operator.audit_access import Reader, open_reader
-from node.cli.operator.audit_commands import ReaderOptions
+from node.cli.operator.audit_options import ReaderOptions
 from node.cli.operator.audit_samples import WRITE_FILES, Sample
 from node.cli.payments import find_asset
 from node.cli.session import say, session

@@ -55,7 +55,7 @@ class Engaged(EventRecord):
 
 @event(ID, 2)
 class Ended(EventRecord):
-    """An engagement was ended before its time."""
+    """An engagement was ended early."""
 
     engagement: EngagementId
     reader: Address

@@ -1,0 +1,117 @@
+"""`coopd audit pack`: the reports of a quarter that an engagement opens, sealed for its reader."""
+
+import io
+import time
+import zipfile
+from contextlib import closing
+from pathlib import Path
+from typing import Final
+
+from node.accounting.catalog import REPORTS
+from node.accounting.source import Options, Source, open_source, refuse
+from node.audit.read_log import Reading, ReadLog
+from node.cli.exporting import read_days
+from node.cli.operator.target_node import find_place
+from node.cli.session import say, session
+from node.errors import disk_errors
+from node.exports.model import Days
+from node.files import write_whole
+from node.messages.message import Bilingual
+from node.messages.translation import speak
+from node.messages.vocabulary import choose_vocabulary
+from node.store.store import Store
+from node.wallet.envelopes import seal_envelope
+from protocol.addresses import format_address
+from protocol.builtins import REGISTRY
+from protocol.contracts.audit.readers import list_holding
+from protocol.contracts.audit.records import ENGAGEMENTS, Scope, Terms
+from protocol.contracts.documents import VIEW_KEYS
+from protocol.money import date_from_days, days_from_date
+from protocol.params import UINT32_MAX
+
+_ALL_ROWS: Final = Scope.BOOKS | Scope.ACCOUNTS | Scope.LOANS
+_SCOPES: Final = {
+    "trial-balance": Scope.BOOKS,
+    "results": Scope.BOOKS,
+    "balance-sheet": Scope.BOOKS,
+    "tax": Scope.ACCOUNTS,
+    "late-loans": Scope.LOANS,
+    "balances": Scope.ACCOUNTS | Scope.LOANS,
+    "ledger": _ALL_ROWS,
+    "journal": _ALL_ROWS,
+}
+"""What each report needs."""
+_FORMS: Final = ("csv", "xlsx")
+
+
+def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
+    """Write the pack, once the readers' log has it."""
+    config = find_place().configs[0]
+    choose_vocabulary(config.chinese_words)
+
+    def read_quarter(today: str) -> Days:
+        last = read_days("", until, today).last or 0
+        year, month, _ = date_from_days(last)
+        return Days(days_from_date(year, month - (month - 1) % 3, 1), last)
+
+    options, language = Options(config.home, currency), speak(session.terminal.language)
+    with (
+        closing(Store.open(config.store_path, readonly=True)) as store,
+        open_source(store, language, read_quarter, options) as source,
+    ):
+        now = max(int(time.time()), source.place.time)
+        terms = _find_terms(source, engagement, now)
+        key = VIEW_KEYS.get(source.books.view, VIEW_KEYS.key(terms.reader))
+        if key is None:
+            raise refuse(
+                "pack.refused",
+                Bilingual("the reader has published no view key.", "受托人尚未公布查看密钥。"),
+                Bilingual("ask them to type: coop memo publish", "请对方执行：coop memo publish"),
+            )
+        names = [name for name, scope in _SCOPES.items() if not scope & ~terms.scope]
+        sealed = seal_envelope(_zip_reports(source, names), key.key)
+        whose = tuple(source.members) if terms.scope & (Scope.ACCOUNTS | Scope.LOANS) else ()
+        reading = Reading(now, format_address(terms.reader, source.place.hrp), engagement, "pack", whose)
+        day = source.place.day(now)
+    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
+        ReadLog(config.home).append(day, reading)
+        write_whole(out, sealed)
+    session.terminal.show(
+        {"file": str(out), "reports": names},
+        say(
+            "Reports sealed: {count}. The reader opens them by: coop audit open {file} reports.zip",
+            "已加密 {count} 份报表。请受托人执行：coop audit open {file} reports.zip",
+            count=len(names),
+            file=out,
+        ),
+    )
+
+
+def _find_terms(source: Source, engagement: int, now: int) -> Terms:
+    view = source.books.view
+    row = ENGAGEMENTS.get(view, ENGAGEMENTS.key(engagement)) if 0 < engagement <= UINT32_MAX else None
+    terms = dict(list_holding(REGISTRY, view, row.terms.reader, now)).get(engagement) if row else None
+    if (
+        terms
+        and terms.scope & Scope.BOOKS
+        and terms.first_day <= source.first_day <= source.last_day <= terms.last_day
+    ):
+        return terms
+    raise refuse(
+        "pack.refused",
+        Bilingual(
+            "engagement {n} does not hold, or does not open the books of this quarter.",
+            "{n} 号审计委托已失效，或不含这个季度的账簿。",
+            n=engagement,
+        ),
+        Bilingual("see: coop audit engagements", "请看：coop audit engagements"),
+    )
+
+
+def _zip_reports(source: Source, names: list[str]) -> bytes:
+    with io.BytesIO() as file:
+        with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
+            for name in names:
+                for form in _FORMS:
+                    archive.writestr(f"{name}.{form}", REPORTS[name][form](source).content)
+        return file.getvalue()

@@ -34,6 +34,7 @@ from protocol.contracts.lending.records import LOAN_OFFICER
 from protocol.contracts.members.records import MemberKind
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.records import COUNCIL
+from protocol.contracts.surplus.records import RECORDER
 from protocol.money import compute_day, date_from_days
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Address, Seconds
@@ -104,6 +105,7 @@ OFFICES: Final = (
     LOAN_OFFICER,
     "desk",
     SUPERVISORS,
+    RECORDER,
 )
 SAVINGS: Final = (
     {"like": "book", "name": "savings book", "rate": {"0": "2 %", "10,000": "2.5 %"}},
@@ -312,6 +314,7 @@ def _offices() -> Value:
         ),
         call("members.grant_role", demo_address("audit"), "auditor", term_seconds=0),
         call("members.grant_role", demo_address(SUPERVISOR), SUPERVISORS, term),
+        call("members.grant_role", demo_address("ren"), RECORDER, term_seconds=0),
         call("members.grant_role", demo_address("lex"), "compliance", term_seconds=0),
         call("auth.open", board),
         call("auth.grant_role", board, COUNCIL),

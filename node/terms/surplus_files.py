@@ -153,7 +153,8 @@ class _Reading:
 
     def refuse(self, slug: str, path: KeyPath, found: Any, right: str) -> None:
         shown = "" if found is None else f'"{found}"'[:80]
-        self.problems.append(Problem(slug, self.file.locate(*path), "", str(path[-1])[:40], shown, right))
+        key = next(part for part in reversed(path) if isinstance(part, str))
+        self.problems.append(Problem(slug, self.file.locate(*path), "", key[:40], shown, right))
 
     def read(self, path: KeyPath, written: Any, notation: Any, kind: object = None) -> Any:
         """Return a value; None when it is refused.

@@ -67,7 +67,7 @@ def compute_list(store: Store, terms: Terms, year: Year, fetched: Fetched | None
             journal = JoinedJournal(peek, fetched.folder, fetched.height)
             last = fetched.last_height if last is None else last
         measures = Measures(journal, state, year, terms.asset)
-        by_measure = {one: measures.count(one) for one in dict.fromkeys(line.points for line in terms.lines)}
+        by_measure = measures.count(line.points for line in terms.lines)
         own_tax = {line.tax_by: measures.read_noted(line.tax_by) for line in terms.lines if line.tax_by}
         staying = {member for line in terms.lines if line.stay for member in by_measure[line.points]}
         left = _find_left(View(state), staying, last)

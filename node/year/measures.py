@@ -1,14 +1,15 @@
 """Measures: what each member contributed in a year, read from the journal and the state.
 
 The result depends on no moment after the year's end, so all nodes get the same points whenever they compute
-them. A measure walks its accounts once and keeps a number a member; the lowest balance of
+them. The accounts of a source are walked once, which keeps a number a member; the lowest balance of
 a month keeps 16 bytes for each change, too, since it is that of a member's accounts together.
 """
 
 from array import array
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from functools import cached_property
+from itertools import chain
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from node.year.balances import Change, Year, sum_days, sum_month_ends, sum_month_lows
@@ -22,6 +23,7 @@ from protocol.contracts.shares import records as shares
 from protocol.contracts.surplus.notes import scan_noted
 from protocol.contracts.surplus.records import Measure, Sample, Source
 from protocol.money import compute_day
+from protocol.vm.records import replace
 from protocol.vm.view import StateReader, View
 
 LIABILITIES: Final = range(2_000, 3_000)
@@ -31,7 +33,6 @@ Points: TypeAlias = dict[int, int]
 """By member."""
 Holdings: TypeAlias = Iterable[tuple[int, list[Change]]]
 """A member and the changes of one of the member's balances."""
-Sum: TypeAlias = Callable[[Iterable[Change], Year], int]
 
 
 class Row(NamedTuple):
@@ -75,11 +76,6 @@ class Journal(Protocol):
         ...
 
 
-_SUMS: Final[dict[int, Sum]] = {
-    Sample.DAILY: sum_days,
-    Sample.MONTH_END: sum_month_ends,
-    Sample.LOWEST_OF_MONTH: sum_month_lows,
-}
 _CLASSES: Final[dict[int, tuple[bytes, tuple[int, ...]]]] = {
     Source.SHARES: (shares.ADDRESS_OF, (shares.SHARE_CAPITAL,)),
     Source.SAVINGS: (savings.ADDRESS_OF, (savings.SAVINGS, savings.TERM_DEPOSIT)),
@@ -103,37 +99,51 @@ class Measures:
         self._journal, self._view, self._asset = journal, View(state), asset
         self._year, self._times = year, year.times
 
-    def count(self, measure: Measure) -> Points:
+    def count(self, measures: Iterable[Measure]) -> dict[Measure, Points]:
         """Return the points of all members; they may be 0, or below it when more came back than was paid."""
+        samples: dict[Measure, set[int]] = defaultdict(set)
+        for measure in measures:
+            samples[replace(measure, sample=Sample.ONCE)].add(measure.sample)
+        return {
+            replace(source, sample=sample): points
+            for source, wanted in samples.items()
+            for sample, points in self._count_source(source, wanted).items()
+        }
+
+    def _count_source(self, measure: Measure, samples: set[int]) -> dict[int, Points]:
+        """Return the points by sample, from one walk."""
         match measure.source:
             case Source.SHARES:
-                return self._sum_holdings(self._walk_shares(measure), _SUMS[measure.sample])
+                return self._sum_holdings(self._walk_shares(measure), samples)
             case Source.SAVINGS:
-                return self._sum_holdings(self._walk_savings(measure), _SUMS[measure.sample])
+                return self._sum_holdings(self._walk_savings(measure), samples)
             case Source.LOAN_INTEREST:
-                return self._sum_loan_interest(measure)
+                points = self._sum_loan_interest(measure)
             case Source.PAID_TO:
-                return self._sum_paid_to(measure)
+                points = self._sum_paid_to(measure)
             case Source.PAID_BY:
-                return {member: -paid for member, paid in self._sum_paid_to(measure).items()}
+                points = {member: -paid for member, paid in self._sum_paid_to(measure).items()}
             case _:
-                return self.read_noted(measure.name)
+                points = self.read_noted(measure.name)
+        return {Sample.ONCE: points}
 
     def read_noted(self, name: str) -> Points:
         """Return what a recorder has noted under a name."""
         return dict(scan_noted(self._view, name, self._year.name))
 
-    def _sum_holdings(self, holdings: Holdings, add_up: Sum) -> Points:
-        points: Points = defaultdict(int)
-        if add_up is not sum_month_lows:
-            for member, changes in holdings:
-                points[member] += add_up(changes, self._year)
-            return points
+    def _sum_holdings(self, holdings: Holdings, samples: set[int]) -> dict[int, Points]:
+        points: dict[int, Points] = {sample: defaultdict(int) for sample in samples}
         joined: dict[int, array[int]] = defaultdict(lambda: array("q"))
         for member, changes in holdings:
-            joined[member].extend(number for change in changes for number in change)
+            for sample in samples:
+                if sample == Sample.LOWEST_OF_MONTH:
+                    joined[member].extend(chain.from_iterable(changes))
+                else:
+                    add_up = sum_days if sample == Sample.DAILY else sum_month_ends
+                    points[sample][member] += add_up(changes, self._year)
         for member, flat in joined.items():
-            points[member] = add_up(zip(flat[::2], flat[1::2], strict=True), self._year)
+            changes = list(zip(flat[::2], flat[1::2], strict=True))
+            points[Sample.LOWEST_OF_MONTH][member] = sum_month_lows(changes, self._year)
         return points
 
     def _walk_shares(self, measure: Measure) -> Holdings:

@@ -72,7 +72,7 @@ def read_points(path: Path, measure: str, decimals: int) -> dict[int, int]:
 
 
 def _add_row(found: dict[int, int], row: Row, who: Cell, points: int) -> None:
-    member = numbers.unwrap(fold_name(show(who)))
+    member = numbers.unwrap(fold_name(show(who))).removesuffix(".0")
     if not member.isdecimal() and any(_TOTAL.fullmatch(_fold(cell)) for cell in row):
         if points != sum(found.values()):
             raise Unreadable(

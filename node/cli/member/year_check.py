@@ -106,7 +106,7 @@ class _OwnBooks:
                 for one in self._fetch(shares.capital_key(member, self._asset)):
                     self.prove(shares.HELD_AT.key(member, measure.number, HEIGHT_LAST - one.height))
         if measure.source in (Source.SHARES, Source.SAVINGS):
-            return measures.Measures(self, self.state, year, self._asset).count(measure)
+            return measures.Measures(self, self.state, year, self._asset).count([measure])[measure]
         paid = -sum(one.signed for one in self.list_own() if one.time in year.times and _is_of(measure, one))
         return dict.fromkeys(self._members, -paid if measure.source == Source.PAID_BY else paid)
 

@@ -84,8 +84,8 @@ def test_an_account_that_version_1_closed_is_known_by_its_rows(chain: YearChain)
     with chain.store.journal_walk() as (peek, state):
         forgetful = MemoryState({key: row for key, row in state.items() if key != CLOSED.key(account)})
         measures = Measures(OwnJournal(peek, state, 0, state.height), forgetful, YEAR, ASSET)
-        assert measures.count(saved(Sample.MONTH_END, 3)) == expected
-        assert not measures.count(saved(Sample.MONTH_END, 1))
+        found = measures.count([saved(Sample.MONTH_END, 3), saved(Sample.MONTH_END, 1)])
+    assert list(found.values()) == [expected, {}]
 
 
 def test_a_year_ends_at_the_midnight_of_the_co_op(chain: YearChain) -> None:

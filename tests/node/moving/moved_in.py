@@ -156,7 +156,7 @@ class LocalChain(SmallChain):
         self.commit()
 
     def _open(self, path: Path) -> None:
-        self._path, self.store = path, Store.open(path)
+        self._path, self.home, self.store = path, path.parent, Store.open(path)
         self.executor = Executor(self.store)
         self._opened = open_gateway(self)
         self.gateway = next(self._opened)

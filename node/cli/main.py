@@ -27,6 +27,7 @@ from node.cli.operator.params import params_app
 from node.cli.operator.prometheus import prometheus_app
 from node.cli.operator.proxy import proxy
 from node.cli.operator.rejoin import rejoin
+from node.cli.operator.relay import relay
 from node.cli.operator.restart import restart_app
 from node.cli.operator.rotation import validator_ls, validator_rotate
 from node.cli.operator.snapshot import snapshot_app
@@ -53,6 +54,7 @@ app.command(health)
 app.command(top)
 app.command(watch)
 app.command(export)
+app.command(relay)
 app.command(proxy)
 app.command(check)
 app.command(service)

@@ -46,6 +46,7 @@ from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS, Account
 from protocol.contracts.sched import JOBS
 from protocol.errors import Rejected
+from protocol.modules.bridge.first import RECEIVED
 from protocol.plugin import v2
 from protocol.plugin.v2.declare import ModuleQuery
 from protocol.types import Address
@@ -84,6 +85,9 @@ voting_poll voting_secrecy voting_secretBallots voting_token voting_unsigned gov
 """
 PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 """Totals, products, rules, proposals and what proves them; and what changes nothing but by a signature."""
+
+_RECEIVED_KEYS: Final = "0x" + RECEIVED.table.prefix.hex()
+"""When a payment of another co-op was paid here, and nothing of whom or how much: its refunds need that."""
 
 FOR_ACCOUNTS: Final = frozenset(
     {"assets_getCashiers", "audit_engagement", "audit_engagements", "audit_listSeeds", "member_getPayee"}
@@ -276,6 +280,7 @@ def check_reader(call: Call, name: str, params: Any) -> Address | None:
         call.caller.trust is Trust.TRUSTED
         or name in PUBLIC
         or (name == "loan_quote" and params.address is None)
+        or (name == "proof_get" and params.key.lower().startswith(_RECEIVED_KEYS))
     ):
         return None
     if name in BY_TOPIC:

@@ -158,6 +158,7 @@ def change_purchase(config: Config, height: int) -> None:
         store.environment.write(lambda txn: txn.put(JOURNAL, key, packed))
 
 
+@pytest.mark.slow
 async def test_three_nodes_say_one_root_though_one_began_with_a_snapshot(
     planned: Planned, monkeypatch
 ) -> None:
@@ -184,6 +185,7 @@ async def test_a_node_with_another_row_is_named_and_mends_its_list(planned: Plan
         await net.until(lambda: load_summary(net, 1) == plan.summary)
 
 
+@pytest.mark.slow
 async def test_nodes_that_are_killed_while_paying_pay_each_row_once(
     planned: Planned, monkeypatch, tmp_path
 ) -> None:

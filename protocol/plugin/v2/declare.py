@@ -92,6 +92,10 @@ class ModuleQuery(core.DeclaredQuery[P, R]):
         return answer
 
 
+_Methods: TypeAlias = tuple[ModuleMethod[..., Any], ...]
+_Queries: TypeAlias = tuple[ModuleQuery[..., Any], ...]
+
+
 def method(
     contract: ContractId, number: int, *capabilities: Capability, gas: int, pause: int = PAUSE_SECONDS_MAX
 ) -> Callable[[Callable[Concatenate[Ctx, P], R]], ModuleMethod[P, R]]:
@@ -225,42 +229,29 @@ def module(
         ValueError: a number, a name or a part is not one that a module may have.
     """
     kept = Kept.of(number)
-    if any(one.contract != number for one in methods) or any(one.contract != number for one in queries):
-        raise ValueError(f"{name}: a method or a query belongs to another contract")
-    if any(one.id > NUMBER_MAX for one in methods):
-        raise ValueError(f"{name}: the number of a method is above {NUMBER_MAX}")
+    _check_own(number, name, methods, queries)
     if begin is not None:
         methods = (*methods, _declare_begin(number, begin))
     if parameters:
         setter, getter = _declare_parameters(number, kept, parameters)
         methods, queries = (*methods, setter), (*queries, getter)
     guarded = schema.make_contract(
-        *(
-            _same,
-            _same,
-            number,
-            name,
-            version,
-            words.purpose[0],
-            (*tables, kept.counts, kept.settings, kept.allowances),
-        ),
-        tuple([_plain_method(one) for one in methods]),
-        tuple([_plain_query(one, lambda: made) for one in queries]),
-        *(event_types(*events), () if errors is None else errors.types(), (), layer),
+        _same,
+        _same,
+        number,
+        name,
+        version,
+        doc=words.purpose[0],
+        records=(*tables, kept.counts, kept.settings, kept.allowances),
+        methods=tuple([_plain_method(one) for one in methods]),
+        queries=tuple([_plain_query(one, lambda: made) for one in queries]),
+        events=event_types(*events),
+        errors=() if errors is None else errors.types(),
+        invariants=(),
+        layer=layer,
     )
-    own = {CHAIN: System(f"sched:{name}")}
-    parts = _given(guarded) | {
-        "methods": tuple(
-            replace(one, run=safe.run, capabilities=tuple(own.get(cast(Any, c), c) for c in one.capabilities))
-            for one, safe in zip(methods, guarded.methods, strict=True)
-        ),
-        "queries": tuple(
-            replace(one, run=safe.run) for one, safe in zip(queries, guarded.queries, strict=True)
-        ),
-        "parameters": parameters,
-    }
     made: Module = Module(
-        **parts,
+        **_keep_declarations(guarded, methods, queries) | {"parameters": parameters},
         words=_complete(words),
         objects=objects,
         movements=() if movements is None else tuple(movements),
@@ -271,6 +262,26 @@ def module(
         vote_type=vote_type,
     )
     return made
+
+
+def _check_own(number: int, name: str, methods: _Methods, queries: _Queries) -> None:
+    if any(one.contract != number for one in methods) or any(one.contract != number for one in queries):
+        raise ValueError(f"{name}: a method or a query belongs to another contract")
+    if any(one.id > NUMBER_MAX for one in methods):
+        raise ValueError(f"{name}: the number of a method is above {NUMBER_MAX}")
+
+
+def _keep_declarations(guarded: Contract, methods: _Methods, queries: _Queries) -> dict[str, Any]:
+    """Return the parts of a contract with its methods and queries as declared, each running its guard."""
+    own_job = System(f"sched:{guarded.name}")
+    kept_methods = [
+        replace(
+            one, run=safe.run, capabilities=tuple([own_job if c == CHAIN else c for c in one.capabilities])
+        )
+        for one, safe in zip(methods, guarded.methods, strict=True)
+    ]
+    kept_queries = [replace(one, run=safe.run) for one, safe in zip(queries, guarded.queries, strict=True)]
+    return _given(guarded) | {"methods": tuple(kept_methods), "queries": tuple(kept_queries)}
 
 
 def _same(given: object) -> object:

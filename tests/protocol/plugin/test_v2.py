@@ -180,7 +180,7 @@ SECOND = v2.module(
 @method(ABOVE, 1, Signed(), gas=1)
 def look_down(ctx: Ctx) -> Uint8:
     """Ask and call the module below."""
-    return ctx.ask(query_size, 10) + ctx.call(forget, 1)
+    return ctx.ask(query_size, 10) + ctx.call(forget, jar=1)
 
 
 UPPER = v2.module(ABOVE, "upper", 1, WORDS, methods=(look_down,), layer=5, needs=("jars",))

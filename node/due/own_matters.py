@@ -23,7 +23,9 @@ INSTALMENT_DAYS: Final = 3
 SAVINGS_DAYS: Final = 7
 """So long before and after its day the end of a term or of a notice is listed."""
 _TERM_ENDS: Final = Template("Savings {n}: the term ends on {day}", "{n} 号账户的定期于 {day} 到期")
-_NOTICE_ENDS: Final = Template("Savings {n}: your notice can be used from {day}", "{n} 号账户通知的钱 {day} 起可取")
+_NOTICE_ENDS: Final = Template(
+    "Savings {n}: your notice can be used from {day}", "{n} 号账户通知的钱 {day} 起可取"
+)
 
 
 class Owner(NamedTuple):

@@ -123,7 +123,9 @@ def _read_contacts(file: Path) -> dict[int, Contact]:
             language = language.lower() or session.terminal.language
             contacts[member] = _make_contact(channel.lower(), address, language)
     except (Failure, BadInput, csv.Error) as bad:
-        place = Bilingual("{name}, line {line}", "{name} 第 {line} 行", name=file.name, line=reader.line_num or 1)
+        place = Bilingual(
+            "{name}, line {line}", "{name} 第 {line} 行", name=file.name, line=reader.line_num or 1
+        )
         why = str(bad) if isinstance(bad, csv.Error) else bad.why.without_stop()
         raise _bad_row(SENTENCE_ABOUT(subject=place, text=why).without_stop()) from None
     return contacts

@@ -44,7 +44,7 @@ def _list_calls_to_vote(
         return not has_voted and is_eligible(view, policy, proposal, member)
 
     title, command = show_line(proposal.title), f"coop vote show {number}"
-    facts = {"proposal": number}
+    facts: dict[str, int | str] = {"proposal": number, "title": title}
     text = Bilingual(
         'Vote on "{title}" until {until}',
         "“{title}”等您投票，{until} 截止",

@@ -150,8 +150,9 @@ def test_past_loans_are_what_they_were_through_all_that_can_happen_to_one(villag
     with village.books() as books:
         past = PastLoans(books, 1, current.catch_up(books))
         for day, then in reversed(seen.items()):
-            portfolio = past.go_back(day)
-            assert (+portfolio.owed, sorted(portfolio.walk_late(day, 1))) == then
+            at_once = PastLoans(books, 1, current.catch_up(books))
+            for portfolio in (past.go_back(day), at_once.go_back(day)):
+                assert (+portfolio.owed, sorted(portfolio.walk_late(day, 1))) == then
 
 
 def test_another_look_reads_only_the_loans_that_changed(village, monkeypatch):

@@ -78,8 +78,7 @@ def test_another_root_is_seen(monkeypatch: pytest.MonkeyPatch) -> None:
         return next(answers)
 
     monkeypatch.setattr(conformance, "_run", run)
-    source = conformance.open_source(str(SAMPLE))
-    _, problems = conformance._compare(source, str(SAMPLE), 1, 8, ())
+    _, problems = conformance._compare(str(SAMPLE), 1, 8, ())
     assert problems == ["this Python, seed 0 -O: block 2 has another root"]
 
 

@@ -11,6 +11,7 @@ from protocol.addresses import parse_address
 from protocol.contracts import opening
 from protocol.contracts.savings.records import ProductKind
 from protocol.params import QUERY_ITEMS_MAX
+from protocol.contracts.treasury.years import Calendar
 from protocol.types import Address
 
 
@@ -41,6 +42,7 @@ class CoopFacts:
     custodians: tuple[Address, ...]
     cashiers: tuple[Address, ...]
     newest: opening.Newest
+    calendar: Calendar
 
     def make_coop(self) -> Coop:
         """Return what the table of a new product can name."""
@@ -88,6 +90,7 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
         tuple([parse_address(one)[1] for one in custodians]),
         tuple([parse_address(one)[1] for one in cashiers]),
         opening.Newest(**chain.call("opening_newest")["value"]),
+        Calendar(int(chain.call("treasury_years", asset=currency.number)["value"]["firstMonth"])),
     )
 
 

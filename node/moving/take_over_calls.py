@@ -469,7 +469,7 @@ class Conversion:
                 shape_name(line.name, LINE_NAME_BYTES_MAX),
                 line.amount,
                 line.spent,
-                self._day.year,
+                self._facts.calendar.compute_year(count_days(self._day)),
                 False,
                 "",
             )

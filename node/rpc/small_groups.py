@@ -69,17 +69,15 @@ def _list_savers(view: View, asset: int) -> tuple[_Groups, _Groups]:
 
 
 def _list_borrowers(view: View, asset: int) -> _Groups:
-    def walk(number: int) -> Iterator[int]:
+    def find(number: int) -> set[int]:
+        running = lending.STATES.scan_index(view, lending.BY_DAY, number)
+        found = _take_enough(lending.get_loan(view, loan).member for *_, loan in running)
         total = lending.TOTALS.get(view, lending.TOTALS.key(number))
-        for member, loan in (
-            lending.LOANS.scan_index(view, lending.BY_MEMBER) if total and total.principal else ()
-        ):
-            row = lending.get_loan(view, loan)
-            if row.product == number and row.status == lending.LoanStatus.ACTIVE:
-                yield member
+        # A loan for which no day is planned is in no index: what is out is then taken for one member's.
+        return found or ({0} if total and total.principal else set())
 
     numbers = [PRODUCTS.parts(key)[0] for key, row in PRODUCTS.scan(view) if row.terms.asset == asset]
-    return {number: _take_enough(walk(number)) for number in numbers}
+    return {number: find(number) for number in numbers}
 
 
 def _are_few(groups: Iterable[set[int]]) -> bool:

@@ -72,3 +72,9 @@ def test_members_engage_and_accept_by_vote(village):
     village.chain.go_to("2040-01-14", 3)
     assert [row["terms"]["scope"] for row in village.json("--as ada audit engagements")] == [1]
     assert village.json("--as ada audit findings")[0]["state"] == "accepted"
+
+
+def test_members_can_propose_the_office_and_the_type_of_votes(village):
+    office = village.ok("--as ada -y propose --new office --like supervisors --name overseers --dry-run")
+    vote = village.ok("--as ada -y propose --new vote --like audit --name checks --dry-run")
+    assert 'like "supervisors"' in office and 'like "audit"' in vote and "would be applied" in vote

@@ -1,0 +1,18 @@
+"""A member who was paid together with others finds the own row on the page, and no other."""
+
+import pytest
+
+from node.localnet.demo_genesis import demo_address
+from tests.web.village import at
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+
+def test_a_payment_to_many_shows_the_own_leg(village, phone):
+    zara = village.let_in(phone(), "zara")
+    wages = ((demo_address("zara"), 7_001), (demo_address("yusuf"), 8_002))
+    village.do("ada", "assets.transfer_many", ..., 1, wages)
+    paid = village.ask("tx_list", address=at("zara"), limit=1)["items"][0]
+    zara.go(f"explorer/{paid['receipt']['ref']}")
+    zara.see("70.01", "did the sums itself")
+    assert "80.02" not in zara.text("main")

@@ -122,7 +122,7 @@ class YearChain(SmallChain):
         self.genesis = assemble_genesis(self.operators, time_ms, "year-1", EngineKind.RAFT, programs)
         self.genesis_hash = self.genesis.compute_hash()
         found_store(path, self.genesis)
-        self.path, self.store = path, Store.open(path)
+        self.path, self.home, self.store = path, path.parent, Store.open(path)
         self.executor = Executor(self.store)
         self._by_key = {one.consensus_key.public_key: one.consensus_key for one in self.operators}
 

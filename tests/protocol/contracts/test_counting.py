@@ -44,7 +44,7 @@ def write_election(
     for at in range(candidates):
         e.CANDIDATES.put(view, e.CANDIDATES.key(NUMBER, at), e.Candidate(member=at + 1, has_left=False))
     for amount, ranking in papers:
-        e._bundle(view, NUMBER, ranking, amount)
+        e.add_papers(view, NUMBER, ranking, amount)
     state.apply(view.collect_writes())
     return state
 

@@ -239,7 +239,7 @@ def test_a_real_ward_is_counted_on_the_chain() -> None:
     e.ELECTIONS.put(view, e.ELECTIONS.key(number), e.Election(row.terms, candidates))
     for count, ranking in ward["input"]["ballots"]:
         for _ in range(count):
-            e._bundle(view, number, tuple(c - 1 for c in ranking), 1)
+            e.add_papers(view, number, tuple(c - 1 for c in ranking), 1)
     used = view.gas_used
     assert query_count(QueryContext(view, Seconds(hall.time)), number) is None, "it has not begun"
     elected = None

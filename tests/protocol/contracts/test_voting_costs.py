@@ -85,7 +85,7 @@ def draw_papers(view: View, number: int, candidates: int, count: int) -> int:
             name = (state >> 8 * place) % candidates
             if name not in ranking:
                 ranking.append(name)
-        e._bundle(view, number, tuple(ranking), 1)
+        e.add_papers(view, number, tuple(ranking), 1)
     return sum(1 for _ in e.BUNDLES.scan(view, number))
 
 
@@ -98,7 +98,7 @@ def draw_full_papers(view: View, number: int, count: int) -> None:
             state = state * 6_364_136_223_846_793_005 + 1_442_695_040_888_963_407 & (1 << 64) - 1
             other = place + (state >> 33) % (CANDIDATES_MAX - place)
             names[place], names[other] = names[other], names[place]
-        e._bundle(view, number, tuple(names[: e.PREFERENCES_MAX]), 1)
+        e.add_papers(view, number, tuple(names[: e.PREFERENCES_MAX]), 1)
 
 
 def count_runs(candidates: int, names: int) -> tuple[int, list[int]]:

@@ -89,6 +89,7 @@ def refusal_of(run, text: str, language: str = "en") -> str:
     return render_failure(raised.value, language)
 
 
+@pytest.mark.slow
 def test_a_trial_shows_totals_and_examples(try_plan) -> None:
     shown = " ".join(year_trial.describe_trial(try_plan()).split())
     assert "Dividend 50 250.83 0.00 0.00 250.83" in shown
@@ -96,6 +97,7 @@ def test_a_trial_shows_totals_and_examples(try_plan) -> None:
     assert "member 2 Bonus on savings 600.00 at 12 months' lows / 12 x 1 % 0.50 tax 0.05 0.45" in shown
 
 
+@pytest.mark.slow
 def test_a_refusal_names_the_rule_and_the_line_of_the_file(try_plan) -> None:
     above_cap = PLAN.replace('"0.5 %"', '"5.0001 %"')
     english, chinese = (refusal_of(try_plan, above_cap, language) for language in ("en", "zh"))
@@ -149,6 +151,7 @@ def test_a_list_that_is_not_what_the_own_statements_give_is_found(
     assert village("--as dan year").code == 0
 
 
+@pytest.mark.slow
 def test_a_row_that_the_gateway_changed_is_found(village: Village, try_plan, monkeypatch) -> None:
     make_plan(village, try_plan())
     monkeypatch.setattr(surplus_part.OwnRow, "of", partial(surplus_part.OwnRow.of, tax=0))
@@ -175,6 +178,7 @@ def test_a_member_reads_no_records_of_another(village: Village) -> None:
     assert village.gateway.post(stranger)["error"]["data"]["slug"] == "rpc.not_yours"
 
 
+@pytest.mark.slow
 def test_rules_are_proposed_from_a_file(village: Village) -> None:
     Path("rules.toml").write_text('by_use = "60 %"\n[[reserve]]\npart = "10 %"\nuntil = "30 %"\n')
     village.ok("-y --as ada year rules rules.toml")
@@ -185,6 +189,7 @@ def test_rules_are_proposed_from_a_file(village: Village) -> None:
     assert "rules.toml, line 2" in village("-y --as ada year rules rules.toml").text
 
 
+@pytest.mark.slow
 def test_the_silent_are_those_who_signed_nothing(village: Village) -> None:
     with village.chain.store.view() as state:
         silent = list_silent(View(state), day_of("2040-01-14"), UTC_OFFSET_SECONDS)

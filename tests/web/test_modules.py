@@ -137,6 +137,7 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
     dan.click("market", "Take a seat in circle 1 “market” and leave the deposit", "yes", "Continue")
     dan.sign("Mandate yes")
     dan.see("Your part")
+    assert "Take a seat" not in dan.text()
     look_at(dan, "module-circle", ["en"], SIGHTS[1:])
 
     paper = tmp_path / "invoice.txt"

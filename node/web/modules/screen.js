@@ -37,8 +37,8 @@ const subjectOf = (method, kind) => method.fields.find((one) => one.form === 'ob
 /** Try a call. Where values are still to be filled in, the least ones stand in, and only a final no counts. */
 async function mayDo(module, method, fixed) {
   const open = listOpen(method, fixed);
-  if (open.some((one) => !one.kind && one.form !== 'flag')) return true;
-  const least = open.map((one) => [one.name, one.kind ? BigInt(one.low) : false]);
+  if (open.some((one) => !one.kind && !one.isOptional && one.form !== 'flag')) return true;
+  const least = open.map((one) => [one.name, one.isOptional ? null : one.kind ? BigInt(one.low) : false]);
   const calls = [[`${module.name}.${method.name}`, { ...fixed, ...Object.fromEntries(least) }]];
   const tx = hex(encodeBody({ calls, until: me.coop.time + TRIAL_SECONDS, gas: TRIAL_GAS }));
   const { trial } = await ask({ 'trial?': ['tx_simulate', { tx }] });

@@ -129,7 +129,7 @@ def _find_of_modules(is_wanted: Callable[[Entry], bool]) -> Entry | None:
 
 
 def _entry_of_module(name: str, title: tuple[str, str], error: ContractError) -> Entry:
-    """`{limit:money}` becomes `{limit}`: its filler has written it so (`node/modules/refusals.py`)."""
+    """`{limit:money}` becomes `{limit}`: its filler has written it so (`node/modules/error_values.py`)."""
 
     def text(lines: tuple[str, ...], why: str) -> Text:
         what, *own_why, fix = [re.sub(r"\{(\w+):\w+\}", r"{\1}", line) for line in lines]

@@ -11,7 +11,7 @@ from node.modules.schema import (
     list_answer_fields,
     list_commands,
 )
-from node.modules.sentences import AMOUNTS, Wording
+from node.modules.speaker import AMOUNTS, Wording
 from protocol.plugin.v2 import ContractError, Module, Money, Number, Object, Retry
 from protocol.vm.contract import Method, Query, Role
 from protocol.vm.kinds import HASH, Data, Field, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text

@@ -1,4 +1,4 @@
-"""Advisers: accounts that have declared for ever that they act for nobody else.
+"""Advisers: accounts that have declared for ever that they use no other account's authority.
 
 An adviser, a person or a program, writes drafts that members sign or do not. The mark belongs to `auth`, from
 its version 2 on. It is looked up without gas, so a chain that has no marks runs as it did.

@@ -14,6 +14,9 @@ import pytest
 HANDWRITTEN_BYTES_MAX = 160_000
 RULE_PAGES = [Path(f"docs/internals/{name}.md") for name in ("consensus", "ledger", "network-and-storage")]
 
+STORIES = Path("docs/reference/modules")
+"""Generated from stories, in which one thing happens before another."""
+
 BLOCK = re.compile(r"^ *```.*?^ *```$", re.MULTILINE | re.DOTALL)
 HISTORY = re.compile(r"\b(?:before|as\s+built|departs|phases?)\b", re.IGNORECASE)
 CITATION = re.compile(r"(docs/[\w/.-]+\.md)((?:#[\w-]+(?:,\s+#[\w-]+)*)?)")
@@ -85,7 +88,7 @@ def test_pages_tell_no_history(pages: dict[Path, str]) -> None:
     found = [
         f"{path}: {word}"
         for path, text in pages.items()
-        if path.parts[0] != "tests"
+        if path.parts[0] != "tests" and path.parent != STORIES
         for word in HISTORY.findall(re.sub(r"`[^`]*`", "", text))
     ]
     assert not found, "\n".join(["say what holds today, without these words", *found])

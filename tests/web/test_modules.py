@@ -78,7 +78,14 @@ def test_campaigns_on_the_page(village, phone):
     ada.click("<b>well</b>")
     ada.see("Nothing at the moment.")  # Nobody pledges to his own campaign.
 
-    bo = village.let_in(phone(), "bo")
+    pledge_in_chinese(village, village.let_in(phone(), "bo"))
+    ada.see("120.50 CNY")
+    look_at(ada, "module-object", ["en"], SIGHTS)
+    ada.go("module/nothing")
+    ada.see("This is not switched on in your co-op.")
+
+
+def pledge_in_chinese(village, bo):
     bo.go("settings")
     bo.click("中文")
     bo.go("module/campaigns")
@@ -100,11 +107,6 @@ def test_campaigns_on_the_page(village, phone):
     assert village.ask("campaigns_pledge", campaign=1, member=at("bo"))["amount"] == "12050"
     bo.go("home")
     bo.see("众筹项目 1：出资")
-
-    ada.see("120.50 CNY")
-    look_at(ada, "module-object", ["en"], SIGHTS)
-    ada.go("module/nothing")
-    ada.see("This is not switched on in your co-op.")
 
 
 def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):

@@ -30,7 +30,7 @@ from node.cli.member.value_words import (
 )
 from node.exports.memo_text import show_line
 from node.messages.vocabulary import reword
-from node.modules.sentences import Wording
+from node.modules.speaker import Wording
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol.addresses import parse_address
 from protocol.builtins import FIRST_VERSIONS

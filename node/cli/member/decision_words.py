@@ -14,7 +14,7 @@ from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
 from node.messages.rule_changes import explain_upgrade, format_changes
 from node.messages.stock_phrases import ABOUT
-from node.modules.papers import explain_adoption
+from node.modules.vote_papers import explain_adoption
 from node.terms.all_forms import FORMS
 from node.terms.decision import Decision, recognise
 from node.terms.form import Form, Terms

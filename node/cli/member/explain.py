@@ -21,7 +21,7 @@ from node.cli.member.value_words import name_of, show_role
 from node.exports.memo_text import show_line
 from node.exports.wording import CODES
 from node.messages.message import Bilingual
-from node.modules.refusals import say_bounds
+from node.modules.error_values import say_bounds
 from node.rpc.failure import room_left
 from node.rpc.values import from_hex
 from node.typed_input import straighten

@@ -13,7 +13,7 @@ from node.exports.memo_text import show_line
 from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import SENTENCE
 from node.modules.schema import Given, Scope, bare, find_object, is_optional, leave_out, list_actions
-from node.modules.sentences import AMOUNTS, PERCENT_DIGITS, Wording
+from node.modules.speaker import AMOUNTS, PERCENT_DIGITS, Wording
 from node.typed_input import BadInput, fold_name, read_amount, straighten
 from protocol.codec import Value
 from protocol.money import compute_day
@@ -22,7 +22,7 @@ from protocol.types import Address, Seconds
 from protocol.vm.contract import Method
 from protocol.vm.kinds import Field, Fields, Flag, Integer, Kind, Many, Named, Text
 
-NAMED_MAX: Final = 10
+OFFERED_MAX: Final = 10
 """Objects that a refusal offers to choose from."""
 
 
@@ -168,7 +168,7 @@ def _choose(called: str, text: str, titles: dict[int, str]) -> int:
             "no {called} is called {text!r}", "没有叫 {text!r} 的{called}", called=called, text=text[:80]
         )
     )
-    offered = ", ".join(f'{n} "{show_line(titles[n])}"' for n in [*(fitting or titles)][:NAMED_MAX])
+    offered = ", ".join(f'{n} "{show_line(titles[n])}"' for n in [*(fitting or titles)][:OFFERED_MAX])
     how = Bilingual("type the number of one: {offered}", "请改填编号：{offered}", offered=offered)
     raise refuse(why, how if offered else Bilingual("wait until there is one", "现在一个也没有"))
 

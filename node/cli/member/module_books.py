@@ -6,7 +6,7 @@ from node.cli.member.member_session import say, session
 from node.cli.member.value_words import name_of
 from node.cli.terminal import Failure
 from node.modules.schema import AFTER, Scope, name_rows
-from node.modules.sentences import Speaker
+from node.modules.speaker import Speaker
 from node.rpc.values import camel, kind_json, kind_value
 from protocol.codec import Value
 from protocol.plugin.v2 import Module

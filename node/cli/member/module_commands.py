@@ -31,7 +31,7 @@ from node.modules.schema import (
     list_newest,
     name_values,
 )
-from node.modules.sentences import Wording
+from node.modules.speaker import Wording
 from node.rpc.values import from_hex
 from protocol.chain.receipt import decode_receipt
 from protocol.plugin.v2 import VOTE, Module

@@ -18,7 +18,7 @@ from node.modules.schema import (
     list_actions,
     list_facts,
 )
-from node.modules.sentences import AMOUNTS, Speaker
+from node.modules.speaker import AMOUNTS, Speaker
 from node.rpc.values import camel, kind_json
 from protocol.codec import Value
 from protocol.errors import Code

@@ -15,7 +15,7 @@ from node.messages.message import Bilingual, join_messages
 from node.messages.rule_changes import UPGRADE
 from node.messages.stock_phrases import NOTHING_PROPOSED, SENTENCE
 from node.modules.schema import list_newest, name_values
-from node.modules.sentences import Wording
+from node.modules.speaker import Wording
 from protocol.codec import Value
 from protocol.contracts.registry.adoption import adopt
 from protocol.contracts.registry.records import MODULES_VERSION

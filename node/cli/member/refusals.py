@@ -7,7 +7,7 @@ from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.module_books import NodeBooks
 from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes, show_choice
 from node.cli.terminal import Failure, failure_of_entry
-from node.modules.refusals import say_bounds
+from node.modules.error_values import say_bounds
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.ledger.accounts import HoldState

@@ -11,7 +11,7 @@ from typing import Any, assert_never
 from msgspec.structs import replace
 
 from node.exports.model import Place
-from node.modules.refusals import say_bounds
+from node.modules.error_values import say_bounds
 from node.modules.schema import list_newest
 from node.rpc.dispatch import Method
 from node.rpc.failure import error_object, failure_of_receipt

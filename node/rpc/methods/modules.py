@@ -7,9 +7,9 @@ from node.messages.calendar_words import say_time
 from node.messages.rule_changes import Saying
 from node.messages.translation import speak, translate
 from node.modules.description import describe_module
-from node.modules.papers import explain_adoption
 from node.modules.schema import find_module
-from node.modules.sentences import Speaker
+from node.modules.speaker import Speaker
+from node.modules.vote_papers import explain_adoption
 from node.rpc.amounts import format_amount
 from node.rpc.dispatch import Method
 from node.rpc.forms import untag

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.coop import _keep_help
+from node.cli.member.module_arguments import OFFERED_MAX
 from node.cli.member.module_pages import list_required
 from node.localnet.demo_coop import NAMES
 from node.localnet.demo_genesis import demo_address
@@ -99,6 +100,7 @@ def test_a_title_that_two_have_is_never_guessed_on_whatever_page_they_stand(coop
     )
     numbers = json.loads(coop.ok("--as dan -y --json draft sign many").splitlines()[-1])["results"]
     refused = coop("--as bo -y campaigns pledge 'roof 0' 1").text
+    assert coop("--as bo -y campaigns pledge roof 1").text.count('"roof ') == OFFERED_MAX
     assert f'{numbers[-1]} "roof 0", {numbers[0]} "roof 0"' in refused
     assert (
         coop.json("--as bo -y campaigns pledge 'ROOF 1' 1")["events"][-1]["fields"]["campaign"] == numbers[1]

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from node.messages.rule_changes import Saying
 from node.messages.vocabulary import reword
 from node.modules.schema import find_module, list_commands
-from node.modules.sentences import Wording
+from node.modules.speaker import Wording
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts.registry.adoption import adopt

@@ -5,7 +5,7 @@ from string import Formatter
 from node.messages.calendar_words import say_day
 from node.messages.translation import translate
 from node.modules.schema import list_versions
-from node.modules.sentences import Books
+from node.modules.speaker import Books
 from protocol.errors import Reason
 from protocol.plugin.v2 import ContractError
 from protocol.plugin.v2.failing import find_asset

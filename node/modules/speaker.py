@@ -20,7 +20,7 @@ from protocol.vm.kinds import AMOUNT, BALANCE, POSITIVE, Data, Fields, Integer, 
 AMOUNTS: Final = (AMOUNT.name, POSITIVE.name, BALANCE.name)
 PERCENT_DIGITS: Final = {"basis points": 2, "ppm": 4}
 """Kinds that people read in per cent, with the digits after the point."""
-_SPAN_SECONDS_MAX: Final = 10**9
+_TIMES_FROM: Final = 10**9
 """Seconds above this are a time since 1970."""
 _SPANS: Final = ((SECONDS_PER_DAY, "d", "天"), (3_600, "h", "小时"), (60, "min", "分钟"), (1, "s", "秒"))
 
@@ -182,7 +182,7 @@ class Speaker(Wording):
                 return self.books.show_asset(number)
             case "seconds" | "day" | "fund" if not number:
                 return say("none", "无")
-            case "seconds" if number > _SPAN_SECONDS_MAX:
+            case "seconds" if number > _TIMES_FROM:
                 return self.books.show_time(number)
             case "seconds":
                 size, *unit = next(span for span in _SPANS if number % span[0] == 0)

@@ -364,6 +364,7 @@ def end(ctx: Ctx, circle: CircleId) -> InCircle:
     if known.round == terms.seats:
         _close(ctx, circle, State.ENDED)
     else:
+        # After a stop of the chain members still have half a day to pay.
         ends = max(known.next + terms.days * SECONDS_PER_DAY, ctx.time + SECONDS_PER_DAY // 2)
         ctx.change(CIRCLES, circle, round=known.round + 1, next=ends, job=ctx.at(ends, end, circle))
         _pay_out(ctx, circle)

@@ -54,7 +54,7 @@ def one_price_for_all(coop: Coop) -> None:
 
 
 def a_fixed_rate(coop: Coop) -> None:
-    """Ana leaves two orders standing, which cannot meet. She cancels one, but not just before an auction."""
+    """Ana leaves two orders standing, which cannot meet. She cancels one, but not in the last minutes."""
     ana, bo = coop.members("ana", "bo")
     order = place(coop, "ana", Side.BUY, 1_900, 10, 3 * EVERY)
     with coop.refuses(Error.BOTH_SIDES):

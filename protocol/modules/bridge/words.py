@@ -46,7 +46,7 @@ class Error(ContractError):
         ("This payment has arrived already.", "Nothing: prove that to the co-op that sent it."),
         ("这笔汇款已经到账。", "无需再办：请向汇出的合作社提交到账证明。"))
     LATE = (105_212, Retry.NEVER,
-        ("The payment had to arrive before {limit:time}.", "Nothing: it goes back to its sender."),
+        ("The time for this payment ran out at {limit:time}.", "Nothing: it goes back to its sender."),
         ("这笔汇款须在 {limit:time} 之前到账。", "无需操作：款项将退回汇款人。"))
     SHORT = (105_213, Retry.LATER,
         ("The purse for this peer has {limit:money}, not {actual:money}.",
@@ -108,7 +108,7 @@ WORDS: Final = Words(
         "update": ("Show header {height} of {peer}.", "提交 {peer} 的第 {height} 页账。"),
         "show_restart": ("Show that people have restarted {peer}.", "证明 {peer} 的账本由人工重新启动。"),
         "send": (
-            "Send {amount} to {to} at {peer}; unless it arrives before {until}, it comes back.",
+            "Send {amount} to {to} at {peer}; if it has not arrived by {until}, it comes back.",
             "向 {peer} 的 {to} 汇款 {amount}；{until} 前不到账则退回。",
         ),
         "deliver": ("Pay out payment {packet} from {peer}.", "解付 {peer} 的汇款 {packet}。"),

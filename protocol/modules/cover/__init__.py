@@ -1,1 +1,1 @@
-"""Cover against what a feed measures: nobody claims, nobody decides."""
+"""Cover against what a feed measures, paid without claims."""

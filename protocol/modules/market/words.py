@@ -32,7 +32,7 @@ class Error(ContractError):
         ("No such order is open.", "List your orders, then name one of them."),
         ("没有这笔未成交的挂单。", "请列出您的挂单后再指定。"))
     CLOSED = (104_408, Retry.LATER,
-        ("Orders bind in the last five minutes before the auction at {limit:time}.",
+        ("Orders bind in the last five minutes up to the auction at {limit:time}.",
          "Cancel what is left of it afterwards."),
         ("{limit:time} 撮合，前 5 分钟内不能撤单。", "请在撮合之后撤销未成交的部分。"))
     NOT_PAID = (104_409, Retry.LATER,

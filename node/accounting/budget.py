@@ -1,4 +1,4 @@
-"""budget.toml: the income that was planned for a year. Its digest is on record, so nobody changes it later.
+"""budget.toml: the income that was planned for a year. Its digest is on record, so a later change shows.
 
 year = 2026
 [income]

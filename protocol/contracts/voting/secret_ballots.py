@@ -158,9 +158,10 @@ def cast_secret(
 ) -> Uint32:
     """Cast secret ballots, for anybody; returns how many were new. A token that is known is passed over."""
     view, genesis_hash = ctx.view, ctx.environment.genesis_hash
-    assert genesis_hash is not None and ctx.actor is not None, "ballots are cast in a block, by an account"
     row, poll = get_proposal(view, proposal), s.get_poll(view, proposal)
     check_open(row, ctx.environment.time)
+    if genesis_hash is None or ctx.actor is None:
+        fail(VotingError.TOO_EARLY, "voting.founding")
     if any(first.token >= second.token for first, second in pairwise(ballots)):
         fail(SecretError.TOKEN, "voting.tokens_ascend")
     new = [one for one in ballots if s.COUNTED.get(view, s.COUNTED.key(proposal, one.token)) is None]

@@ -49,6 +49,7 @@ def test_a_limit_crossed_by_one_unit_reaches_the_board_in_the_next_round_and_the
     assert count_rows(pass_days(post, 2), "E5.*2040-07-19") == {("dan", "E5.*2040-07-19"): 1}
 
 
+@pytest.mark.slow
 def test_a_finding_is_told_to_its_owner_and_an_overdue_one_to_the_board(post: Post) -> None:
     chain = post.village.chain
     post.subscribe("ada", "dan", "eve")
@@ -63,6 +64,7 @@ def test_a_finding_is_told_to_its_owner_and_an_overdue_one_to_the_board(post: Po
     assert count_rows(pass_days(post, 1), "is answered") == {("ada", "is answered"): 1}
 
 
+@pytest.mark.slow
 def test_a_job_in_quarantine_is_told_to_its_owner_and_that_of_a_contract_to_operators(post: Post) -> None:
     post.subscribe("ada")
     post.act("ada savings open 1 300", "ada order create bo 60000 +1h")
@@ -76,6 +78,7 @@ def test_a_job_in_quarantine_is_told_to_its_owner_and_that_of_a_contract_to_oper
     assert "of savings is in quarantine" in shared.matter.text and shared.accounts == {OPERATORS}
 
 
+@pytest.mark.slow
 def test_a_surplus_that_is_paid_and_a_claim_that_waits(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

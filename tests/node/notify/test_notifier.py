@@ -40,6 +40,7 @@ def pass_days(post: Post, days: int) -> list[tuple[str, str]]:
     return mails
 
 
+@pytest.mark.slow
 def test_borrower_guarantor_and_saver_are_told_each_thing_once(post: Post) -> None:
     post.subscribe("ada", "bo", "cy")
     post.act("bo savings open 1 1000", "ada savings open 1 300", "ada loan apply 2 600 12 480000 shed")
@@ -55,6 +56,7 @@ def test_borrower_guarantor_and_saver_are_told_each_thing_once(post: Post) -> No
     }
 
 
+@pytest.mark.slow
 def test_a_vote_is_told_to_those_who_have_not_voted(post: Post) -> None:
     post.subscribe("ada", "bo")
     Path("why").write_text("Dan missed every meeting.")
@@ -70,6 +72,7 @@ def test_a_vote_is_told_to_those_who_have_not_voted(post: Post) -> None:
     }
 
 
+@pytest.mark.slow
 def test_work_is_told_at_once_and_then_in_one_letter_a_day(post: Post) -> None:
     post.subscribe("eve", "fay", "ivo")
     post.village.home.save_contacts(
@@ -88,6 +91,7 @@ def test_work_is_told_at_once_and_then_in_one_letter_a_day(post: Post) -> None:
     assert to == "fay" and "Payment 1" in text and "Program 1" in text
 
 
+@pytest.mark.slow
 def test_the_end_of_an_office_and_of_a_term_are_told(post: Post) -> None:
     post.subscribe("ada", "dan")
     post.act("ada savings open 3 1000")

@@ -72,6 +72,7 @@ def test_a_member_asks_once_until_a_day_before_the_end_and_a_clerk_signs_what_wa
     assert (ask(CAROL), ask(DAN)) == (Code.OK, SecretError.TOKENS_ENDED)
 
 
+@pytest.mark.slow
 def test_five_clerks_of_the_office_and_sixty_signatures_a_call() -> None:
     hall, sixth = SecretHall(), person("sixth")
     for name in "abcdefgh":

@@ -171,6 +171,7 @@ def test_bytes_that_are_no_ballot_are_refused(village: Village) -> None:
     assert not Path("ballots").exists()
 
 
+@pytest.mark.slow
 def test_a_bylaw_makes_a_type_secret(typed: Village) -> None:
     typed.advance(200 * DAY)
     typed.ok("--as ada -y propose --new ballot --vote recall --clerks supervisors")

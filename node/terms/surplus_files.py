@@ -57,8 +57,9 @@ _HELD: Final = re.compile(
 )
 _MOVED: Final = re.compile(r"paid (to|by) (.+)", re.IGNORECASE)
 _MEASURES: Final = Bilingual(
-    'one of {measures}; in place of "daily" also "month end" or "lowest of month"',
-    '{measures} 之一；"daily"（每日余额）也可换成 "month end"（月末余额）或 "lowest of month"（月内最低）',
+    "one of {measures}; in place of daily also {samples}",
+    "{measures} 之一；daily（每日余额）也可换成月末余额或每月最低余额：{samples}",
+    samples='"month end", "lowest of month"',
     measures='"shares 1, daily", "savings, daily", "savings 2, daily", "loan interest", "paid to ADDRESS", '
     '"paid by ADDRESS", "noted NAME"',
 )

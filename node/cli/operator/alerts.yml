@@ -140,6 +140,14 @@ groups:
           summary: "Interest, instalments or standing orders are late"
           do: "coopd status names the jobs"
 
+      - alert: CoopdSurplusList
+        expr: coopd_warnings{kind="surplus_list"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "A node has no list of the year's surplus, or another one than most"
+          do: "coopd status names the node"
+
       - alert: CoopdBackupOld
         expr: coopd_backup_age_seconds and on (instance) coopd_warnings{kind="backup_old"} > 0
         for: 1h

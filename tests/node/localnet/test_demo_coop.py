@@ -98,7 +98,7 @@ def test_offices_are_held_by_those_who_are_named(state: MemoryState) -> None:
     assert [roles(name) for name in STAFF] == [
         {"desk"},
         {"desk"},
-        {"registrar"},
+        {"registrar", "recorder"},
         set(),
         {"auditor"},
         {"compliance"},

@@ -57,6 +57,7 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdNotPrepared": {"coopd_warnings{kind='not_prepared'}": "1"},
     "CoopdRestartUnknown": {"coopd_warnings{kind='restart_unknown'}": "1"},
     "CoopdJobsLate": {"coopd_warnings{kind='jobs_late'}": "1"},
+    "CoopdSurplusList": {"coopd_warnings{kind='surplus_list'}": "1"},
     "CoopdBackupOld": {"coopd_warnings{kind='backup_old'}": "1"},
     "CoopdLimitCrossed": {"coopd_limit_crossed_since_seconds{currency='CNY',indicator='L1'}": "1790000000"},
 }

@@ -10,8 +10,8 @@ from node.terms.context import KINDS, Coop, Currency
 from protocol.addresses import parse_address
 from protocol.contracts import opening
 from protocol.contracts.savings.records import ProductKind
-from protocol.params import QUERY_ITEMS_MAX
 from protocol.contracts.treasury.years import Calendar
+from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 
 

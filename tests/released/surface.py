@@ -141,8 +141,7 @@ def python() -> dict[str, Any]:
     for name in OPEN:
         module = importlib.import_module(name)
         for key, value in vars(module).items():
-            is_offered = getattr(value, "__module__", None) == name or key in getattr(module, "__all__", ())
-            if key.startswith("_") or not is_offered or not callable(value):
+            if key.startswith("_") or getattr(value, "__module__", None) != name or not callable(value):
                 continue
             try:
                 parameters = inspect.signature(value).parameters.values()

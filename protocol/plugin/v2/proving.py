@@ -9,10 +9,10 @@ from typing import Annotated, Final, TypeAlias
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, decode_certificate
-from protocol.chain.proofs import Trust, verify_header
 from protocol.chain.restart import check_restart
 from protocol.chain.validators import EpochRecord, read_epoch
 from protocol.errors import Rejected
+from protocol.light import Trust, verify_header
 from protocol.merkle.proof import StateProof, verify_state
 from protocol.params import ARGUMENT_BYTES_MAX
 from protocol.types import Hash32

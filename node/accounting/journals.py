@@ -19,7 +19,7 @@ from node.exports.class_names import name_class
 from node.exports.model import AccountExport, Place, show_ref
 from node.exports.postings import Posting, format_day, read_record
 from node.exports.remarks import add_remarks
-from node.exports.table import Cell, Table, make_columns
+from node.exports.report_table import Cell, Table, make_columns
 from node.exports.wording import describe, name_party, tell_memo
 from node.messages.message import Bilingual
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves

@@ -11,7 +11,7 @@ from typing import Final, TypeAlias
 
 from node.accounting.source import Source, date_of, refuse
 from node.exports.postings import owner_of
-from node.exports.table import Cell, Column, Table, make_columns
+from node.exports.report_table import Cell, Column, Table, make_columns
 from node.messages.message import Bilingual
 from node.oversight.portfolio import CurrentLoans, PastLoans, Portfolio, list_products
 from node.privacy import compute_year_numbers, load_year_secret

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from node.accounting.class_sums import ClassRow, load_trial_balance
 from node.accounting.source import Source, refuse
-from node.accounting.trial_balance import ClassRow, load_trial_balance
 from node.config import VERSION
 from node.errors import OperationError
 from node.exports.bank_xml import add, clean_text, name_currency

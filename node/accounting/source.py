@@ -11,7 +11,7 @@ from pathlib import Path
 from node.errors import OperationError
 from node.exports.model import Asset, Days, Place
 from node.exports.postings import Posting, format_day, read_record
-from node.exports.table import Figure
+from node.exports.report_table import Figure
 from node.messages.message import Bilingual
 from node.messages.translation import Say
 from node.oversight.day_balances import Books

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from node.exports.model import AccountExport, Place
 from node.exports.postings import Posting
-from node.exports.table import Table, safe_text, tabulate_account, tabulate_journal
+from node.exports.report_table import Table, safe_text, tabulate_account, tabulate_journal
 
 
 def write_table(table: Table) -> str:

@@ -12,7 +12,7 @@ from openpyxl.utils import get_column_letter
 
 from node.exports.bank_xml import clean_text
 from node.exports.model import AccountExport, Place
-from node.exports.table import Cell, Figure, Table, safe_text, tabulate_account
+from node.exports.report_table import Cell, Figure, Table, safe_text, tabulate_account
 
 DIGITS_MAX: Final = 15
 """That a spreadsheet keeps of a number; a longer one is written as text."""

@@ -7,7 +7,7 @@ from contextlib import closing
 from pathlib import Path
 from typing import Final
 
-from node.accounting.catalog import REPORTS
+from node.accounting.report_forms import REPORTS
 from node.accounting.source import Options, Source, open_source, refuse
 from node.audit.read_log import Reading, ReadLog
 from node.cli.exporting import read_days

@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from node.accounting.catalog import REPORTS, Writer, Written
+from node.accounting.report_forms import REPORTS, Writer, Written
 from node.accounting.source import Options, open_source, refuse
 from node.cli.exporting import read_days, read_form, save_export
 from node.cli.session import say, session

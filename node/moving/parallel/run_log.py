@@ -16,7 +16,7 @@ import msgspec
 
 from node.errors import OperationError, disk_errors
 from node.exports.model import write_amount
-from node.exports.table import safe_text
+from node.exports.report_table import safe_text
 from node.files import write_whole
 from node.messages.message import Bilingual
 from node.moving.parallel.balances import Item

@@ -15,12 +15,12 @@ import pytest
 from beancount import loader
 
 from node.accounting import saft
-from node.accounting.catalog import REPORTS
+from node.accounting.report_forms import REPORTS
 from node.accounting.source import Options, open_source
 from node.errors import OperationError
 from node.exports import xlsx_form
 from node.exports.model import ALL_DAYS, IN_ENGLISH, Asset, Place
-from node.exports.table import Figure, Table, make_columns
+from node.exports.report_table import Figure, Table, make_columns
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.year.year_chain import address_of
 from tests.system_tools import find_tool

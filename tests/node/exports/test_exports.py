@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 from node.exports import bank_xml, beancount_form, camt053, csv_form, ofx
 from node.exports.model import AccountExport, Asset, Days, Place, show_ref, write_amount
 from node.exports.postings import Posting, check_statement, read_record
-from node.exports.table import safe_text
+from node.exports.report_table import safe_text
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from node.store.journal import by_place, walk_moves
 from protocol.addresses import HRP_TEST, format_address

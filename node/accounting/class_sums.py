@@ -6,7 +6,7 @@ from node.accounting.source import Source, refuse
 from node.exports.beancount_form import name_asset, name_class_account, quote
 from node.exports.class_names import name_class
 from node.exports.postings import format_day
-from node.exports.table import Cell, Table, make_columns
+from node.exports.report_table import Cell, Table, make_columns
 from node.messages.message import Bilingual
 from node.oversight.day_balances import Sums
 

@@ -12,7 +12,7 @@ from node.accounting.budget import load_planned_income
 from node.accounting.source import Source, refuse
 from node.exports.class_names import name_class
 from node.exports.postings import format_day
-from node.exports.table import Cell, Figure, Table, make_columns
+from node.exports.report_table import Cell, Figure, Table, make_columns
 from node.messages.message import Bilingual
 from node.oversight.day_balances import find_month_end
 from protocol.contracts.ledger.accounts import account_key, compute_balance

@@ -5,10 +5,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
-from node.accounting import journals, member_lists, saft, statements, trial_balance
+from node.accounting import class_sums, journals, member_lists, saft, year_results
 from node.accounting.source import Source, date_of
 from node.exports import beancount_form, csv_form, formats
-from node.exports.table import Cell, Table, tabulate_account, tabulate_journal
+from node.exports.report_table import Cell, Table, tabulate_account, tabulate_journal
 
 
 class Written(NamedTuple):
@@ -65,7 +65,7 @@ def _write_statement(form: str, source: Source) -> Written:
 
 
 def _write_trial_balance(write: Callable[[Source], str], source: Source) -> Written:
-    return Written(write(source), len(trial_balance.load_trial_balance(source)))
+    return Written(write(source), len(class_sums.load_trial_balance(source)))
 
 
 _OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
@@ -76,12 +76,12 @@ REPORTS: Final[dict[str, dict[str, Writer]]] = {
     "journal": _as_tables(_tabulate_journal) | _OF_ALL_POSTINGS,
     "ledger": _as_tables(journals.tabulate_ledger) | _OF_ALL_POSTINGS,
     "trial-balance": {
-        **_as_tables(trial_balance.tabulate_trial_balance),
-        "beancount": partial(_write_trial_balance, trial_balance.write_beancount),
+        **_as_tables(class_sums.tabulate_trial_balance),
+        "beancount": partial(_write_trial_balance, class_sums.write_beancount),
         "saft": partial(_write_trial_balance, lambda source: saft.write_saft(source)[0]),
     },
-    "results": _as_tables(statements.tabulate_results),
-    "balance-sheet": _as_tables(statements.tabulate_balance_sheet),
+    "results": _as_tables(year_results.tabulate_results),
+    "balance-sheet": _as_tables(year_results.tabulate_balance_sheet),
     "balances": _as_tables(member_lists.tabulate_balances),
     "late-loans": _as_tables(member_lists.tabulate_late_loans),
     "tax": _as_tables(member_lists.tabulate_tax),

@@ -1,11 +1,18 @@
 // A member's own part of a surplus, beside the vote that declares it; once it is paid, the slip.
 import { h } from './dom.js';
+import { me, visit } from './me.js';
 import { amount, price, total } from './money.js';
 import { card, hint, row, rows } from './parts.js';
+import { ask } from './rpc.js';
 import { dateOfDay, percent, t } from './words.js';
 
-export const findPlan = (proposal) =>
-  proposal.calls?.find((one) => one.contract === 'surplus' && one.method === 'declare')?.arguments.plan;
+/** An executed proposal has lost its program: beside it stands the newest plan, if that is declared. */
+export async function loadPart({ calls, type, state }) {
+  const plan = calls?.find((one) => one.contract === 'surplus' && one.method === 'declare')?.arguments.plan;
+  const isWanted = visit.proof && (plan || (type === 'surplus' && state === 'executed'));
+  const { part } = await ask({ 'part?': isWanted && ['surplus_getPart', { address: me.address, plan }] });
+  return (plan || part?.state !== 'confirmed') && part;
+}
 
 export function ownPart(part) {
   const money = (minor) => amount(minor, part.asset);
@@ -17,14 +24,17 @@ export function ownPart(part) {
       ? `${points(one.points)}${samples > 1 ? ` / ${samples}` : ''} × ${percent(ratePpm)}`
       : `${points(one.points)} / ${points(allPoints)} × ${money(pool)}`;
     const less = ['tax', 'kept'].filter((key) => +one[key]).map((key) => t(`part.${key}`, { sum: money(one[key]) }));
-    return row({ sign: one.line, title: name, note: [`${how} = ${money(one.gross)}`, ...less].join('; '), end: money(one.paid) });
+    const note = [`${how} = ${money(one.gross)}`, ...less].join('; ');
+    return row({ sign: one.line, title: name, note, end: money(one.paid) });
   };
   const day = part.rows[0]?.paidDay;
+  const outcome = t(day ? 'part.paid' : 'part.comes', { sum: all('paid'), day: day && dateOfDay(day) });
+  const ofAll = money(total(part.lines.map((one) => one.allGross)));
   return card(
     t('part.title', part),
-    part.rows.length > 0 && h('p.effect', t(day ? 'part.paid' : 'part.comes', { sum: all('paid'), day: day && dateOfDay(day) })),
+    part.rows.length > 0 && h('p.effect', outcome),
     rows(part.rows.map(line), t('part.none')),
-    hint(t('part.whole', { result: money(part.steps.result), all: money(total(part.lines.map((one) => one.allGross))), left: money(part.steps.left) })),
+    hint(t('part.whole', { result: money(part.steps.result), all: ofAll, left: money(part.steps.left) })),
     hint(t('part.alike', { names: part.alike.join(', ') })),
   );
 }

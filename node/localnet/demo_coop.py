@@ -325,16 +325,18 @@ def _offices() -> Value:
 
 def _voting() -> list[Value]:
     """The types of votes, each in a program of its own, and over which of them members may leave."""
-    votes = [(name, number) for name, number in COOP.votes.items() if _has_contracts(name)]
-    types = [decide(VOTE, {"name": name, "number": number}) for name, number in votes]
+    types = [
+        decide(VOTE, {"name": name, "number": number, "decides": _list_running(name)})
+        for name, number in COOP.votes.items()
+    ]
     terms = [decide(LEAVING, {"like": like}) for like in list_usual(LEAVING.name, COOP.kind)]
     return [*(_program((), one) for one in types), _program((), *terms)]
 
 
-def _has_contracts(vote: str) -> bool:
-    """Return whether the village begins with all methods that a type of votes may call."""
+def _list_running(vote: str) -> list[str]:
+    """List those methods of a type of votes that the village begins with."""
     running = {f"{one.name}.{method.name}" for one in find_contracts().contracts for method in one.methods}
-    return running.issuperset(find_template(VOTE.name, vote)["decides"])
+    return [name for name in find_template(VOTE.name, vote)["decides"] if name in running]
 
 
 def _savings() -> Value:

@@ -96,6 +96,12 @@ def test_a_year_ends_at_the_midnight_of_the_co_op(chain: YearChain) -> None:
     assert count(chain, Measure(Source.PAID_TO, account=address_of(SHOP))) == {1: 100, 2: 2_139}
 
 
+def test_a_first_purchase_after_the_year_does_not_count(chain: YearChain) -> None:
+    chain.go_to("2041-01-02")
+    chain.transfer(1, SHOP, 100)
+    assert count(chain, Measure(Source.PAID_TO, account=address_of(SHOP))) == {}
+
+
 def test_paid_by_counts_deliveries_less_what_went_back(chain: YearChain) -> None:
     chain.go_to("2040-05-05")
     for payer, payee, amount in ((SHOP, 1, 900), (1, SHOP, 200), (2, SHOP, 50), (SHOP, CLERK, 70), (3, 1, 5)):

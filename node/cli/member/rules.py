@@ -17,6 +17,8 @@ from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 
 rules_app = App(name="rules", help="Newer rules that this software has: see them, put them to the vote.")
+NAMED_IN_TITLE = 5
+"""Subjects: a title has 128 bytes."""
 
 
 @rules_app.default
@@ -44,8 +46,9 @@ def propose(*, dry_run: bool = False) -> None:
     program = pin_program(tuple(map(make_upgrade, wanted)))
     _check_not_proposed(actor.client, program)
     kind = int(find_vote_for(actor.words, {UPGRADE: "registry.upgrade"}))
-    subjects = say(", ", "、").join([say(*SUBJECTS[one.name]).lower() for one in wanted])
+    subjects = say(", ", "、").join([say(*SUBJECTS[one.name]).lower() for one in wanted[:NAMED_IN_TITLE]])
     title = say("New rules for {subjects}", "新规则：{subjects}", subjects=subjects)
+    title += say(" and more", "等") * (len(wanted) > NAMED_IN_TITLE)
     session.terminal.note("\n".join([title, *describe_program(program, actor.words)]))
     call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)

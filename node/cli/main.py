@@ -36,7 +36,7 @@ from node.cli.operator.systemd_unit import service
 from node.cli.operator.top import top
 from node.cli.operator.validator import validator_app
 from node.cli.operator.watch import watch
-from node.cli.operator.year import year_app
+from node.cli.operator.year_commands import year_app
 from node.cli.session import say, session
 from node.cli.terminal import QUIET, Exit, Terminal, check_utf8, default_language, peek_options, run_command
 from node.config import CONSENSUS_KEY, VERSION, Config, load, render

@@ -22,6 +22,7 @@ from protocol.contracts.registry.records import MODULES_VERSION
 from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 from protocol.plugin.v2 import Module
+from protocol.types import Hash32
 from protocol.vm.contract import RETIRED, Method
 from protocol.vm.program import NO_ACTOR, acted_by, literal
 
@@ -132,7 +133,7 @@ def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_
         )
     module = newest[name]
     _check_switch(switch, module, standings, is_type_named=bool(called_by))
-    calls = [adopt.instruction(module.id, RETIRED, bytes(32), 0)]
+    calls = [adopt.instruction(module.id, RETIRED, Hash32(bytes(32)), 0)]
     if switch != "off":
         lacking = [
             newest[one] for one in module.needs if not standings[one].version and not standings[one].decided
@@ -201,7 +202,7 @@ def propose_call(
     actor: Actor, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
 ) -> None:
     """Put a call of a module to the vote, by the type that was named for it."""
-    needed = {(module.id, method.id): f"{module.name}.{method.name}"}
+    needed = {(int(module.id), method.id): f"{module.name}.{method.name}"}
     calling = ask_standings(actor.client)[module.name].calling or int(find_vote_for(actor.words, needed))
     speaker = open_speaker(module, actor.words)
     title = speaker.fill(speaker.sentence(method), name_values(method.arguments, values))

@@ -160,7 +160,7 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
     from node.cli.operator.books_given import GivenOptions, find_given
     from node.moving.archive import list_open_copies, read_files
     from node.moving.opening_book import BOOK_FILE, find_opening_folder, read_book
-    from node.moving.parallel.balances import has_same_balances
+    from node.moving.parallel.both_sides import has_same_balances
     from node.moving.parallel.export_folder import ANSWER_FILES
     from node.moving.parallel.run_log import CSV_FILE
     from node.moving.reading.answers_file import list_answered_cards

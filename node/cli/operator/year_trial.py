@@ -16,7 +16,7 @@ from node.config import Config
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
 from node.messages.vocabulary import choose_vocabulary
-from node.oversight.indicator_words import write_percent
+from node.oversight.indicators import write_percent
 from node.oversight.payout_effect import Crossed, list_crossed
 from node.rpc.amounts import format_amount
 from node.rpc.failure import say_bound
@@ -129,8 +129,8 @@ def _read(file: TomlFile, coop: Coop) -> Terms:
 def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None = None) -> Failure:
     """Return what the contract would say, and where in the file."""
     reason = failed.reason
-    rule, bounds = ("-", (None, None)) if reason is None else (reason.rule, (reason.limit, reason.actual))
-    limit, actual = (_say_bound(rule, value, money) for value in bounds)
+    rule = reason.rule
+    limit, actual = (_say_bound(rule, value, money) for value in (reason.limit, reason.actual))
     params: dict[str, object] = {"rule": rule, "limit": limit, "actual": actual, "asked": actual}
     said = failure_of_entry(by_code(failed.code), session.terminal.language, params)
     path: KeyPath = ("year",) if rule == "surplus.year" else ()

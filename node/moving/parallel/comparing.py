@@ -7,7 +7,7 @@ from typing import NamedTuple
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.moving.opening_book import OpeningBook, find_opening_folder
-from node.moving.parallel.balances import (
+from node.moving.parallel.both_sides import (
     Balances,
     add_early_interest,
     collect_chain,

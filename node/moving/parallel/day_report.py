@@ -9,7 +9,7 @@ import msgspec
 
 from node.messages.message import Bilingual, join_messages, verbatim
 from node.messages.translation import translate
-from node.moving.parallel.balances import Item
+from node.moving.parallel.both_sides import Item
 from node.moving.parallel.differences import Difference, Holder, Total
 from node.moving.parallel.verdict import CLEAN_DAYS_NEEDED, DAYS_NEEDED, DaySummary, Line, Verdict
 from node.moving.reading.findings import Finding, Question, list_some, printable

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.moving.parallel.balances import Amounts, Balances, Item
+from node.moving.parallel.both_sides import Amounts, Balances, Item
 
 _DIGITS: Final = re.compile(r"\D*?0*(\d{1,10})\D*")
 

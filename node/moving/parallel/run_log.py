@@ -19,7 +19,7 @@ from node.exports.model import write_amount
 from node.exports.report_table import safe_text
 from node.files import write_whole
 from node.messages.message import Bilingual
-from node.moving.parallel.balances import Item
+from node.moving.parallel.both_sides import Item
 from node.moving.parallel.differences import Total
 from node.moving.parallel.verdict import ComparedDay, DaySummary, list_skipped
 

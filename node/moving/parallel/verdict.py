@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.moving.parallel.balances import Crediting, Item
+from node.moving.parallel.both_sides import Crediting, Item
 from node.moving.parallel.differences import Difference, Total
 
 DAYS_NEEDED: Final = 30

@@ -23,7 +23,7 @@ from node.localnet.demo_coop import (
 )
 from node.localnet.demo_genesis import LOAD_OPENING_MINOR, demo_address, load_openings, make_operators
 from node.localnet.scenarios import SCENARIOS
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATEST, REGISTRY
 from protocol.chain.genesis import decode_genesis
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
@@ -137,6 +137,8 @@ DECIDED: dict[str, tuple[int, ...]] = {
     "petition": (1, 10_000, 1_000, 5_000, 0, 7, 7, 2, 30, 0, False, False, 3),
     "products": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
     "audit": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
+    "surplus": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
+    "module": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
     "priorities": (1, 10_000, 1_000, 5_000, 0, 3, 7, 0, 1, 0, False, False, 0),
 }
 
@@ -156,7 +158,7 @@ def test_each_type_takes_what_the_specification_says(state: MemoryState) -> None
 
 def test_consensus_is_for_the_types_that_are_made_for_it(state: MemoryState) -> None:
     """Which type may call what of the registry: the way back to Raft is a bylaw, and so is a take-over."""
-    registry, found = REGISTRY.by_name["registry"], {}
+    registry, found = LATEST.by_name["registry"], {}
     names = {method.id: method.name for method in registry.methods}
     for name, number in COOP.votes.items():
         row = ask(state, "voting", "policy", number)
@@ -169,6 +171,7 @@ def test_consensus_is_for_the_types_that_are_made_for_it(state: MemoryState) -> 
         "parameter": ["set_parameter"],
         "upgrade": ["upgrade", "cancel_upgrade", "propose", "cancel"],
         "petition": ["resume"],
+        "module": ["adopt"],
     }
 
 

@@ -15,7 +15,7 @@ def tell_stories(name):
     return tell(NEWEST[name], load_stories(NEWEST[name]))
 
 
-def run_history(seed, calls):
+def run_history(seed: int, calls: int) -> History:
     coops = [coop for name in NEWEST for coop in tell_stories(name)]
     checks = [load_stories(module).check for module in NEWEST.values()]
     history = History(seed, list(NEWEST.values()), coops, [*checks, check_books])

@@ -4,7 +4,7 @@ from collections import Counter
 from datetime import date
 
 from node.moving.old_books import Given, OldAccount, OldDeposit, OldLoan, OldMember, OldRow, OldStanding
-from node.moving.parallel.balances import Balances, Item, LoanBalances, collect_old
+from node.moving.parallel.both_sides import Balances, Item, LoanBalances, collect_old
 from node.moving.parallel.differences import Numbers, Total, list_differences, sum_totals
 
 DAY, LATER = date(2040, 3, 1), date(2040, 3, 2)

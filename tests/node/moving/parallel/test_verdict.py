@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from node.errors import OperationError
-from node.moving.parallel.balances import Crediting, Item
+from node.moving.parallel.both_sides import Crediting, Item
 from node.moving.parallel.day_report import SHOWN_LINES_MAX, Report, list_remarks, list_rows, write_json
 from node.moving.parallel.differences import Difference, Holder, Total
 from node.moving.parallel.run_log import RunLog

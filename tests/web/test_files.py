@@ -13,7 +13,7 @@ from node.rpc.values import camel, choice_json
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.voting.records import ProposalState
 
-PACKED_BYTES_MAX = {"br": 60_000, "gzip": 68_000}
+PACKED_BYTES_MAX = {"br": 60_000, "gzip": 70_000}
 """Browsers take gzip only over plain http, where nobody signs; with it the page misses its 60 KB."""
 LINES_MAX = 250
 

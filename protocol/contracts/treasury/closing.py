@@ -106,7 +106,7 @@ def _find_oldest_open(view: View, asset: int, year: int) -> int:
 
 @method(ID, 25, GOV, gas=20)
 def set_year_month(ctx: Context, month: MonthOfYear) -> bool:
-    """Set the month with which business years begin, before anything was booked by its year."""
+    """Set the month with which business years begin, while nothing is booked by its year."""
     view = ctx.view
     if any(YEARS.scan(view)) or any(LATE.scan(view)) or any(RELEASED.scan(view)):
         fail(TreasuryError.TERMS, "treasury.year_month", get_calendar(view).first_month, month)

@@ -65,6 +65,7 @@ CORE: Final = (
         "{actor} 号签名人公开的签名规则与账号不符",
     ),
     Template("actor {actor}: signed by a key not in its policy", "{actor} 号签名人用的不是这个账户的密钥"),
+    Template("actor {actor}: signed by an adviser", "{actor} 号签名人用的是顾问的密钥"),
     Template("the signatures do not satisfy {count} actors", "还有 {count} 个账户的签名不够"),
     Template("keys of browsers sign once version 2 of auth runs", "启用 auth 第 2 版后，浏览器才能签名"),
     Template("{size} bytes, limit {limit}", "有 {size} 字节，上限为 {limit}"),

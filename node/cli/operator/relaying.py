@@ -146,7 +146,7 @@ class Side:
     def _to_final(self, header: str, certificate: str) -> Certified:
         decoded = decode_header(from_hex(header))
         if decoded.epoch >= len(self.records):
-            raise _unusable(self.client, f"epoch {decoded.epoch}")
+            raise _unusable(self.client, Bilingual("epoch {number}", "第 {number} 届", number=decoded.epoch))
         record = codec.encode(self.records[decoded.epoch].to_value())
         return Certified(decoded, SignedHeader(from_hex(header), from_hex(certificate), record))
 

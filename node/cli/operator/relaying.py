@@ -202,7 +202,7 @@ class Relay:
             self._relay(self._here, self._there)
             self._warned.pop(self._url, None)
         except Rejected as rejected:
-            raise _unusable(client, rejected.detail) from None
+            raise _unusable(client, rejected.detail[:200]) from None
         finally:
             client.close()
 
@@ -297,13 +297,13 @@ def _convert(client: RpcClient, answer: object, form: type[T]) -> T:
     try:
         return msgspec.convert(answer, form, strict=False)
     except msgspec.ValidationError as wrong:
-        raise _unusable(client, str(wrong)) from None
+        raise _unusable(client, str(wrong)[:200]) from None
 
 
 def _unusable(client: RpcClient, what: str) -> Failure:
     return Failure(
         Bilingual("The node's answer cannot be used.", "节点的应答不可用。"),
-        Bilingual("{url}: {what}.", "{url}：{what}。", url=client.url, what=what[:200]),
+        Bilingual("{url}: {what}.", "{url}：{what}。", url=client.url, what=what),
         Bilingual("check the address: is a coopd gateway there?", "请核对地址：那里是 coopd 网关吗？"),
         "rpc.unusable",
     )

@@ -18,69 +18,28 @@ from node.files import sync, write_whole
 from node.log import get_logger
 from node.store.store import Store
 from node.transactions.executor import Executor
+from node.transactions.handed_ballots import HandedBallot, check_handed, decode_ballot
 from node.transactions.intake import Intake
 from node.transactions.own_transactions import sign_as_node
-from protocol import codec
 from protocol.chain.transaction import SignedTransaction
 from protocol.contracts import auth
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.voting import secret_records as s
-from protocol.contracts.voting.errors import VotingError
-from protocol.contracts.voting.records import ProposalId, get_proposal
-from protocol.contracts.voting.secret_ballots import SIGNATURE_GAS, SIGNATURES_MAX, cast_secret, check_ballot
-from protocol.contracts.voting.tallies import check_open
+from protocol.contracts.voting.records import get_proposal
+from protocol.contracts.voting.secret_ballots import SIGNATURE_GAS, SIGNATURES_MAX, cast_secret
 from protocol.crypto import SecretKey
 from protocol.errors import CallFailed, Code, Rejected
-from protocol.types import Hash32
-from protocol.vm.context import fail
-from protocol.vm.records import Record, from_value, shape_of
 from protocol.vm.view import View
 
 CROWD: Final = 10
 HOUR_SECONDS: Final = 3_600
 LAST_CALL_SECONDS: Final = 600
 """So long before the end of a vote, ballots wait for no hour any more."""
-CLOSING_SECONDS: Final = 60
-"""So long before the end, a node takes none: it could not promise to cast it."""
 RETRY_SECONDS: Final = 20
-BALLOT_BYTES: Final = 2_048
-"""Above what a ballot with all signatures takes."""
 _LOOK_SECONDS: Final = 0.5
 _CALL_GAS: Final = 5_000
 _BALLOT_GAS: Final = 1_500
 """Above what a ballot takes beside its signatures."""
-
-
-class HandedBallot(Record):
-    """A ballot with its vote."""
-
-    proposal: ProposalId
-    ballot: s.SecretBallot
-
-
-def decode_ballot(raw: bytes) -> HandedBallot:
-    """Read a ballot with its vote.
-
-    Raises:
-        Rejected: it is none.
-    """
-    value = codec.decode(raw, BALLOT_BYTES)
-    if not shape_of(HandedBallot).kind.holds(value):
-        raise Rejected(Code.MALFORMED, "no secret ballot")
-    return from_value(HandedBallot, value)
-
-
-def check_handed(view: View, genesis_hash: Hash32, handed: HandedBallot, now: int) -> None:
-    """Check that a node can take a ballot now, and that the chain will.
-
-    Raises:
-        CallFailed: as `voting.cast_secret` would.
-    """
-    proposal, poll = get_proposal(view, handed.proposal), s.get_poll(view, handed.proposal)
-    check_open(proposal, now)
-    if now >= proposal.ends - CLOSING_SECONDS:
-        fail(VotingError.STATE, "voting.ends", proposal.ends - CLOSING_SECONDS, now)
-    check_ballot(view, genesis_hash, handed.proposal, poll, handed.ballot)
 
 
 class BallotBox:

@@ -10,6 +10,7 @@ from node.cli.terminal import Failure, failure_of_entry
 from node.modules.error_values import say_bounds
 from node.rpc.failure import failure_of_receipt, room_left, say_bound
 from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.contracts.audit.records import FindingState
 from protocol.contracts.ledger.accounts import HoldState
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
@@ -30,6 +31,7 @@ from protocol.vm.kinds import Choice
 _RULES_OF_STATES: Final = {
     BookState: "opening.state",
     CollateralState: "security.for_sale security.pledged",
+    FindingState: "audit.state",
     GuaranteeState: "security.offered security.substitute",
     HoldState: "ledger.hold_resolved",
     JobState: "sched.quarantined",
@@ -47,7 +49,11 @@ _RULES_OF_STATES: Final = {
 STATE_RULES: Final = {rule: states for states, rules in _RULES_OF_STATES.items() for rule in rules.split()}
 """Rules whose limit and actual value are named numbers."""
 _OF_PRODUCT: Final = ("savings.notice", "savings.term")
-_KIND_NAMES: Final[dict[type[Choice], str]] = {LoanStatus: "loan status", MemberStatus: "status"}
+_KIND_NAMES: Final[dict[type[Choice], str]] = {
+    FindingState: "finding state",
+    LoanStatus: "loan status",
+    MemberStatus: "status",
+}
 
 
 def failure_of(receipt: dict[str, Any], words: Words) -> Failure:

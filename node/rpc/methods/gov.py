@@ -20,7 +20,7 @@ from node.rpc.methods.modules import explain_module_call
 from node.rpc.methods.param_types import AddressParam, At, Hex, Params
 from node.rpc.service import Call
 from node.rpc.values import choice_json, from_hex, read_address, record_json
-from node.transactions.ballot_box import check_handed, decode_ballot
+from node.transactions.handed_ballots import check_handed, decode_ballot
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed

@@ -10,7 +10,8 @@ from node.cli.member.member_home import Connection
 from node.localnet import demo_coop
 from node.localnet.demo_genesis import demo_address, demo_key
 from node.terms.governance import BALLOT
-from node.transactions.ballot_box import CLOSING_SECONDS, CROWD, HOUR_SECONDS, LAST_CALL_SECONDS, BallotBox
+from node.transactions.ballot_box import CROWD, HOUR_SECONDS, LAST_CALL_SECONDS, BallotBox
+from node.transactions.handed_ballots import CLOSING_SECONDS
 from node.wallet.ballot_tokens import BlindedBallot
 from protocol import codec
 from protocol.chain.receipt import decode_receipt

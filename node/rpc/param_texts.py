@@ -76,6 +76,8 @@ PARAM_TEXTS: Final = {
     "savings_account.account": "number of the savings account",
     "savings_export.account": "number of the savings account",
     "savings_getStatement.account": "number of the savings account",
+    "surplus_noted.measure": "name of a noted measure",
+    "surplus_points.measure": "name of a noted measure",
     "treasury_cashFlow.last": "last month, counted as the first is",
     "tx_getSignBytes.tx": "the bytes of a transaction without signatures",
     "tx_simulate.tx": "the bytes of a transaction, signed or not",

@@ -45,8 +45,9 @@ def test_numbers_of_the_node_are_for_the_token_or_a_port_of_their_own(real_gatew
 
 
 def test_the_operator_is_told_once_of_programs_that_lack_the_token(
-    real_gateway: Any, logged: list[Any]
+    real_gateway: Any, logged: list[Any], caplog: pytest.LogCaptureFixture
 ) -> None:
+    caplog.set_level("WARNING", "httpx")  # The test's own client is heard once an earlier test set up logs.
     real_gateway.call("node_getStatus")
     ask_balance(real_gateway, **TOKEN)
     assert logged == []

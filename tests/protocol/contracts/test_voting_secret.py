@@ -73,6 +73,12 @@ def test_a_member_asks_once_until_a_day_before_the_end_and_a_clerk_signs_what_wa
 
 
 @pytest.mark.slow
+def test_only_a_secret_vote_has_clerks() -> None:
+    hall = SecretHall()
+    assert hall.gov_outcome(voting.set_ballot(TYPE, BallotKind.NAMED, CLERK)).code == Code.OK
+    assert hall.code(ALICE, be_clerk(ALICE, hall.propose(), 0)) == SecretError.NOT_SECRET
+
+
 def test_five_clerks_of_the_office_and_sixty_signatures_a_call() -> None:
     hall, sixth = SecretHall(), person("sixth")
     for name in "abcdefgh":

@@ -33,7 +33,7 @@ async def record_days(home: Path, executor: Executor, intake: Intake, clock: Clo
     log = get_logger("readers")
     while True:
         await trio.sleep(PAUSE_SECONDS)
-        now = max(executor.head.time_ms, clock.wall_ms()) // 1_000
+        now = executor.compute_now(clock.wall_ms())
         try:
             signed = await trio.to_thread.run_sync(make_record, ReadLog(home), executor, key, now)
         except (OSError, BadInput) as failure:

@@ -72,8 +72,8 @@ class NodeHandlers:
         Raises:
             Rejected: it would not count, or cannot be kept.
         """
-        box = self._parts.ballots
-        box.add(ballot, box.read_time(self._parts.clock))
+        parts = self._parts
+        parts.ballots.add(ballot, parts.executor.compute_now(parts.clock.wall_ms()))
 
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None:
         """Carry out an act of the operator.

@@ -7,7 +7,7 @@ from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.plugin.v2 import VOTE, Module, Number, Object
 from protocol.vm.contract import Method, Owner, Query, Signed, System
-from protocol.vm.kinds import Field, Fields, Flag, Kind, Many, Maybe
+from protocol.vm.kinds import Field, Fields, Flag, Kind, Many, Maybe, bare
 
 ASSET: Final = "asset"
 """The name of the kind, and of the argument that is the co-op's first currency unless one is named."""
@@ -30,11 +30,6 @@ Scope: TypeAlias = dict[str, Given]
 def name_values(fields: Iterable[Field], values: Any) -> Scope:
     """Return values by the names of their fields."""
     return {field.name: Given(bare(field.kind), value) for field, value in zip(fields, values, strict=True)}
-
-
-def bare(kind: Kind) -> Kind:
-    """Return the kind that a value has when it is not nil."""
-    return kind.kind if isinstance(kind, Maybe) else kind
 
 
 def list_versions() -> list[Module]:

@@ -30,7 +30,7 @@ async def announce_versions(executor: Executor, intake: Intake, clock: Clock, no
     log, seen, expires = get_logger("announcer"), -1, 0
     while True:
         await trio.sleep(LOOK_SECONDS)
-        now = max(executor.head.time_ms, clock.wall_ms()) // 1_000
+        now = executor.compute_now(clock.wall_ms())
         if executor.head.height == seen or now <= expires:
             continue
         seen = executor.head.height

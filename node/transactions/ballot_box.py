@@ -143,15 +143,11 @@ class BallotBox:
         """Cast ballots when their time has come; for ever."""
         while True:
             await trio.sleep(_LOOK_SECONDS)
-            signed = self.make_transaction(self.read_time(clock))
+            signed = self.make_transaction(self._executor.compute_now(clock.wall_ms()))
             if signed is not None:
                 (outcome,) = await intake.submit([signed.raw])
                 if outcome.refusal is not None:
                     self._log.warning("ballots.not_sent", why=str(outcome.refusal))
-
-    def read_time(self, clock: Clock) -> int:
-        """Return the time of the next block, Unix seconds."""
-        return max(self._executor.head.time_ms, clock.wall_ms()) // 1_000
 
 
 def _is_counted(view: View, number: int, token: bytes) -> bool:

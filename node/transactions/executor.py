@@ -136,6 +136,10 @@ class Executor:
             )
         self._require_versions()
 
+    def compute_now(self, wall_ms: int) -> Seconds:
+        """Return the time of the next block: that of the clock, unless the head is ahead of it."""
+        return Seconds(max(self.head.time_ms, wall_ms) // 1_000)
+
     def build(
         self,
         view: View,

@@ -78,7 +78,7 @@ class ListSender:
         while True:
             await trio.sleep(LOOK_SECONDS)
             for call, gas in await trio.to_thread.run_sync(self._list_calls, trio.current_time()):
-                now = max(self._executor.head.time_ms, self._clock.wall_ms()) // 1_000
+                now = self._executor.compute_now(self._clock.wall_ms())
                 signed = sign_as_node(self._executor.rules, self._key, (call,), gas, now)
                 (outcome,) = await self._intake.submit([signed.raw])
                 if outcome.refusal is not None:

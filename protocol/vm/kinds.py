@@ -259,3 +259,8 @@ BOOL: Final = Flag()
 ADDRESS: Final = Data("address", 20, 20)
 HASH: Final = Data("hash", 32, 32)
 PUBLIC_KEY: Final = Data("public key", 33, 33)
+
+
+def bare(kind: Kind) -> Kind:
+    """Return the kind that a value has when it is not nil."""
+    return kind.kind if isinstance(kind, Maybe) else kind

@@ -18,7 +18,6 @@ from node.cli.member.member_session import is_chinese, known_contracts, say, ses
 from node.cli.member.module_books import open_speaker
 from node.cli.member.value_words import (
     SPAN_SECONDS_MAX,
-    bare,
     find_word,
     name_of,
     quote,
@@ -41,7 +40,7 @@ from protocol.errors import Rejected
 from protocol.plugin.v2 import Module
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
-from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text
+from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text, bare
 
 PROGRAM_DEPTH_MAX: Final = 2
 """Programs inside of programs that are put into words; a deeper one is shown as bytes."""

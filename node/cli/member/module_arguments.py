@@ -12,7 +12,7 @@ from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import SENTENCE
-from node.modules.schema import Given, Scope, bare, find_object, is_optional, leave_out, list_actions
+from node.modules.schema import Given, Scope, find_object, is_optional, leave_out, list_actions
 from node.modules.speaker import AMOUNTS, PERCENT_DIGITS, Wording
 from node.typed_input import BadInput, fold_name, read_amount, straighten
 from protocol.codec import Value
@@ -20,7 +20,7 @@ from protocol.money import compute_day
 from protocol.plugin.v2 import Module, Number
 from protocol.types import Address, Seconds
 from protocol.vm.contract import Method
-from protocol.vm.kinds import Field, Fields, Flag, Integer, Kind, Many, Named, Text
+from protocol.vm.kinds import Field, Fields, Flag, Integer, Kind, Many, Named, Text, bare
 
 OFFERED_MAX: Final = 10
 """Objects that a refusal offers to choose from."""

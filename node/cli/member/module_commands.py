@@ -23,7 +23,6 @@ from node.modules.schema import (
     ASSET,
     Given,
     Scope,
-    bare,
     find_own_argument,
     is_for_signers,
     is_optional,
@@ -37,7 +36,7 @@ from protocol.chain.receipt import decode_receipt
 from protocol.plugin.v2 import VOTE, Module
 from protocol.plugin.v2.declare import ModuleQuery
 from protocol.vm.contract import Method, Query, Role
-from protocol.vm.kinds import ADDRESS, Field, Flag
+from protocol.vm.kinds import ADDRESS, Field, Flag, bare
 from protocol.vm.program import literal
 
 DRY_RUN: Final = "dry_run"

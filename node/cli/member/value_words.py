@@ -6,13 +6,13 @@ from node.cli.chinese.sentences import load_table
 from node.cli.member.arguments import Words, words_of
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
 from node.exports.memo_text import show_line, show_memo
+from node.messages.calendar_words import say_day
 from node.messages.vocabulary import reword
 from node.rpc.values import AMOUNT_NAMES, camel
 from protocol.addresses import parse_address
 from protocol.codec import Value
-from protocol.money import date_from_days
 from protocol.types import Address
-from protocol.vm.kinds import Data, Field, Integer, Kind, Maybe
+from protocol.vm.kinds import Data, Field, Integer, Kind, bare
 
 DIGESTS: Final = frozenset({"hash", "public key", "tag"})
 SPAN_SECONDS_MAX: Final = 10**9
@@ -46,11 +46,6 @@ def find_word(field: Field, values: dict[str, Any]) -> str | None:
     table = load_table("contracts")["words"]
     keys = (f"{field.name} {value}", f"{kind.name}: {word}", word)
     return next((reword(table[key]) for key in keys if key in table), word)
-
-
-def bare(kind: Kind) -> Kind:
-    """Return the kind that a value has when it is not nil."""
-    return kind.kind if isinstance(kind, Maybe) else kind
 
 
 def show_value(kind: Kind, value: Any, words: Words, asset_number: Value = None) -> str:
@@ -108,8 +103,7 @@ def show_percent(ppm: int) -> str:
 
 def show_day(day: int) -> str:
     """Write a day since 1970 as it stands in a sentence."""
-    year, month, of_month = date_from_days(day)
-    return say("{y}-{m:02}-{d:02}", "{y}年{m}月{d}日", y=year, m=month, d=of_month)
+    return session.terminal.translate(say_day(day))
 
 
 def show_choice(name: str, word: str) -> str:

@@ -8,12 +8,13 @@ from typing import Final
 
 from msgspec import Struct
 
+from node.messages.calendar_words import say_day
 from node.messages.message import Bilingual
 from node.messages.translation import Say, speak
 from node.oversight.annual.figures import Figures
 from node.oversight.annual.questions import STATED, list_sections
 from node.wallet.printed_letter import draw_weave
-from protocol.money import compute_day, date_from_days
+from protocol.money import compute_day
 
 _DOCUMENT: Final = """\
 <!doctype html>
@@ -139,8 +140,8 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
 
 
 def _write_day(day: int, say: Say) -> str:
-    year, month, of_month = date_from_days(day)
-    return say("{y}-{m:02}-{d:02}", "{y}年{m}月{d}日", y=year, m=month, d=of_month)
+    words = say_day(day)
+    return say(words, words.zh)
 
 
 def _list_notes(figures: Figures, height: int, say: Say) -> list[str]:

@@ -11,7 +11,7 @@ from node.accounting.source import Source, refuse
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import CORRECT_THE_LINE
-from node.terms.toml_file import TomlFile, read_toml_file
+from node.toml_file import TomlFile, read_toml_file
 from node.typed_input import BadInput, digest_file, read_amount
 from protocol.contracts.documents import BY_COMMITMENT, DOCUMENTS
 from protocol.contracts.treasury.years import get_calendar, is_income_or_cost

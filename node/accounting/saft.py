@@ -20,7 +20,7 @@ from node.exports.postings import Posting, asset_of, class_of, format_day
 from node.exports.wording import describe
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import CORRECT_THE_LINE
-from node.terms.toml_file import TomlFile, read_toml_file
+from node.toml_file import TomlFile, read_toml_file
 
 USUAL: Final = Path(__file__).with_name("saft.toml")
 DIGITS_MAX: Final = 18

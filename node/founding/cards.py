@@ -13,7 +13,7 @@ from typing import Any, Final
 
 from node.founding.problems import Fault, FoundingRefused
 from node.messages.message import Bilingual
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 from protocol import codec, crypto
 from protocol.chain.validators import OPERATOR_BYTES_MAX
 from protocol.crypto import Domain, SecretKey, is_public_key

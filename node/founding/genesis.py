@@ -22,7 +22,7 @@ from node.founding.sections import ENGINES, OFFICES, VERSIONS
 from node.messages.message import Bilingual
 from node.messages.translation import as_message
 from node.terms.form import Terms
-from node.terms.toml_file import read_toml_file
+from node.toml_file import read_toml_file
 from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EpochRecord, Validator, order_validators
 from protocol.errors import Rejected

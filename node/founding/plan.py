@@ -15,7 +15,7 @@ from node.messages.message import Bilingual
 from node.terms.context import KINDS, Coop, Currency
 from node.terms.form import Form, Key
 from node.terms.notation import Money, Unreadable
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 from protocol.params import BFT_VALIDATORS_MIN, VALIDATORS_MAX
 
 CURRENCY_NUMBER: Final = 1

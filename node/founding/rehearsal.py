@@ -11,7 +11,7 @@ from node.founding.plan import read_plan
 from node.founding.problems import Fault, FoundingRefused
 from node.founding.sections import LISTS
 from node.messages.message import Bilingual
-from node.terms.toml_file import read_toml_file
+from node.toml_file import read_toml_file
 from protocol.params import CHAIN_NAME_BYTES_MAX
 
 ADDED_FILE: Final = "added-products.toml"

@@ -22,7 +22,7 @@ from node.founding.plan_writer import write_founding
 from node.founding.programs import People
 from node.founding.sections import ANYBODY
 from node.terms.templates import list_usual
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 from node.wallet.derivation import BOARD_KEY_INDEX, compute_member_key
 from node.wallet.phrase import Phrase
 from protocol.crypto import SecretKey

@@ -12,7 +12,7 @@ from node.rpc.amounts import format_amount
 from node.terms.form import Terms, write_terms
 from node.terms.notation import Money
 from node.terms.products import LOAN, SAVINGS
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import ID as LENDING

@@ -14,7 +14,7 @@ from node.messages.translation import as_message
 from node.terms.context import Coop
 from node.terms.form import Key
 from node.terms.notation import Count, Money, Unreadable, Values, Words
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 
 EPOCH_DAY: Final = date(1970, 1, 1)
 

@@ -12,7 +12,7 @@ from node.config import is_loopback
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import CORRECT_THE_LINE, SENTENCE_ABOUT
-from node.terms.toml_file import TomlFile, read_toml_file
+from node.toml_file import TomlFile, read_toml_file
 from node.typed_input import BadInput, read_number, read_passphrase_text, straighten
 from node.wallet.notice_request import Channel, Contact
 

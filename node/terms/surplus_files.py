@@ -24,7 +24,7 @@ from node.terms.notation import (
     YesNo,
     read_text,
 )
-from node.terms.toml_file import KeyPath, TomlFile
+from node.toml_file import KeyPath, TomlFile
 from node.typed_input import fold_name
 from protocol.contracts.surplus.records import (
     FUNDS_MAX,

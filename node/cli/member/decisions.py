@@ -20,7 +20,7 @@ from node.terms.all_forms import FORMS, SECTIONS
 from node.terms.context import Coop, Existing
 from node.terms.decision import Decision, decide
 from node.terms.form import CHANGES, LIKE, BadTerms, Form, Locate, Problem, describe_problems, locate_nothing
-from node.terms.toml_file import TomlFile, read_toml_file
+from node.toml_file import TomlFile, read_toml_file
 from node.typed_input import find_name, read_number
 from protocol.codec import Value
 from protocol.types import Address

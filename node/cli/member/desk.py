@@ -523,7 +523,7 @@ def _read_holders(actor: Actor, holders: tuple[str, ...], needed: int) -> tuple[
 
 def _find_holder(actor: Actor, holder: str) -> Address:
     from node.founding.cards import read_card
-    from node.terms.toml_file import read_toml_file
+    from node.toml_file import read_toml_file
 
     if holder.isdecimal():
         return _find_account(actor, actor.words.member(holder))

@@ -146,7 +146,7 @@ def rules(file: Path, /, *, dry_run: bool = False) -> None:
     from node.cli.member.current_terms import open_coop
     from node.terms.form import BadTerms, describe_problems
     from node.terms.surplus_files import read_rules
-    from node.terms.toml_file import read_toml_file
+    from node.toml_file import read_toml_file
 
     actor = open_actor()
     try:

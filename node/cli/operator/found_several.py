@@ -26,7 +26,7 @@ from node.founding.words import say
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_WRITTEN
 from node.terms.form import BadTerms, describe_problems
-from node.terms.toml_file import read_toml_file
+from node.toml_file import read_toml_file
 from node.typed_input import read_text_file
 from node.wallet.keyring import Keyring
 from protocol.types import PublicKey

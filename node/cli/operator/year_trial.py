@@ -26,7 +26,7 @@ from node.terms.context import Coop, Currency, Existing
 from node.terms.form import BadTerms, describe_problems
 from node.terms.notation import PPM, format_percent
 from node.terms.surplus_files import read_plan
-from node.terms.toml_file import KeyPath, TomlFile, read_toml_file
+from node.toml_file import KeyPath, TomlFile, read_toml_file
 from node.typed_input import fold_name
 from node.year.balances import Year
 from node.year.listing import compute_list

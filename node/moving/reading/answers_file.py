@@ -14,8 +14,8 @@ from node.errors import disk_errors
 from node.files import write_whole
 from node.messages.message import Bilingual
 from node.moving.reading.findings import Answer, Question, list_some, printable
-from node.terms.toml_file import TomlFile
 from node.terms.toml_writer import format_value
+from node.toml_file import TomlFile
 from node.typed_input import BadInput, fold_name, read_amount, read_date, read_text_file
 from protocol.params import AMOUNT_MAX
 

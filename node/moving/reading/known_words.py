@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import CORRECT_THE_LINE
 from node.moving.old_books import Given
-from node.terms.toml_file import read_toml_file
+from node.toml_file import read_toml_file
 from node.typed_input import BadInput
 
 HEADINGS_FILE: Final = "headings.toml"

@@ -10,7 +10,7 @@ from node.founding.ceremony import accept_number, check_folder
 from node.founding.genesis import make_founding
 from node.founding.problems import FoundingRefused
 from node.localnet.demo_genesis import demo_key
-from node.terms.toml_file import read_toml_file
+from node.toml_file import read_toml_file
 from protocol import codec, crypto
 from protocol.crypto import Domain
 from protocol.types import PublicKey

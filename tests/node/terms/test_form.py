@@ -8,8 +8,8 @@ from node.messages.message import Bilingual
 from node.terms.all_forms import FORMS, LOAN
 from node.terms.context import Coop, Currency
 from node.terms.form import BadTerms, Form, read_terms, write_terms
-from node.terms.toml_file import TomlFile
 from node.terms.toml_writer import format_table
+from node.toml_file import TomlFile
 from protocol.types import Address
 
 FOUNDER = Address(bytes(20))

@@ -5,7 +5,7 @@ import pytest
 from node.terms.context import Coop, Currency, Existing
 from node.terms.form import BadTerms
 from node.terms.surplus_files import read_plan, read_rules
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 from protocol.contracts.surplus.records import (
     FUNDS_MAX,
     LINES_MAX,

@@ -10,7 +10,7 @@ import pytest
 from node.founding.programs import call
 from node.terms.context import Coop, Currency
 from node.terms.surplus_files import read_plan
-from node.terms.toml_file import TomlFile
+from node.toml_file import TomlFile
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.shares.records import HOLDINGS, Holding
 from protocol.contracts.surplus import plans

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.errors import OperationError
-from node.terms.toml_file import TomlFile, read_toml_file
+from node.toml_file import TomlFile, read_toml_file
 from node.typed_input import FILE_BYTES_MAX
 
 TEXT = """name = "学费贷款"

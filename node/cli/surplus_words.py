@@ -5,8 +5,8 @@ from typing import TypeAlias
 
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual, join_messages
+from node.messages.percent import PPM, write_percent
 from node.messages.translation import Say
-from node.terms.notation import PPM, format_percent
 from protocol.contracts.surplus.records import Line, Row, Sample, Source, Steps
 
 Money: TypeAlias = Callable[[int], str]
@@ -26,7 +26,8 @@ def tell_row(line: Line, row: Row, all_points: int, days: int, money: Money, say
             Sample.MONTH_END: say(" at 12 months' ends / 12", "（12 个月末余额之和）/ 12"),
             Sample.LOWEST_OF_MONTH: say(" at 12 months' lows / 12", "（12 个月最低余额之和）/ 12"),
         }
-        reckoning = f"{points}{samples.get(line.points.sample, '')} x {format_percent(line.rate_ppm, PPM)}"
+        rate = write_percent(line.rate_ppm, PPM, decimals=0)
+        reckoning = f"{points}{samples.get(line.points.sample, '')} x {say(rate, rate.zh)}"
     less = [
         say("tax {amount}", "代扣税 {amount}", amount=money(row.tax)) if row.tax else "",
         say("as shares {amount}", "转为股金 {amount}", amount=money(row.kept)) if row.kept else "",

@@ -7,6 +7,7 @@ from typing import Final, Protocol
 
 from node.exports.memo_text import show_line
 from node.messages.calendar_words import say_day
+from node.messages.percent import write_percent
 from node.messages.translation import speak, translate
 from node.messages.vocabulary import reword
 from node.modules.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values
@@ -175,8 +176,7 @@ class Speaker(Wording):
         if isinstance(kind, Named) and number in kind.words:
             return self.state(kind.words[number])
         if digits := PERCENT_DIGITS.get(kind.name):
-            whole, part = divmod(number, 10**digits)
-            return f"{whole:,}." + f"{part:0{digits}}".rstrip("0").ljust(2, "0") + say(" %", "%")
+            return translate(write_percent(number, 10**digits), self.language)
         match kind.name:
             case "asset":
                 return self.books.show_asset(number)

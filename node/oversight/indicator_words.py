@@ -4,7 +4,8 @@ from typing import Final
 
 from node.exports.postings import format_day
 from node.messages.message import Bilingual, verbatim
-from node.oversight.indicators import Limit, write_percent
+from node.messages.percent import write_percent
+from node.oversight.indicators import Limit
 from node.oversight.watcher import Watch
 from node.privacy import FEWER
 

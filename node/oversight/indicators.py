@@ -8,8 +8,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, Literal, NamedTuple, TypeAlias
 
-from node.exports.model import write_amount
-from node.messages.message import Bilingual, verbatim
 from protocol.finance.provisioning import FLOOR_BP, WHOLE_BP
 
 LOANS, ALLOWANCE, PAYABLES, BORROWINGS, SHARES, OPERATING_COST = 1110, 1190, 2110, 2120, 3010, 5020
@@ -88,12 +86,6 @@ class Facts:
     late_year: int
     largest_debt: int
     insiders_debt: int
-
-
-def write_percent(bp: int) -> Bilingual:
-    """Write basis points with two decimals."""
-    number = write_amount(bp, 2, is_grouped=True)
-    return verbatim(f"{number} %", f"{number}%")
 
 
 def sum_classes(balances: Mapping[int, int], *classes: int) -> int:

@@ -5,6 +5,7 @@ from typing import Any, Final
 
 from node.catalog import Entry, by_code, by_slug, fill
 from node.messages.message import Bilingual
+from node.messages.percent import write_percent
 from protocol.chain.receipt import Receipt
 from protocol.errors import Rejected
 from protocol.money import date_from_days
@@ -88,7 +89,7 @@ def say_bound(rule: str, value: int | str | bytes | None, say_amount: Callable[[
         return "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
     if rule in MONEY_RULES:
         return say_amount(value)
-    return f"{value // 100:,}.{value % 100:02} %" if rule.endswith("_bp") else None
+    return str(write_percent(value)) if rule.endswith("_bp") else None
 
 
 def error_object(entry: Entry, params: dict[str, Any], language: str) -> dict[str, Any]:

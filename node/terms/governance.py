@@ -3,9 +3,9 @@
 from typing import Final
 
 from node.messages.message import Bilingual
+from node.messages.percent import BP
 from node.terms.form import Form, Key
 from node.terms.notation import (
-    BP,
     DAYS,
     SECONDS,
     Choice,

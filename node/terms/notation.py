@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any, Final, Protocol, TypeAlias
 
 from node.messages.message import Bilingual, join_messages
+from node.messages.percent import BP, write_percent
 from node.messages.stock_phrases import A_TEXT, ONE_OF
 from node.rpc.amounts import format_amount
 from node.terms.context import Coop
@@ -21,10 +22,6 @@ from protocol.types import Address
 Values: TypeAlias = tuple[Value, ...]
 """The values of the fields that one key stands for."""
 
-BP: Final = 100
-"""Basis points of one percent."""
-PPM: Final = 10_000
-"""Parts per million of one percent."""
 
 SMALLEST: Final = "smallest unit"
 SECONDS: Final = {"week": 7 * 86_400, "day": 86_400, "hour": 3_600, "minute": 60, "second": 1}
@@ -196,14 +193,7 @@ class Percent:
         if self.is_multiple and value and value % (100 * self.unit) == 0:
             times = value // (100 * self.unit)
             return f"{times:,} time{'' if times == 1 else 's'}"
-        return format_percent(value, self.unit)
-
-
-def format_percent(value: int, unit: int) -> str:
-    """Write a rate of which so many units are one percent, as in "9.5 %"."""
-    whole, part = divmod(value, unit)
-    shown = f"{part:0{len(str(unit)) - 1}d}".rstrip("0") if part else ""
-    return f"{whole:,}{'.' if shown else ''}{shown} %"
+        return str(write_percent(value, self.unit, decimals=0))
 
 
 @dataclass(frozen=True, slots=True)

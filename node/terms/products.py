@@ -3,12 +3,11 @@
 from typing import Final
 
 from node.messages.message import Bilingual
+from node.messages.percent import BP, PPM
 from node.terms.form import Form, Key
 from node.terms.notation import (
-    BP,
     DAYS,
     MONTHS,
-    PPM,
     Choice,
     Count,
     Each,

@@ -7,12 +7,11 @@ from difflib import get_close_matches
 from typing import Any, Final
 
 from node.messages.message import Bilingual
+from node.messages.percent import BP, PPM
 from node.messages.translation import as_message
 from node.terms.context import Coop
 from node.terms.form import BadTerms, Problem
 from node.terms.notation import (
-    BP,
-    PPM,
     Count,
     Money,
     Named,

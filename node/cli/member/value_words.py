@@ -7,6 +7,7 @@ from node.cli.member.arguments import Words, words_of
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
 from node.exports.memo_text import show_line, show_memo
 from node.messages.calendar_words import say_day
+from node.messages.percent import PPM, write_percent
 from node.messages.vocabulary import reword
 from node.rpc.values import AMOUNT_NAMES, camel
 from protocol.addresses import parse_address
@@ -17,7 +18,6 @@ from protocol.vm.kinds import Data, Field, Integer, Kind, bare
 DIGESTS: Final = frozenset({"hash", "public key", "tag"})
 SPAN_SECONDS_MAX: Final = 10**9
 """Seconds above this are a time since 1970."""
-PPM_PER_PERCENT: Final = 10_000
 
 
 def show_field(field: Field, values: dict[str, Any], words: Words, asset_number: Value) -> str:
@@ -97,8 +97,7 @@ def quote(text: str) -> str:
 
 def show_percent(ppm: int) -> str:
     """Write parts of a million in per cent, with two decimals and all that are needed beyond."""
-    whole, part = divmod(ppm, PPM_PER_PERCENT)
-    return f"{whole:,}." + f"{part:04}".rstrip("0").ljust(2, "0") + say(" %", "%")
+    return session.terminal.translate(write_percent(ppm, PPM))
 
 
 def show_day(day: int) -> str:

@@ -14,6 +14,7 @@ from node.cli.session import say, session
 from node.config import Config
 from node.exports.postings import format_day
 from node.messages.message import Bilingual
+from node.messages.percent import write_percent
 from node.oversight.day_balances import Books
 from node.oversight.exposures import AGES, Total, compare_terms, list_ageing, list_due
 from node.oversight.indicator_words import MEANINGS, write_limit, write_since, write_value
@@ -25,7 +26,6 @@ from node.oversight.indicators import (
     compute_capital,
     list_large,
     sum_classes,
-    write_percent,
 )
 from node.oversight.portfolio import PastLoans, Portfolio, list_products
 from node.oversight.survey import list_insiders
@@ -141,7 +141,7 @@ class _Tables:
         large = list_large(portfolio.owed, capital, limit_bp)
         name = self._name_members() if large else str
         listed = [(name(member), debt, Ratio(debt, capital).bp) for member, debt in large]
-        rows = [(who, self._write(debt), _write_percent(bp)) for who, debt, bp in listed]
+        rows = [(who, self._write(debt), _show_ratio(bp)) for who, debt, bp in listed]
         title = say(
             "Who owes more than {limit} of the capital",
             "贷款超过资本 {limit} 的社员",
@@ -181,7 +181,7 @@ class _Tables:
                 name,
                 f"{one.members:,}",
                 self._write(one.principal),
-                _write_percent(Ratio(one.rate_ppm, 10**6).bp),
+                _show_ratio(Ratio(one.rate_ppm, 10**6).bp),
                 str(one.rows),
             ]
             for name, one in groups.items()
@@ -247,7 +247,7 @@ class _Tables:
         return None if total.is_of_few and not self.is_private else str(total.amount)
 
 
-def _write_percent(bp: int | None) -> str:
+def _show_ratio(bp: int | None) -> str:
     return "" if bp is None else session.terminal.translate(write_percent(bp))
 
 

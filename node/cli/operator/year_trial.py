@@ -15,8 +15,8 @@ from node.cli.terminal import Exit, Failure, failure_of_entry
 from node.config import Config
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
+from node.messages.percent import PPM, write_percent
 from node.messages.vocabulary import choose_vocabulary
-from node.oversight.indicators import write_percent
 from node.oversight.payout_effect import Crossed, list_crossed
 from node.rpc.amounts import format_amount
 from node.rpc.failure import say_bound
@@ -24,7 +24,6 @@ from node.rpc.values import record_json
 from node.store.store import Store
 from node.terms.context import Coop, Currency, Existing
 from node.terms.form import BadTerms, describe_problems
-from node.terms.notation import PPM, format_percent
 from node.terms.surplus_files import read_plan
 from node.toml_file import KeyPath, TomlFile, read_toml_file
 from node.typed_input import fold_name
@@ -143,7 +142,7 @@ def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None 
 
 def _say_bound(rule: str, value: int | str | bytes | None, money: Money) -> str:
     if isinstance(value, int) and rule.endswith("_ppm"):
-        return format_percent(value, PPM)
+        return write_percent(value, PPM, decimals=0)
     plain = "-" if value is None else "0x" + value.hex() if isinstance(value, bytes) else str(value)
     return say_bound(rule, value, money) or plain
 

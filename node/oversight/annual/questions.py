@@ -6,8 +6,9 @@ from typing import Final, NamedTuple, TypeAlias
 from node.exports.model import write_amount
 from node.exports.postings import format_day
 from node.messages.message import Bilingual, verbatim
+from node.messages.percent import PPM, write_percent
 from node.oversight.annual.figures import Figures, Sharing, Year
-from node.oversight.indicators import Ratio, write_percent
+from node.oversight.indicators import Ratio
 from node.privacy import FEWER
 from protocol.contracts.audit.records import Finding, FindingState, Weight
 from protocol.contracts.surplus import records as surplus
@@ -152,8 +153,7 @@ def _shared(value: Callable[[Sharing], int]) -> _Value:
 def _describe_line(line: surplus.Line) -> str:
     if not line.rate_ppm:
         return Bilingual("shared by each member's part", "按每位社员的份额分配")
-    rate = write_amount(line.rate_ppm, 4).rstrip("0").removesuffix(".")
-    return Bilingual("at {rate} %", "按 {rate}% 计", rate=rate)
+    return Bilingual("at {rate}", "按 {rate} 计", rate=write_percent(line.rate_ppm, PPM, decimals=0))
 
 
 class _Report:

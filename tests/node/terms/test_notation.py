@@ -4,13 +4,12 @@ from typing import Any
 
 import pytest
 
+from node.messages.percent import BP, PPM
 from node.terms.context import Coop, Currency
 from node.terms.governance import VOTE
 from node.terms.notation import (
-    BP,
     DAYS,
     MONTHS,
-    PPM,
     SECONDS,
     Choice,
     Count,

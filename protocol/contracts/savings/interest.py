@@ -185,6 +185,15 @@ def join_total(ctx: Context, number: int, account: Account, product: Product) ->
     return plain
 
 
+def skip_today(ctx: Context, account: Account, product: Product) -> Account:
+    """Take from a settled account, and from the sum, what its base will have earned by midnight."""
+    today, none = account.as_of, [0] * len(product.floors)
+    bands = list_bands(product.floors, account.base)
+    gone = compute_earned(ctx.view, account.product, product, bands, today, today + 1)
+    _settle_total(ctx, account.product, product, gone, (none, none))
+    return replace(account, earned=account.earned - gone)
+
+
 def _note_old_year(ctx: Context, account: Account, product: Product, fixed: Fixed | None) -> None:
     """Note as last year's what an account that joins the sum has earned up to the end of that year."""
     new_year = find_new_year(ctx, product.asset, account.as_of)

@@ -20,7 +20,7 @@ from protocol.contracts.open_book import (
     get_open_book,
     take_over_method,
 )
-from protocol.contracts.savings.interest import find_posting, join_total
+from protocol.contracts.savings.interest import find_posting, join_total, skip_today
 from protocol.contracts.savings.methods import start_daily_job
 from protocol.contracts.savings.rates import extend_rates, keep_own_rates
 from protocol.contracts.savings.records import (
@@ -33,7 +33,6 @@ from protocol.contracts.savings.records import (
     Account,
     AccountId,
     Basis,
-    Product,
     ProductId,
     ProductKind,
     Rate,
@@ -72,7 +71,9 @@ def take_over(
         fail(OpeningError.ROW, "savings.accounts", ACCOUNTS_MAX, count + 1)
     is_taken = ACCOUNTS.get(view, ACCOUNTS.key(account)) is not None
     check_reserved(book.reserved.accounts, account, is_taken=is_taken)
-    since = book.day if is_term or interest else _find_first_unpaid(terms, book.day, ctx.environment.day)
+    # Where no interest is owed at the end of a period, the old system has paid for the cut-over day, too.
+    is_paid = not is_term and not interest and find_posting(terms, book.day, 1) == book.day + 1
+    since = min(book.day + is_paid, ctx.environment.day)
     is_new_month = since > book.day and terms.kind == ProductKind.REGULAR
     old = Account(
         member,
@@ -94,12 +95,8 @@ def take_over(
     open_account(view, ledger_key(account, terms))
     bring_in(ctx, ledger_key(account, terms), -balance)
     bring_in(ctx, account_key(ADDRESS_OF, INTEREST_PAYABLE, terms.asset, product), -interest)
-    put_savings(view, account, join_total(ctx, account, old, terms))
+    joined = join_total(ctx, account, old, terms)
+    put_savings(view, account, skip_today(ctx, joined, terms) if is_paid and since == book.day else joined)
     bind(view, member, ID)
     start_daily_job(ctx, product)
     return account
-
-
-def _find_first_unpaid(product: Product, cut_over: int, today: int) -> int:
-    """Return the first day that earns where no interest is owed: a period's last day is paid already."""
-    return min(cut_over + 1, today) if find_posting(product, cut_over, 1) == cut_over + 1 else cut_over

@@ -88,15 +88,16 @@ def test_term_deposits_keep_their_own_rates_until_they_mature() -> None:
     assert not list(OWN_RATES.scan(View(world.state)))
 
 
-@pytest.mark.parametrize("days_back", [1, 31])
+@pytest.mark.parametrize("days_back", [0, 1, 31])
 @pytest.mark.parametrize("name", [name for name in PRODUCTS if name != "term"])
 def test_a_month_that_the_old_system_has_credited_earns_no_more(name: str, days_back: int) -> None:
     terms, first = {"posting_months": 1, **PRODUCTS[name]}, days_from_date(2026, 7, 1)
     found = []
     for cut_over in (first - 1, first):
-        world = Newcomer(terms, first - 1 + days_back)
+        today = max(first - 1 + days_back, cut_over)
+        world = Newcomer(terms, today)
         old = balance_with_cash(member(1, ALICE), deposit(1, 1, 800_000), totals={2020: -800_000})
-        world.load(old, first - 1 + days_back - cut_over)
+        world.load(old, today - cut_over)
         go_to(world, first + 40)
         check_books(world)
         found.append(world.ask("savings", "account", 1).balance)

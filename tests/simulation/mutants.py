@@ -39,9 +39,10 @@ def run_check(folder: Path, *checks: str) -> bool:
         command = [sys.executable, "-m", "tests.simulation.run", *options]
     else:
         command = [sys.executable, "-m", "pytest", "-q", "-x", "-p", "no:cacheprovider", *checks]
+    caching = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}  # compiling is most of a short check
     try:
         done = subprocess.run(
-            command, cwd=folder, capture_output=True, timeout=CHECK_SECONDS_MAX, check=False
+            command, cwd=folder, env=caching, capture_output=True, timeout=CHECK_SECONDS_MAX, check=False
         )
     except subprocess.TimeoutExpired:
         return False
@@ -61,6 +62,13 @@ def copy_project(folder: Path) -> None:
         shutil.copy(ROOT / name, folder / name)
 
 
+def rewrite(path: Path, text: str) -> None:
+    """Write a module and drop its bytecode, which only size and second would tell from the new one."""
+    path.write_text(text)
+    for cached in path.parent.glob(f"__pycache__/{path.stem}.*.pyc"):
+        cached.unlink()
+
+
 def plant(folder: Path, mutant: Mutant) -> str:
     """Change a file and return what it was."""
     path = folder / mutant.file
@@ -70,7 +78,7 @@ def plant(folder: Path, mutant: Mutant) -> str:
     changed = text.replace(mutant.old, mutant.new)
     if "replace(" in mutant.new and "import replace" not in changed:
         changed = changed.replace("\nfrom typing", "\nfrom dataclasses import replace\nfrom typing", 1)
-    path.write_text(changed)
+    rewrite(path, changed)
     return text
 
 
@@ -81,7 +89,7 @@ def is_caught(mutant: Mutant, folders: "SimpleQueue[Path]") -> bool:
     try:
         return not run_check(folder, mutant.check)
     finally:
-        (folder / mutant.file).write_text(text)
+        rewrite(folder / mutant.file, text)
         folders.put(folder)
 
 

@@ -139,7 +139,7 @@ class DaemonClient:
             await asyncio.sleep(0)
         batch, self._batch = self._batch, []
         if 0 < singles < len(batch):
-            # Apart, since a busy daemon holds the answer to a large request back for longer.
+            # Apart, since a busy daemon holds a large request back for longer.
             self._start(self._send(batch[singles:]))
             del batch[singles:]
         await self._send(batch)

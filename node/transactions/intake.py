@@ -119,7 +119,7 @@ class Intake:
         self._verified_bytes = 0
         self._by_leaf: dict[Hash32, SignedTransaction] = {}
         self._turn = trio.Lock()
-        self._backpressure = Backpressure()
+        self._backpressure = Backpressure(self._own.__len__)
         self.batches = SignatureQueue()
         self.signatures_checked = 0
         self.phase_seconds = {"decode": 0.0, "verify": 0.0, "admit": 0.0}
@@ -163,17 +163,17 @@ class Intake:
     async def submit(self, raws: Sequence[bytes]) -> list[Outcome]:
         """Admit what members gave to this node and send it to the validators."""
         outcomes: list[Outcome] = []
-        for part in _split(raws):
-            async with self._turn:
-                taken = await self._take(part)
-            now = trio.current_time()
-            for raw, outcome in zip(part, taken, strict=True):
-                if outcome.refusal is None and outcome.tx_id is not None:
-                    self._own[outcome.tx_id] = _Own(raw, now, now + REPEAT_SECONDS)
-                    self._outbox.append(raw)
-                    self._outbox_filled.set()
-            outcomes += taken
-        await self._backpressure.hold(len(raws), len(self._own))
+        async with self._backpressure.enter(len(raws)):
+            for part in _split(raws):
+                async with self._turn:
+                    taken = await self._take(part)
+                now = trio.current_time()
+                for raw, outcome in zip(part, taken, strict=True):
+                    if outcome.refusal is None and outcome.tx_id is not None:
+                        self._own[outcome.tx_id] = _Own(raw, now, now + REPEAT_SECONDS)
+                        self._outbox.append(raw)
+                        self._outbox_filled.set()
+                outcomes += taken
         return outcomes
 
     def queue(self, sender: PeerId | None, raws: Sequence[bytes]) -> None:
@@ -290,7 +290,7 @@ class Intake:
             if self._verified.pop(signed.raw, None) is not None:
                 self._verified_bytes -= len(signed.raw)
                 del self._by_leaf[signed.leaf]
-        self._backpressure.release(len(self._own))
+        self._backpressure.release()
 
     def _remember(self, signed: SignedTransaction) -> None:
         if signed.raw in self._verified:

@@ -232,16 +232,16 @@ async def test_a_long_submission_is_taken_in_turns(stage, above):
     assert stage.woken == 1 + above
 
 
-async def test_an_answer_is_held_until_a_block_makes_room(stage, autojump_clock, monkeypatch):
+async def test_a_submission_is_held_until_a_block_makes_room(stage, autojump_clock, monkeypatch):
     monkeypatch.setattr("node.transactions.backpressure.BACKLOG_TXS_MAX", 0)
     first, second = stage.pay(), stage.pay()
     await stage.submit(first)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(stage.submit, second)
         await trio.testing.wait_all_tasks_blocked()
-        assert stage.pool.ids() == [first.id, second.id]
-        stage.intake.forget([first, second])
-    assert trio.current_time() == HOLD_SECONDS_EACH
+        assert stage.pool.ids() == [first.id]
+        stage.intake.forget([first])
+    assert stage.pool.ids() == [first.id, second.id] and trio.current_time() < HOLD_SECONDS_EACH
 
 
 async def test_what_a_block_has_brought_is_not_worked_on_again(stage, nursery):

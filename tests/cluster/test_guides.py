@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -11,6 +12,7 @@ from tests.cluster.real_cluster import wait_until
 from tests.cluster.transcript import (
     HOME,
     ROOT,
+    Step,
     check_page,
     make_programs,
     normalise,
@@ -43,13 +45,20 @@ def bare(text: str) -> str:
     return normalise(re.sub(r"n\d(, n\d)+", lambda names: ", ".join(sorted(names[0].split(", "))), text))
 
 
+def hide_output(step: Step) -> Step:
+    """Let a step whose output the guide leaves out show it only if it fails."""
+    if step.shown or step.command.startswith("for "):
+        return step
+    return replace(step, command=f'out=$({{ {step.command}; }} 2>&1) || echo "exit $?: $out"')
+
+
 def test_a_guide_shows_what_its_commands_show(guide: Path, village: LocalNet, tmp_path: Path) -> None:
     text, programs = guide.read_text(encoding="utf-8"), make_programs(tmp_path / "bin")
     (exported,) = re.findall(r"^export (.*)", text.replace(HOME, str(village.home)), re.MULTILINE)
     settings = dict(pair.split("=") for pair in exported.split())
     shown = {
         step.line: run_step(step, village.home, tmp_path, programs, settings).replace(str(tmp_path), "~")
-        for step in read_steps(text)
+        for step in map(hide_output, read_steps(text))
     }
     assert len(shown) > 10
     check_page(guide, shown, bare)

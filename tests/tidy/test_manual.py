@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-HANDWRITTEN_BYTES_MAX = 160_000
+HANDWRITTEN_BYTES_MAX = 150_000
 RULE_PAGES = [Path(f"docs/internals/{name}.md") for name in ("consensus", "ledger", "network-and-storage")]
 
 STORIES = Path("docs/reference/modules")

@@ -93,7 +93,7 @@ VIEW_KEYS: Final = Table(ID, 4, "view_key", (data_key("owner", 20),), ViewKey)
 COUNTER: Final = Table(ID, 5, "counter", (), Counter)
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已为{owner}登记{document}号文件，校验码{commitment}")
 class Registered(EventRecord):
     """A document has been put on record."""
 
@@ -102,7 +102,7 @@ class Registered(EventRecord):
     commitment: Commitment
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{document}号文件已销毁")
 class Erased(EventRecord):
     """The content of a document has been destroyed; its commitment stays."""
 
@@ -113,7 +113,7 @@ class Erased(EventRecord):
 # --- methods
 
 
-@method(ID, 1, Owner("owner"), gas=20)
+@method(ID, 1, Owner("owner"), gas=20, zh="登记一份{kind}文件")
 def register(
     ctx: Context, owner: Address, commitment: Commitment, kind: DocumentKind, keep_until: KeepUntil
 ) -> DocumentId:
@@ -128,7 +128,7 @@ def register(
     return number
 
 
-@method(ID, 2, Owner("owner"), gas=20)
+@method(ID, 2, Owner("owner"), gas=20, zh="把{document}号文件延长保存到{keep_until}")
 def keep_longer(ctx: Context, owner: Address, document: DocumentId, keep_until: KeepUntil) -> bool:
     """Keep a document for longer; never for less."""
     row = _find(ctx, owner, document)
@@ -138,7 +138,7 @@ def keep_longer(ctx: Context, owner: Address, document: DocumentId, keep_until: 
     return True
 
 
-@method(ID, 3, Owner("owner"), gas=20)
+@method(ID, 3, Owner("owner"), gas=20, zh="声明{document}号文件已销毁")
 def erase(ctx: Context, owner: Address, document: DocumentId) -> bool:
     """Say that salt and content are destroyed, after the time for which they had to be kept."""
     row, time = _find(ctx, owner, document), ctx.environment.time
@@ -159,7 +159,7 @@ def _find(ctx: Context, owner: Address, number: int) -> Document:
     return row
 
 
-@method(ID, 4, Owner("owner"), gas=20)
+@method(ID, 4, Owner("owner"), gas=20, zh="公布用来接收私密附言的公钥：{key}")
 def set_view_key(
     ctx: Context,
     owner: Address,

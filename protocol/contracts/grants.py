@@ -134,7 +134,7 @@ SPONSORS: Final = Table(ID, 4, "sponsor", (data_key("sponsor", 20), data_key("gr
 COUNTER: Final = Table(ID, 5, "counter", (), Counter)
 
 
-@event(ID, 1)
+@event(ID, 1, zh="{grantor}已授权{grantee}（{grant}号授权）")
 class Granted(EventRecord):
     """An account may use another's authority."""
 
@@ -143,7 +143,7 @@ class Granted(EventRecord):
     grantee: Address
 
 
-@event(ID, 2)
+@event(ID, 2, zh="已撤销{grantor}给{grantee}的{grant}号授权")
 class Revoked(EventRecord):
     """A grant is no more."""
 
@@ -155,7 +155,7 @@ class Revoked(EventRecord):
 # --- methods
 
 
-@method(ID, 1, Owner("grantor"), gas=100)
+@method(ID, 1, Owner("grantor"), gas=100, zh="授权{grantee}代{grantor}办理业务")
 def create(ctx: Context, terms: Inline[Terms]) -> GrantId:
     """Let an account use methods in the grantor's name, within limits; returns the grant."""
     view, grantor, grantee = ctx.view, terms.grantor, terms.grantee
@@ -194,7 +194,7 @@ def _check_grantable(registry: Registry, contract_id: int, method_id: int) -> No
         fail(GrantsError.NOT_GRANTABLE, "grants.method", contract.name, method.name)
 
 
-@method(ID, 2, Owner("account"), gas=20)
+@method(ID, 2, Owner("account"), gas=20, zh="撤销{grant}号授权")
 def revoke(ctx: Context, account: Annotated[Address, "grantor or grantee"], grant: GrantId) -> bool:
     """End a grant, as its grantor or its grantee."""
     view, key = ctx.view, GRANTS.key(grant)

@@ -109,10 +109,10 @@ OPEN_BOOK: Final = Table(ID, 1, "open_book", (), OpenBook)
 
 
 def take_over_method(
-    contract: ContractId, number: int, *, gas: int
+    contract: ContractId, number: int, *, gas: int, zh: str
 ) -> Callable[[Callable[Concatenate[Context, P], R]], DeclaredMethod[P, R]]:
     """Declare a method that only a part can call, and that no pause stops halfway through a book."""
-    return method(contract, number, OPENING, gas=gas, pause_seconds_max=0)
+    return method(contract, number, OPENING, gas=gas, pause_seconds_max=0, zh=zh)
 
 
 def find_open_book(view: View) -> OpenBook | None:

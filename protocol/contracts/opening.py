@@ -119,7 +119,7 @@ BOOKS: Final = Table(ID, 2, "book", (uint_key("book", 16),), Book)
 COUNTER: Final = Table(ID, 3, "counter", (), Counter)
 
 
-@event(ID, 1)
+@event(ID, 1, zh="{book}号期初账：{state}")
 class Turned(EventRecord):
     """An opening book is in another state."""
 
@@ -127,7 +127,7 @@ class Turned(EventRecord):
     state: Annotated[Uint8, BookState]
 
 
-@method(ID, 1, *DECIDERS, gas=200)
+@method(ID, 1, *DECIDERS, gas=200, zh="开始导入旧账，切换日为{day}，共{parts}部分，须在{until}前完成")
 def begin(
     ctx: Context,
     root: Annotated[Hash, "of the list of its parts"],
@@ -159,7 +159,7 @@ def begin(
     return number
 
 
-@method(ID, 2, Signed(), gas=400, pause_seconds_max=0)
+@method(ID, 2, Signed(), gas=400, pause_seconds_max=0, zh="导入{book}号期初账的第{part}部分：{program}")
 def put(
     ctx: Context,
     book: BookId,
@@ -185,7 +185,7 @@ def put(
     return part + 1
 
 
-@method(ID, 3, Signed(), gas=400, pause_seconds_max=0)
+@method(ID, 3, Signed(), gas=400, pause_seconds_max=0, zh="核对并完成{book}号期初账")
 def finish(ctx: Context, book: BookId) -> bool:
     """Close a book whose parts are in and whose totals are met, to the unit. For anybody.
 
@@ -208,7 +208,7 @@ def finish(ctx: Context, book: BookId) -> bool:
     return True
 
 
-@method(ID, 4, *DECIDERS, System("sched:opening"), gas=100, pause_seconds_max=0)
+@method(ID, 4, *DECIDERS, System("sched:opening"), gas=100, pause_seconds_max=0, zh="中止导入{book}号期初账")
 def stop(ctx: Context, book: BookId) -> bool:
     """Give a book up, as the chain does when its time is over: gas has its price, and members act.
 
@@ -223,7 +223,7 @@ def stop(ctx: Context, book: BookId) -> bool:
     return True
 
 
-@method(ID, 5, *DECIDERS, gas=100)
+@method(ID, 5, *DECIDERS, gas=100, zh="继续导入{book}号期初账，须在{until}前完成")
 def resume(ctx: Context, book: BookId, until: Until) -> bool:
     """Open the newest book again that has stopped halfway."""
     row = _get_book(ctx.view, book, BookState.STOPPED)

@@ -92,7 +92,7 @@ GUARDIANS: Final = Table(ID, 1, "guardian", (data_key("account", 20),), Guardian
 RECOVERIES: Final = Table(ID, 2, "recovery", (data_key("account", 20),), Recovery)
 
 
-@event(ID, 1)
+@event(ID, 1, zh="{begun_by}已开始替{account}找回账户，{ready_at}起换用新密钥")
 class Begun(EventRecord):
     """Somebody recovers an account; any of its old keys can stop it until then."""
 
@@ -102,7 +102,7 @@ class Begun(EventRecord):
     document: Evidence
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{signer}已叫停为{account}更换密钥")
 class Cancelled(EventRecord):
     """A recovery was stopped by an old key."""
 
@@ -110,7 +110,7 @@ class Cancelled(EventRecord):
     signer: Address
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{account}的找回手续已结束。换用了新密钥：{recovered}")
 class Finished(EventRecord):
     """A recovery is over."""
 
@@ -121,7 +121,7 @@ class Finished(EventRecord):
 # --- methods
 
 
-@method(ID, 1, Owner("account"), gas=40)
+@method(ID, 1, Owner("account"), gas=40, zh="设定恢复联系人：{guardian}")
 def set_guardian(ctx: Context, account: Address, guardians: Inline[Guardians]) -> bool:
     """Say who may recover this account."""
     if ctx.grant:
@@ -135,7 +135,7 @@ def set_guardian(ctx: Context, account: Address, guardians: Inline[Guardians]) -
     return True
 
 
-@method(ID, 2, Owner("guardian"), gas=200)
+@method(ID, 2, Owner("guardian"), gas=200, zh="替{account}找回账户，新的签名规则：{policy}")
 def start(
     ctx: Context,
     guardian: Address,
@@ -149,7 +149,7 @@ def start(
     return _begin(ctx, account, policy, guardian, document, confirmed=True)
 
 
-@method(ID, 3, Role(BOARD), gas=200)
+@method(ID, 3, Role(BOARD), gas=200, zh="以理事身份替{account}找回账户，新的签名规则：{policy}")
 def attest(ctx: Context, account: Address, policy: auth.PolicyValue, document: Evidence) -> Time:
     """Recover an account as the board; a second member confirms. Returns the time of the new policy."""
     if not _get_guardians(ctx.view, account).board:
@@ -191,7 +191,7 @@ def _begin(
     return ready_at
 
 
-@method(ID, 4, Role(BOARD), gas=40)
+@method(ID, 4, Role(BOARD), gas=40, zh="确认为{account}更换密钥")
 def confirm(ctx: Context, account: Address) -> Time:
     """Confirm what another member of the board attested; returns the time of the new policy."""
     row = _get_recovery(ctx.view, account)
@@ -201,7 +201,7 @@ def confirm(ctx: Context, account: Address) -> Time:
     return row.ready_at
 
 
-@method(ID, 5, Owner("signer"), gas=100, pause_seconds_max=0)
+@method(ID, 5, Owner("signer"), gas=100, pause_seconds_max=0, zh="叫停为{account}更换密钥")
 def cancel(
     ctx: Context,
     signer: Annotated[Address, "account of any single key of the old policy, or the account itself"],
@@ -217,7 +217,7 @@ def cancel(
     return True
 
 
-@method(ID, 6, Signed(), GOV, System("sched:recovery"), gas=100)
+@method(ID, 6, Signed(), GOV, System("sched:recovery"), gas=100, zh="启用{account}的新密钥")
 def finish(ctx: Context, account: Address) -> bool:
     """Put the new policy in force after the delay; false when nobody confirmed it. For anybody."""
     view, now = ctx.view, int(ctx.environment.time)

@@ -148,7 +148,7 @@ COUNTER: Final = Table(ID, 5, "counter", (), Counter)
 HISTORY: Final = Table(ID, 6, "history", (), History)
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已安排{job}号定时任务，{due}办理")
 class Scheduled(EventRecord):
     """A job waits."""
 
@@ -157,7 +157,7 @@ class Scheduled(EventRecord):
     due: Time
 
 
-@event(ID, 2)
+@event(ID, 2, zh="已取消{job}号定时任务")
 class Cancelled(EventRecord):
     """A job was taken back."""
 
@@ -165,7 +165,7 @@ class Cancelled(EventRecord):
     owner: Address
 
 
-@event(ID, 3)
+@event(ID, 3, zh="已办理{job}号定时任务。下一次：{next_due}")
 class Ran(EventRecord):
     """A job ran."""
 
@@ -174,7 +174,7 @@ class Ran(EventRecord):
     next_due: Annotated[Time, "0: it was the last run"]
 
 
-@event(ID, 4)
+@event(ID, 4, zh="{job}号定时任务已有{tries}次没办成，{next_due}再试")
 class Failed(EventRecord):
     """A job failed and will be tried again."""
 
@@ -184,7 +184,7 @@ class Failed(EventRecord):
     next_due: Time
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{job}号定时任务{tries}次没办成，已因出错停用")
 class Quarantined(EventRecord):
     """A job failed too often and waits for help."""
 
@@ -193,7 +193,7 @@ class Quarantined(EventRecord):
     tries: Uint8
 
 
-@event(ID, 6)
+@event(ID, 6, zh="已重新启用{job}号定时任务")
 class Retried(EventRecord):
     """A quarantined job waits again."""
 
@@ -204,7 +204,7 @@ class Retried(EventRecord):
 # --- methods
 
 
-@method(ID, 1, Owner("owner"), gas=200)
+@method(ID, 1, Owner("owner"), gas=200, zh="安排定时任务，{due}首次办理：{program}")
 def create(
     ctx: Context,
     owner: Address,
@@ -301,7 +301,7 @@ def _add(
     return number
 
 
-@method(ID, 2, Owner("owner"), gas=20)
+@method(ID, 2, Owner("owner"), gas=20, zh="取消{job}号定时任务")
 def cancel(ctx: Context, owner: Address, job: JobId) -> bool:
     """Take back a job."""
     row = _find(ctx.view, owner, job)
@@ -319,7 +319,7 @@ def unschedule(ctx: Context, number: int) -> None:
     cancel(ctx, ctx.contract.address, number)
 
 
-@method(ID, 3, Owner("owner"), Role(SCHEDULER), gas=20)
+@method(ID, 3, Owner("owner"), Role(SCHEDULER), gas=20, zh="重新启用{job}号定时任务")
 def retry(ctx: Context, owner: Address, job: JobId) -> bool:
     """Let a quarantined job run again."""
     view, time = ctx.view, ctx.environment.time

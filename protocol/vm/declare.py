@@ -1,12 +1,13 @@
 '''Methods and queries of builtin contracts: a function's name, annotations and docstring are its schema.
 
-    @method(ID, 17, Signed(), GOV, gas=40)
+    @method(ID, 17, Signed(), GOV, gas=40, zh="收回{line}往年没用完的钱")
     def lapse(ctx: Context, line: LineId) -> Amount:
         """Give back what a line of a past year has left; returns it."""
 
 `lapse(ctx, 3)` calls the function, `lapse.instruction(line=3)` is that call in a program, and `Contract`
 lists `lapse` among its methods. Names of arguments are in the fingerprint. Annotations are those of
-`records.py`.
+`records.py`. `zh` is what a member reads in Chinese ahead of signing, after 将: a gap is an argument, and
+those that it leaves out follow by name. Like the docstring, it is not in the fingerprint.
 '''
 
 from collections.abc import Callable
@@ -53,6 +54,7 @@ class DeclaredMethod(Method, Generic[P, R]):
 
     contract: ContractId
     signature: _Signature
+    zh: str
 
     def __call__(self, ctx: Context, /, *given: P.args, **named: P.kwargs) -> R:
         """Call the function: no capability is checked, and no gas counted for the call."""
@@ -104,6 +106,7 @@ def method(
     *capabilities: Capability,
     gas: int,
     pause_seconds_max: int = PAUSE_SECONDS_MAX,
+    zh: str = "",
 ) -> Callable[[Callable[Concatenate[Context, P], R]], DeclaredMethod[P, R]]:
     """Declare a method; the arguments are those of `Method`. `open_` is `open`."""
 
@@ -121,6 +124,7 @@ def method(
             pause_seconds_max=pause_seconds_max,
             contract=contract,
             signature=signature,
+            zh=zh,
         )
 
     return declare

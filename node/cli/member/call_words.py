@@ -1,7 +1,7 @@
 """Calls and events in words: in English by the names of their schemas, in Chinese as whole sentences.
 
-A call shows all its arguments, since it is read before a signature. The sentences are in
-`chinese/contracts.toml`; what has none there, as the calls of a plugin, is written by its schema.
+A call shows all its arguments, since it is read before a signature. The sentences stand at the
+declarations; what has none, as the calls of a plugin, is written by its schema.
 """
 
 import re
@@ -40,6 +40,8 @@ from protocol.errors import Rejected
 from protocol.plugin.v2 import Module
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
+from protocol.vm.declare import DeclaredMethod
+from protocol.vm.events import DeclaredEvent
 from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text, bare
 
 PROGRAM_DEPTH_MAX: Final = 2
@@ -138,8 +140,8 @@ def _describe(
     if isinstance(contract, Module) and (plain := _read_plain(method.arguments, values)) is not None:
         return open_speaker(contract, words).call(method, plain, signer)
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
-    sentence = _find_sentence("calls", contract.name, method.name)
-    if sentence is None:
+    sentence = _find_sentence(method)
+    if not sentence:
         return f"{contract.name}.{method.name}: {record.list_fields(method.arguments)}"
     told, said = list_gaps(sentence), record.fill(sentence, method.arguments)
     name = method.arguments[method.owner_at].name if method.owner_at >= 0 else ""
@@ -179,7 +181,8 @@ def describe_event(event: dict[str, Any], words: Words, time: int | None = None)
     if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
         return ballot
     asset = words.find_currency(declared.fields, values)
-    if sentence := _find_sentence("events", event["contract"], _find_case(name, values) or declared.name):
+    if sentence := _find_sentence(declared):
+        sentence = _find_case(name, values) or sentence
         return _Record(values, words, asset).fill(sentence, declared.fields).removesuffix("。") + "。"
     shown = [
         show_field(f, values, words, asset) for f in declared.fields if values[camel(f.name)] is not None
@@ -188,14 +191,14 @@ def describe_event(event: dict[str, Any], words: Words, time: int | None = None)
 
 
 def _find_case(event: str, values: dict[str, Any]) -> str | None:
-    """Name the sentence for a usual case of an event, where it has one of its own."""
+    """Return the Chinese for a usual case of an event, where it has a sentence of its own."""
     match event, values:
         case "savings.moved", {"paidIn": "0"}:
-            return "moved-out"
+            return "已从{account}取出{paid_out}"
         case "savings.moved", {"paidOut": "0"}:
-            return "moved-in"
+            return "已向{account}存入{paid_in}"
         case "voting.changed", {"state": state} if state == ProposalState.OPEN:
-            return "changed-open"
+            return "{proposal}已交付讨论，{time}开始投票"
     return None
 
 
@@ -247,12 +250,12 @@ def say_code(code: int) -> str:
     return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
 
 
-def say_method(contract: str, method: str, doc: str) -> str:
+def say_method(contract: Contract, method: Method) -> str:
     """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
-    if isinstance(module := known_contracts().by_name.get(contract), Module) and is_chinese():
-        return next(Wording(module, "zh").purpose(one) for one in module.methods if one.name == method)
-    sentence = _find_sentence("calls", contract, method)
-    return doc if sentence is None else fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)})
+    if isinstance(contract, Module) and is_chinese():
+        return Wording(contract, "zh").purpose(method)
+    sentence = _find_sentence(method)
+    return fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)}) if sentence else method.doc
 
 
 def say_purpose(contract: Contract) -> str:
@@ -261,8 +264,8 @@ def say_purpose(contract: Contract) -> str:
     return say("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
 
 
-def _find_sentence(part: str, contract: str, name: str) -> str | None:
-    return load_table("contracts")[part].get(contract, {}).get(name) if is_chinese() else None
+def _find_sentence(declared: Method | EventType) -> str:
+    return declared.zh if isinstance(declared, DeclaredMethod | DeclaredEvent) and is_chinese() else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -189,7 +189,7 @@ def _list_methods(contract: str) -> None:
     rows = [
         {
             "method": method.name,
-            "doc": say_method(found.name, method.name, method.doc),
+            "doc": say_method(found, method),
             "arguments": [
                 {"name": field.name, "typed": explain_kind(field.kind), "doc": field.doc}
                 for at, field in enumerate(method.arguments)

@@ -42,7 +42,7 @@ CODE_CASH_IN: Final = 1602
 CODE_CASH_OUT: Final = 1604
 
 
-@event(ID, 3)
+@event(ID, 3, zh="出纳{cashier}已收现金{amount}，记入{member}的账户")
 class CashedIn(EventRecord):
     """Cash came in."""
 
@@ -52,7 +52,7 @@ class CashedIn(EventRecord):
     amount: Amount
 
 
-@event(ID, 4)
+@event(ID, 4, zh="出纳{cashier}已付给{member}现金{amount}")
 class CashedOut(EventRecord):
     """Cash went out."""
 
@@ -62,7 +62,7 @@ class CashedOut(EventRecord):
     amount: Amount
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{member}的现金{amount}等待出纳确认（{hold}号，经办人{cashier}）")
 class CashWaits(EventRecord):
     """Cash in or out waits for a cashier."""
 
@@ -73,7 +73,7 @@ class CashWaits(EventRecord):
     amount: Amount
 
 
-@method(ID, 4, Owner("cashier"), GOV, gas=20)
+@method(ID, 4, Owner("cashier"), GOV, gas=20, zh="收现金{amount}，记入{member}的账户，单据号{ref}")
 def cash_in(
     ctx: Context,
     cashier: Address,
@@ -141,7 +141,14 @@ def compute_float(view: View, floating: bytes) -> int:
     return row.debit_balance + row.debits_pending
 
 
-@method(ID, 5, Owner("member"), gas=20, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+@method(
+    ID,
+    5,
+    Owner("member"),
+    gas=20,
+    pause_seconds_max=PAUSE_EXIT_SECONDS_MAX,
+    zh="向出纳{cashier}取现金{amount}，单据号{ref}",
+)
 def cash_out(
     ctx: Context, member: Address, cashier: Address, asset: AssetId, amount: Positive, ref: CashRef
 ) -> HoldId:
@@ -157,7 +164,7 @@ def cash_out(
     return number
 
 
-@method(ID, 6, Signed(), gas=20, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+@method(ID, 6, Signed(), gas=20, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX, zh="确认{hold}号现金已点清")
 def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
     """Confirm cash in as a second cashier, or cash out as the cashier who pays; returns the amount."""
     view = ctx.view

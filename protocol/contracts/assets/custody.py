@@ -40,7 +40,7 @@ CODE_SETTLE: Final = 1608
 CODE_DRAW: Final = 1610
 
 
-@event(ID, 7)
+@event(ID, 7, zh="{custodian}已收到出纳{cashier}送存的{amount}")
 class Settled(EventRecord):
     """A custodian received cash of a cashier."""
 
@@ -50,7 +50,7 @@ class Settled(EventRecord):
     amount: Amount
 
 
-@event(ID, 8)
+@event(ID, 8, zh="出纳{cashier}已从{custodian}取回{amount}")
 class Drawn(EventRecord):
     """A cashier received cash of a custodian."""
 
@@ -60,7 +60,7 @@ class Drawn(EventRecord):
     amount: Amount
 
 
-@event(ID, 9)
+@event(ID, 9, zh="{custodian}只存有{attested}，少于账面的{books}；已暂停现金入账")
 class ReserveShort(EventRecord):
     """A custodian keeps less than the books say; nothing is issued any more."""
 
@@ -70,7 +70,7 @@ class ReserveShort(EventRecord):
     books: Amount
 
 
-@event(ID, 10)
+@event(ID, 10, zh="已证明{custodian}存有{attested}，账面为{books}。审计员确认：{is_confirmed}")
 class Attested(EventRecord):
     """A custodian said, or an auditor confirmed, that enough is kept."""
 
@@ -81,7 +81,7 @@ class Attested(EventRecord):
     is_confirmed: Annotated[bool, "by an auditor"]
 
 
-@method(ID, 9, GOV, gas=20)
+@method(ID, 9, GOV, gas=20, zh="指定{custodian}为存款银行，允许相差{tolerance}")
 def set_custodian(ctx: Context, custodian: Address, asset: AssetId, tolerance: Tolerance) -> bool:
     """Let an account, such as a bank's, keep what the co-op owns."""
     view, key = ctx.view, CUSTODIANS.key(asset, custodian)
@@ -98,7 +98,7 @@ def set_custodian(ctx: Context, custodian: Address, asset: AssetId, tolerance: T
     return True
 
 
-@method(ID, 10, Owner("custodian"), gas=20)
+@method(ID, 10, Owner("custodian"), gas=20, zh="确认收到出纳{cashier}送存的{amount}，单据号{ref}")
 def settle(
     ctx: Context,
     custodian: Address,
@@ -118,7 +118,7 @@ def settle(
     return amount
 
 
-@method(ID, 11, Owner("cashier"), gas=20)
+@method(ID, 11, Owner("cashier"), gas=20, zh="确认从{custodian}取回现金{amount}，单据号{ref}")
 def draw(
     ctx: Context,
     cashier: Address,
@@ -140,7 +140,7 @@ def draw(
     return amount
 
 
-@method(ID, 12, Owner("custodian"), gas=20, pause_seconds_max=0)
+@method(ID, 12, Owner("custodian"), gas=20, pause_seconds_max=0, zh="出具余额证明：截至{as_of}存有{amount}")
 def attest(
     ctx: Context,
     custodian: Address,
@@ -170,7 +170,7 @@ def attest(
     return False
 
 
-@method(ID, 13, Role(AUDITOR), gas=20)
+@method(ID, 13, Role(AUDITOR), gas=20, zh="由审计员{auditor}确认{custodian}的余额证明")
 def confirm_attestation(
     ctx: Context,
     auditor: Address,

@@ -21,7 +21,7 @@ from protocol.vm.values import Amount, AssetId, Hash, HoldId, Positive, Time
 CODE_ESCROW: Final = 1612
 
 
-@event(ID, 11)
+@event(ID, 11, zh="已代管{payer}给{payee}的{amount}（{hold}号代管款），{deadline}截止")
 class EscrowOpened(EventRecord):
     """A payment waits for what was agreed."""
 
@@ -33,7 +33,7 @@ class EscrowOpened(EventRecord):
     deadline: Time
 
 
-@event(ID, 12)
+@event(ID, 12, zh="{by}已了结{hold}号代管款。付给收款人：{is_paid}")
 class EscrowEnded(EventRecord):
     """A payment that waited was made or given back."""
 
@@ -42,7 +42,13 @@ class EscrowEnded(EventRecord):
     by: Address
 
 
-@method(ID, 14, Owner("payer"), gas=20)
+@method(
+    ID,
+    14,
+    Owner("payer"),
+    gas=20,
+    zh="把{amount}交本社代管，事成后付给{payee}；仲裁人是{arbiter}，{deadline}截止",
+)
 def escrow(
     ctx: Context,
     payer: Address,
@@ -64,7 +70,7 @@ def escrow(
     return number
 
 
-@method(ID, 15, Owner("account"), gas=20)
+@method(ID, 15, Owner("account"), gas=20, zh="把{hold}号代管款付给收款人")
 def release_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
     """Pay what was set aside, as the payer or the arbiter; returns the amount."""
     row = _find(ctx, hold)
@@ -75,7 +81,7 @@ def release_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
     return amount
 
 
-@method(ID, 16, Owner("account"), gas=20)
+@method(ID, 16, Owner("account"), gas=20, zh="把{hold}号代管款退给付款人")
 def refund_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
     """Give back what was set aside, as the payee or the arbiter; returns the amount."""
     row = _find(ctx, hold)

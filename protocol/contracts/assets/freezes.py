@@ -32,7 +32,7 @@ from protocol.vm.view import View
 LIFT_GAS: Final = 20_000
 
 
-@event(ID, 13)
+@event(ID, 13, zh="{account}的冻结状态已改变。冻结期限：{until}")
 class Frozen(EventRecord):
     """A free balance was frozen by an order, or is free again."""
 
@@ -42,7 +42,7 @@ class Frozen(EventRecord):
     until: Annotated[Time, "0: nothing is frozen any more"]
 
 
-@method(ID, 17, Role(COMPLIANCE), GOV, gas=20)
+@method(ID, 17, Role(COMPLIANCE), GOV, gas=20, zh="冻结{account}的{asset}余额，直到{until}")
 def freeze(
     ctx: Context, account: Address, asset: AssetId, document: Annotated[Hash, "the order"], until: Time
 ) -> bool:
@@ -65,7 +65,7 @@ def freeze(
     return True
 
 
-@method(ID, 18, System("sched:assets"), GOV, gas=20, pause_seconds_max=0)
+@method(ID, 18, System("sched:assets"), GOV, gas=20, pause_seconds_max=0, zh="解冻{account}的{asset}余额")
 def lift_freeze(ctx: Context, account: Address, asset: AssetId) -> bool:
     """Free what an order froze, when its time has come or the members say so."""
     view = ctx.view

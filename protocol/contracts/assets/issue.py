@@ -34,7 +34,7 @@ from protocol.vm.kinds import Integer
 from protocol.vm.values import AssetId
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已新设币种{symbol}")
 class Created(EventRecord):
     """An asset exists from now on."""
 
@@ -42,7 +42,7 @@ class Created(EventRecord):
     symbol: Symbol
 
 
-@event(ID, 2)
+@event(ID, 2, zh="已设定出纳{cashier}的限额")
 class CashierSet(EventRecord):
     """A cashier has other limits."""
 
@@ -50,7 +50,7 @@ class CashierSet(EventRecord):
     asset: AssetId
 
 
-@method(ID, 1, GOV, gas=100)
+@method(ID, 1, GOV, gas=100, zh="新设币种{name}，代号{symbol}")
 def create(
     ctx: Context,
     symbol: Annotated[Symbol, "A-Z and 0-9, unique"],
@@ -71,7 +71,7 @@ def create(
     return asset
 
 
-@method(ID, 2, GOV, gas=20)
+@method(ID, 2, GOV, gas=20, zh="把{asset}的状态改为{status}（1 为正常，2 为暂停）")
 def set_status(
     ctx: Context,
     asset: AssetId,
@@ -82,7 +82,13 @@ def set_status(
     return True
 
 
-@method(ID, 3, GOV, gas=20)
+@method(
+    ID,
+    3,
+    GOV,
+    gas=20,
+    zh="让出纳{cashier}最多保管{float_limit}，每天最多收{daily_limit}；超过{four_eyes_limit}须复核",
+)
 def set_cashier(
     ctx: Context,
     cashier: Address,

@@ -26,7 +26,7 @@ class Payment(Record):
     amount: Positive
 
 
-@event(ID, 6)
+@event(ID, 6, zh="{from}已付给{to} {amount}")
 class Transferred(EventRecord):
     """A member paid another."""
 
@@ -37,7 +37,7 @@ class Transferred(EventRecord):
     memo: Memo | None
 
 
-@method(ID, 7, Owner("from"), gas=20)
+@method(ID, 7, Owner("from"), gas=20, zh="付给{to} {amount}")
 def transfer(
     ctx: Context, from_: Address, to: Address, asset: AssetId, amount: Positive, memo: Memo | None
 ) -> Amount:
@@ -48,7 +48,7 @@ def transfer(
     return amount
 
 
-@method(ID, 8, Owner("from"), gas=20)
+@method(ID, 8, Owner("from"), gas=20, zh="一次付出多笔：{payments}")
 def transfer_many(
     ctx: Context,
     from_: Address,

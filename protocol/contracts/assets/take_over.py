@@ -15,7 +15,7 @@ from protocol.vm.records import replace
 from protocol.vm.values import Amount, Positive
 
 
-@take_over_method(ID, 19, gas=20)
+@take_over_method(ID, 19, gas=20, zh="从旧账转入{holder}保管的{amount}")
 def take_over_cash(
     ctx: Context,
     holder: Address,
@@ -37,7 +37,7 @@ def take_over_cash(
     return row.issued + amount
 
 
-@take_over_method(ID, 20, gas=20)
+@take_over_method(ID, 20, gas=20, zh="从旧账转入{account}的可用余额{amount}")
 def take_over_balance(ctx: Context, account: Address, amount: Positive) -> Amount:
     """Bring in the free balance of an account that is open; returns the amount."""
     if not auth.is_open(ctx.view, account):

@@ -45,7 +45,7 @@ from protocol.vm.records import Inline, replace
 from protocol.vm.values import Time, Uint32
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已委托{reader}查账（{engagement}）")
 class Engaged(EventRecord):
     """Somebody may read from now on."""
 
@@ -53,7 +53,7 @@ class Engaged(EventRecord):
     reader: Address
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{engagement}已结束")
 class Ended(EventRecord):
     """An engagement was ended early."""
 
@@ -61,7 +61,7 @@ class Ended(EventRecord):
     reader: Address
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{finding}须由{owner}在{due}前答复")
 class Raised(EventRecord):
     """A finding waits for its owner."""
 
@@ -70,7 +70,7 @@ class Raised(EventRecord):
     due: Time
 
 
-@event(ID, 4)
+@event(ID, 4, zh="{finding}：{state}")
 class Moved(EventRecord):
     """A finding is in another state."""
 
@@ -79,7 +79,7 @@ class Moved(EventRecord):
     text: Annotated[Words, "of an answer"]
 
 
-@event(ID, 5)
+@event(ID, 5, zh="已修改指标{name}的预警限度")
 class LimitSet(EventRecord):
     """An indicator has other limits."""
 
@@ -89,7 +89,7 @@ class LimitSet(EventRecord):
 # --- engagements
 
 
-@method(ID, 1, GOV, Role(SUPERVISORS), gas=60)
+@method(ID, 1, GOV, Role(SUPERVISORS), gas=60, zh="委托{reader}查阅{first_day}至{last_day}的账目")
 def engage(ctx: Context, terms: Inline[Terms]) -> EngagementId:
     """Let somebody read a part of the books, of some days and for a time; returns the engagement."""
     view, now = ctx.view, int(ctx.environment.time)
@@ -108,7 +108,7 @@ def engage(ctx: Context, terms: Inline[Terms]) -> EngagementId:
     return number
 
 
-@method(ID, 2, GOV, Signed(), gas=40, pause_seconds_max=0)
+@method(ID, 2, GOV, Signed(), gas=40, pause_seconds_max=0, zh="结束{engagement}")
 def end(ctx: Context, engagement: EngagementId) -> bool:
     """End an engagement, as a supervisor or as its reader."""
     row = _get_holding(ctx, engagement)
@@ -160,7 +160,7 @@ def _list_engagements(ctx: Context, reader: Address) -> list[int]:
 # --- findings
 
 
-@method(ID, 3, Owner("from"), gas=60, pause_seconds_max=0)
+@method(ID, 3, Owner("from"), gas=60, pause_seconds_max=0, zh="提出{weight}，由{owner}答复")
 def raise_(
     ctx: Context,
     from_: Address,
@@ -189,7 +189,7 @@ def raise_(
     return _add(ctx, Finding(engagement, from_, raised=now, weight=weight, owner=owner, due=due, text=text))
 
 
-@method(ID, 4, Owner("from"), gas=40)
+@method(ID, 4, Owner("from"), gas=40, zh="答复{finding}")
 def answer(ctx: Context, from_: Address, finding: FindingId, text: Words) -> bool:
     """Answer a finding, as a holder of the office that owns it."""
     row = _get_finding(ctx, finding)
@@ -201,7 +201,7 @@ def answer(ctx: Context, from_: Address, finding: FindingId, text: Words) -> boo
     return True
 
 
-@method(ID, 5, Owner("from"), GOV, gas=60)
+@method(ID, 5, Owner("from"), GOV, gas=60, zh="把{finding}改为{state}")
 def settle(ctx: Context, from_: Address, finding: FindingId, state: State) -> bool:
     """Close an answered finding or open it again, as a reader or its member; or accept it by vote."""
     row = _get_finding(ctx, finding)
@@ -251,7 +251,7 @@ def _move(ctx: Context, number: int, row: Finding, state: int, text: bytes) -> N
 # --- letters and limits
 
 
-@method(ID, 6, Owner("from"), gas=60, pause_seconds_max=0)
+@method(ID, 6, Owner("from"), gas=60, pause_seconds_max=0, zh="回复{engagement}的{letter}号对账函")
 def reply(ctx: Context, from_: Address, engagement: EngagementId, letter: Letter, agrees: bool) -> Uint32:
     """Say whether the balances in a reader's letter are right; returns the finding that a no raises, or 0."""
     view, now = ctx.view, int(ctx.environment.time)
@@ -270,7 +270,7 @@ def reply(ctx: Context, from_: Address, engagement: EngagementId, letter: Letter
     return finding
 
 
-@method(ID, 7, GOV, gas=20)
+@method(ID, 7, GOV, gas=20, zh="设定指标{name}的预警限度")
 def set_limit(ctx: Context, name: Indicator, limit: Inline[Limit]) -> bool:
     """Set the limits of an indicator; without any it never warns."""
     if name not in INDICATORS:

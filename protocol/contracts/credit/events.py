@@ -6,7 +6,7 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.values import Hash, Uint32
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已为{member}出具{kind}证明，有效至{until_day}")
 class Attested(EventRecord):
     """An assessor has seen what counts for a member."""
 
@@ -15,7 +15,7 @@ class Attested(EventRecord):
     until_day: Uint32
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{member}已对“{part}”提出{dispute}号异议")
 class Disputed(EventRecord):
     """A member says that a part of his score is wrong."""
 
@@ -24,7 +24,7 @@ class Disputed(EventRecord):
     part: PartNumber
 
 
-@event(ID, 3)
+@event(ID, 3, zh="已答复{dispute}号异议，补{relief}分")
 class Answered(EventRecord):
     """A dispute was answered."""
 

@@ -37,7 +37,7 @@ from protocol.vm.records import Inline, replace
 from protocol.vm.values import AssetId, Hash, Uint32
 
 
-@method(ID, 1, *DECIDERS, gas=200)
+@method(ID, 1, *DECIDERS, gas=200, zh="设定信用分的档次：{bands}；起步额度{starter}")
 def set_table(ctx: Context, asset: AssetId, table: Inline[BandTable]) -> bool:
     """Set what a score is worth in an asset: multiplier of savings, addition to the rate, starter.
 
@@ -50,7 +50,7 @@ def set_table(ctx: Context, asset: AssetId, table: Inline[BandTable]) -> bool:
     return True
 
 
-@method(ID, 2, Role(ASSESSOR), gas=40)
+@method(ID, 2, Role(ASSESSOR), gas=40, zh="为{member}出具{kind}证明，有效至{until_day}")
 def attest(
     ctx: Context,
     member: MemberId,
@@ -72,7 +72,7 @@ def attest(
     return True
 
 
-@method(ID, 3, Owner("owner"), gas=40, pause_seconds_max=0)
+@method(ID, 3, Owner("owner"), gas=40, pause_seconds_max=0, zh="对信用分中的“{part}”提出异议")
 def dispute(ctx: Context, owner: Address, part: PartNumber, document: Hash) -> DisputeId:
     """Say that a part of one's score is wrong; returns the number of the dispute."""
     view = ctx.view
@@ -88,7 +88,7 @@ def dispute(ctx: Context, owner: Address, part: PartNumber, document: Hash) -> D
     return number
 
 
-@method(ID, 4, Role(ASSESSOR), gas=60)
+@method(ID, 4, Role(ASSESSOR), gas=60, zh="答复{dispute}号异议：补{relief}分，为期{days}天")
 def answer(
     ctx: Context,
     dispute: DisputeId,

@@ -41,7 +41,7 @@ from protocol.vm.values import Amount, HoldId, Uint8
 from protocol.vm.view import View
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已预留{amount}（{hold}号预留款）")
 class Held(EventRecord):
     """A leg is pending."""
 
@@ -51,7 +51,7 @@ class Held(EventRecord):
     amount: Amount
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{hold}号预留款{state}：{amount}")
 class Resolved(EventRecord):
     """A hold was captured (with the amount posted), released or has expired."""
 
@@ -104,7 +104,7 @@ def hold(
     return number
 
 
-@method(ID, 4, GOV, gas=20)
+@method(ID, 4, GOV, gas=20, zh="把{hold}号预留款入账")
 def capture(ctx: Context, hold: HoldId, amount: Annotated[Amount | None, "nil: all of it"]) -> Amount:
     """Post a hold of this contract, or a part of it; returns the amount posted.
 
@@ -126,7 +126,7 @@ def capture(ctx: Context, hold: HoldId, amount: Annotated[Amount | None, "nil: a
     return amount
 
 
-@method(ID, 5, GOV, gas=20)
+@method(ID, 5, GOV, gas=20, zh="退回{hold}号预留款")
 def release(ctx: Context, hold: HoldId) -> Amount:
     """Give a hold of this contract back; returns its amount.
 

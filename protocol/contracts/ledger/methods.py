@@ -25,7 +25,7 @@ from protocol.vm.records import replace
 from protocol.vm.values import Amount, HoldId, Time, Uint8, Uint16
 
 
-@event(ID, 3)
+@event(ID, 3, zh="已修改明细账{account}的限制")
 class FlagsSet(EventRecord):
     """An account has other flags."""
 
@@ -33,7 +33,7 @@ class FlagsSet(EventRecord):
     flags: Uint8
 
 
-@method(ID, 1, GOV, gas=20)
+@method(ID, 1, GOV, gas=20, zh="开立明细账{account}")
 def open_(
     ctx: Context, account: AccountName, flags: Annotated[Uint8 | None, "nil: those of the class"]
 ) -> bool:
@@ -45,7 +45,7 @@ def open_(
     return open_account(ctx.view, account.key, flags)
 
 
-@method(ID, 2, GOV, gas=20)
+@method(ID, 2, GOV, gas=20, zh="记账{amount}：借方{debit}，贷方{credit}")
 def leg(
     ctx: Context,
     debit: AccountName,
@@ -59,7 +59,7 @@ def leg(
     return legs.leg(ctx, debit.key, credit.key, amount, code, ref, at_most)
 
 
-@method(ID, 3, GOV, gas=20)
+@method(ID, 3, GOV, gas=20, zh="预留{amount}：借方{debit}，贷方{credit}")
 def hold(
     ctx: Context,
     debit: AccountName,
@@ -75,19 +75,19 @@ def hold(
     return holds.hold(ctx, debit.key, credit.key, amount, expires, code, ref, at_most, closing)
 
 
-@method(ID, 6, GOV, gas=20)
+@method(ID, 6, GOV, gas=20, zh="冻结明细账{account}")
 def freeze(ctx: Context, account: AccountName, flags: Annotated[Uint8, "4: no debit; 8: no credit"]) -> Uint8:
     """Stop debits, credits or both; returns the flags."""
     return _set_frozen(ctx, account, flags, on=True)
 
 
-@method(ID, 7, GOV, gas=20)
+@method(ID, 7, GOV, gas=20, zh="解冻明细账{account}")
 def unfreeze(ctx: Context, account: AccountName, flags: Uint8) -> Uint8:
     """Allow debits, credits or both again; returns the flags."""
     return _set_frozen(ctx, account, flags, on=False)
 
 
-@method(ID, 8, GOV, gas=20)
+@method(ID, 8, GOV, gas=20, zh="关闭明细账{account}")
 def close(ctx: Context, account: AccountName) -> bool:
     """Close an account that is empty and has nothing pending."""
     row = _need_account(ctx, account)

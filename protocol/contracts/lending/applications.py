@@ -60,7 +60,7 @@ CODE_FEE: Final = 3122
 # --- applications
 
 
-@method(ID, 3, Owner("from"), gas=2_000)
+@method(ID, 3, Owner("from"), gas=2_000, zh="申请{product}{principal}，分{rows}期归还。申报年收入{income}")
 def apply(
     ctx: Context,
     from_: Address,
@@ -131,7 +131,7 @@ def get_own(ctx: Context, owner: Address, number: int, *status: int) -> Loan:
     return loan
 
 
-@method(ID, 7, Owner("from"), gas=60)
+@method(ID, 7, Owner("from"), gas=60, zh="撤回{loan}的申请")
 def withdraw(ctx: Context, from_: Address, loan: LoanId) -> Status:
     """Take an application back; returns its status."""
     record = get_own(ctx, from_, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
@@ -141,7 +141,7 @@ def withdraw(ctx: Context, from_: Address, loan: LoanId) -> Status:
 # --- acceptance and disbursement
 
 
-@method(ID, 8, Owner("from"), gas=2_000)
+@method(ID, 8, Owner("from"), gas=2_000, zh="接受{loan}的条款并领款。贷款年化利率{annual_ppm}，已含全部费用")
 def accept(
     ctx: Context,
     from_: Address,

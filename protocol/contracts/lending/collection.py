@@ -102,7 +102,7 @@ def enforce_all(ctx: Context, number: int) -> None:
     _use_guarantees(ctx, number, book.count_due(), target)
 
 
-@method(ID, 19, *BY_OFFICER, gas=300)
+@method(ID, 19, *BY_OFFICER, gas=300, zh="提前收回{loan}，并出售担保物")
 def call_in(ctx: Context, loan: LoanId) -> Amount:
     """Call in a loan whose margin call was not met, and sell its collateral; returns what is due now.
 
@@ -225,7 +225,7 @@ def _find_oldest(loan: Loan, state: State) -> int:
     return min(state.unpaid_n, loan.rows - 1)
 
 
-@method(ID, 15, Owner("from"), gas=200, pause_seconds_max=0)
+@method(ID, 15, Owner("from"), gas=200, pause_seconds_max=0, zh="归还已核销的{loan} {amount}")
 def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
     """Pay on a loan that was charged off: the co-op first, then its guarantors; returns what was taken."""
     record = get_loan(ctx.view, loan, LoanStatus.CHARGED_OFF)
@@ -233,7 +233,7 @@ def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amo
     return _recover(ctx, loan, record, product, account_key(from_, MEMBER_FREE, product.asset), amount)
 
 
-@method(ID, 16, Signed(), gas=300)
+@method(ID, 16, Signed(), gas=300, zh="用出售担保物的钱归还{loan}")
 def collect(ctx: Context, loan: LoanId) -> Amount:
     """Let what the sale of collateral has brought pay on a loan; returns it.
 

@@ -31,7 +31,7 @@ class Condition(Record):
 COURSES: Final = Table(ID, 30, "course", (data_key("name_digest", 32),), Condition)
 
 
-@method(ID, 40, *DECIDERS, gas=40)
+@method(ID, 40, *DECIDERS, gas=40, zh="规定申请贷款{name}须先学完的课程：{course}")
 def require_course(ctx: Context, name: ProductName, course: Course | None) -> bool:
     """Lend by the products of a name only to members who have finished a course; without one, to all."""
     if course is None:

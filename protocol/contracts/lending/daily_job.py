@@ -46,7 +46,7 @@ LOAN_GAS_MAX: Final = 480_000
 look at it, the rest to use all that stands for it, with as many rows and guarantors as a loan can have."""
 
 
-@method(ID, 30, System("sched:lending"), gas=200)
+@method(ID, 30, System("sched:lending"), gas=200, zh="办理{product}今天到期的事项")
 def run_day(ctx: Context, product: ProductId) -> bool:
     """Look at the loans and approvals of a product for which it is time, by the chain itself."""
     view, today = ctx.view, ctx.environment.day

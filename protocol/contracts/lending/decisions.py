@@ -200,7 +200,7 @@ def _show_ratio(part: int, whole: int) -> int | None:
 # --- decisions
 
 
-@method(ID, 4, Signed(), gas=100)
+@method(ID, 4, Signed(), gas=100, zh="按本社规则自动审批{loan}")
 def decide(ctx: Context, loan: LoanId) -> Status:
     """Let the policy decide on an application; returns its status.
 
@@ -217,7 +217,7 @@ def decide(ctx: Context, loan: LoanId) -> Status:
     return _approve(ctx, loan, record, found, is_automatic=True)
 
 
-@method(ID, 5, Signed(), GOV, gas=100)
+@method(ID, 5, Signed(), GOV, gas=100, zh="同意{loan}")
 def approve(ctx: Context, loan: LoanId) -> Status:
     """Approve an application as one of the committee, or by a vote; returns its status.
 
@@ -247,7 +247,7 @@ def approve(ctx: Context, loan: LoanId) -> Status:
     return record.status
 
 
-@method(ID, 6, Signed(), GOV, gas=60)
+@method(ID, 6, Signed(), GOV, gas=60, zh="对{loan}表示不同意")
 def reject(ctx: Context, loan: LoanId) -> Status:
     """Reject an application as one of the committee, or by a vote; returns its status."""
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED)

@@ -29,7 +29,9 @@ from protocol.vm.records import Inline
 from protocol.vm.view import View
 
 
-@method(ID, 1, *DECIDERS, gas=300)
+@method(
+    ID, 1, *DECIDERS, gas=300, zh="开办贷款{name}，每笔{principal_min}至{principal_max}，年利率{rate_ppm}"
+)
 def create_product(ctx: Context, product: Inline[Product]) -> ProductId:
     """Create a product; returns its number."""
     view = ctx.view
@@ -80,7 +82,7 @@ def _check_product(view: View, product: Product) -> None:
     check_table(list_bands(product))
 
 
-@method(ID, 2, *DECIDERS, gas=40)
+@method(ID, 2, *DECIDERS, gas=40, zh="停办{product}")
 def close_product(ctx: Context, product: ProductId) -> bool:
     """Take no more applications for a product; its loans go on."""
     closed = StoredProduct(get_product(ctx.view, product), is_open=False)

@@ -63,14 +63,14 @@ from protocol.vm.values import Amount, Positive, Uint32
 from protocol.vm.view import View
 
 
-@method(ID, 10, Owner("from"), gas=300, pause_seconds_max=0)
+@method(ID, 10, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额归还{loan} {amount}")
 def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
     """Pay on a loan, anybody's; returns what still pays it off."""
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
     return check_amount(_pay(ctx, from_, loan, record, amount))
 
 
-@method(ID, 11, Owner("from"), gas=300, pause_seconds_max=0)
+@method(ID, 11, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额归还{loan}的到期款，最多{at_most}")
 def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Amount:
     """Pay what is due today, as far as there is free balance; returns it.
 
@@ -99,7 +99,7 @@ def _pay(ctx: Context, payer: Address, number: int, loan: Loan, amount: int) -> 
     return left
 
 
-@method(ID, 12, Owner("from"), gas=200)
+@method(ID, 12, Owner("from"), gas=200, zh="取回{loan}提前多还的钱")
 def refund(ctx: Context, from_: Address, loan: LoanId) -> Amount:
     """Get back what is kept in advance; returns it."""
     record = get_own(ctx, from_, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
@@ -114,7 +114,7 @@ def refund(ctx: Context, from_: Address, loan: LoanId) -> Amount:
     return amount
 
 
-@method(ID, 13, *BY_OFFICER, gas=200)
+@method(ID, 13, *BY_OFFICER, gas=200, zh="为{loan}减免{amount}")
 def waive(
     ctx: Context, loan: LoanId, of_interest: Annotated[bool, "else of penalties"], amount: Positive
 ) -> Amount:
@@ -143,7 +143,7 @@ def waive(
 # --- replaying the history of a loan
 
 
-@method(ID, 14, *BY_OFFICER, gas=1_000)
+@method(ID, 14, *BY_OFFICER, gas=1_000, zh="撤销{loan}的第{event}笔还款，之后的重新计算")
 def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
     """Reverse a payment and do over what came after it; returns what now pays the loan off.
 
@@ -176,7 +176,7 @@ def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
     return check_amount(book.count_payoff())
 
 
-@method(ID, 20, *BY_OFFICER, gas=1_000)
+@method(ID, 20, *BY_OFFICER, gas=1_000, zh="让{loan}的第{event}笔还款从{day}起算（0 指最近一笔）")
 def backdate(
     ctx: Context,
     loan: LoanId,

@@ -46,7 +46,7 @@ from protocol.vm.declare import method
 from protocol.vm.records import replace
 
 
-@method(ID, 17, Owner("from"), gas=60)
+@method(ID, 17, Owner("from"), gas=60, zh="申请把{loan}的欠款改分{rows}期")
 def ask_plan(ctx: Context, from_: Address, loan: LoanId, rows: Rows) -> RowCount:
     """Ask to pay what is still owed in so many rows; returns them.
 
@@ -62,7 +62,7 @@ def ask_plan(ctx: Context, from_: Address, loan: LoanId, rows: Rows) -> RowCount
     return rows
 
 
-@method(ID, 18, Signed(), GOV, gas=2_000)
+@method(ID, 18, Signed(), GOV, gas=2_000, zh="同意{loan}的新还款计划")
 def reschedule(ctx: Context, loan: LoanId) -> RowCount:
     """Grant as one of the committee, or by a vote, what the borrower has asked for; returns the rows.
 

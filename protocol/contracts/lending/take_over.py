@@ -75,7 +75,7 @@ from protocol.vm.values import Amount, Positive
 from protocol.vm.view import View
 
 
-@take_over_method(ID, 21, gas=2_000)
+@take_over_method(ID, 21, gas=2_000, zh="从旧账转入{member}的{loan}（{product}），{start}发放{granted}")
 def take_over(
     ctx: Context,
     loan: LoanId,

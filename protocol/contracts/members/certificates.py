@@ -28,7 +28,7 @@ CERTIFICATES: Final = Table(
 )
 
 
-@event(ID, 20)
+@event(ID, 20, zh="已登记{member}学完课程{course}，有效至{until}")
 class Certified(EventRecord):
     """A member's certificate of a course counts until a time."""
 
@@ -37,7 +37,7 @@ class Certified(EventRecord):
     until: Time
 
 
-@method(ID, 40, Role(REGISTRAR), GOV, gas=40)
+@method(ID, 40, Role(REGISTRAR), GOV, gas=40, zh="登记{member}已学完课程{course}，有效至{until}")
 def certify(
     ctx: Context,
     member: MemberId,

@@ -64,7 +64,7 @@ DecisionHash: TypeAlias = Annotated[Hash, "of the decision"]
 KycCommit: TypeAlias = Annotated[Hash, "salted commitment to personal data"]
 
 
-@event(ID, 1)
+@event(ID, 1, zh="{account}已申请入社，登记为{member}")
 class Applied(EventRecord):
     """Somebody wants to join."""
 
@@ -73,7 +73,7 @@ class Applied(EventRecord):
     kind: KindOfMember
 
 
-@event(ID, 2)
+@event(ID, 2, zh="已核对{member}的身份（{level}级）")
 class Attested(EventRecord):
     """A registrar has seen who a member is."""
 
@@ -82,7 +82,7 @@ class Attested(EventRecord):
     evidence: Hash
 
 
-@event(ID, 7)
+@event(ID, 7, zh="{member}已缴入社费{amount}")
 class FeePaid(EventRecord):
     """An entry fee was paid."""
 
@@ -90,7 +90,7 @@ class FeePaid(EventRecord):
     amount: Amount
 
 
-@event(ID, 8)
+@event(ID, 8, zh="已登记有关{member}的文件{document}")
 class DocumentEvent(EventRecord):
     """What a decision rests on."""
 
@@ -98,7 +98,7 @@ class DocumentEvent(EventRecord):
     document: Hash
 
 
-@event(ID, 9)
+@event(ID, 9, zh="已预告{member}的除名，{from_time}起可以决定")
 class HearingEvent(EventRecord):
     """An expulsion was announced; it can be decided from that time on."""
 
@@ -107,7 +107,7 @@ class HearingEvent(EventRecord):
     document: Hash
 
 
-@event(ID, 10)
+@event(ID, 10, zh="{member}的遗产已交{executor}管理")
 class EstateEvent(EventRecord):
     """An executor acts for the account of a deceased member."""
 
@@ -118,14 +118,14 @@ class EstateEvent(EventRecord):
 # --- joining
 
 
-@method(ID, 1, GOV, gas=20)
+@method(ID, 1, GOV, gas=20, zh="修改入社规则：入社费{entry_fee}，股金至少{shares}")
 def set_rules(ctx: Context, rules: Inline[Rules]) -> bool:
     """Set what admission asks for."""
     RULES.put(ctx.view, RULES.key(), rules)
     return True
 
 
-@method(ID, 2, Owner("account"), Role(REGISTRAR), GOV, gas=40)
+@method(ID, 2, Owner("account"), Role(REGISTRAR), GOV, gas=40, zh="为{account}申请以{kind}身份入社")
 def apply(
     ctx: Context, kind: KindOfMember, account: Address, kyc_commit: KycCommit, referrer: MemberId | None
 ) -> MemberId:
@@ -154,7 +154,7 @@ def apply(
     return number
 
 
-@method(ID, 3, Role(REGISTRAR), GOV, gas=40)
+@method(ID, 3, Role(REGISTRAR), GOV, gas=40, zh="确认{member}的身份核对无误，有效至{until}")
 def attest_kyc(
     ctx: Context,
     member: MemberId,
@@ -184,7 +184,7 @@ def attest_kyc(
     return admit_if_met(ctx, member)
 
 
-@method(ID, 4, Owner("account"), gas=20)
+@method(ID, 4, Owner("account"), gas=20, zh="登记新的证件，核对后生效")
 def update_kyc(ctx: Context, account: Address, kyc_commit: KycCommit) -> MemberId:
     """Commit to other personal data; they count after the next attestation."""
     number, member = get_by_account(ctx.view, account)
@@ -192,7 +192,7 @@ def update_kyc(ctx: Context, account: Address, kyc_commit: KycCommit) -> MemberI
     return number
 
 
-@method(ID, 5, Owner("account"), gas=40)
+@method(ID, 5, Owner("account"), gas=40, zh="从可用余额缴纳入社费")
 def pay_fee(ctx: Context, account: Address) -> Amount:
     """Pay the entry fee; returns the amount."""
     view = ctx.view
@@ -215,13 +215,13 @@ def pay_fee(ctx: Context, account: Address) -> Amount:
     return owed
 
 
-@method(ID, 6, *BY_BOARD, gas=40)
+@method(ID, 6, *BY_BOARD, gas=40, zh="批准{member}入社")
 def admit(ctx: Context, member: MemberId) -> Status:
     """Admit an applicant who meets the rule; returns the standing."""
     return admit_applicant(ctx, member, get_member(ctx.view, member))
 
 
-@method(ID, 7, Signed(), GOV, gas=40)
+@method(ID, 7, Signed(), GOV, gas=40, zh="终止{member}的入社申请，退还入社费")
 def decline(ctx: Context, member: MemberId) -> Status:
     """End an application, as the board or the applicant; an entry fee goes back."""
     view = ctx.view
@@ -240,7 +240,7 @@ def decline(ctx: Context, member: MemberId) -> Status:
 # --- suspension and expulsion
 
 
-@method(ID, 8, *BY_BOARD, gas=40)
+@method(ID, 8, *BY_BOARD, gas=40, zh="暂停{member}的资格")
 def suspend(ctx: Context, member: MemberId, document: DecisionHash) -> Time:
     """Suspend a member; returns the time at which it ends unless it is confirmed."""
     row = get_member(ctx.view, member)
@@ -251,7 +251,7 @@ def suspend(ctx: Context, member: MemberId, document: DecisionHash) -> Time:
     return until
 
 
-@method(ID, 9, *BY_BOARD, gas=20)
+@method(ID, 9, *BY_BOARD, gas=20, zh="确认继续暂停{member}的资格")
 def confirm_suspension(ctx: Context, member: MemberId, document: DecisionHash) -> bool:
     """Let a suspension last, by a second member of the board."""
     row = get_member(ctx.view, member)
@@ -262,14 +262,14 @@ def confirm_suspension(ctx: Context, member: MemberId, document: DecisionHash) -
     return True
 
 
-@method(ID, 10, *BY_BOARD, gas=40, pause_seconds_max=0)
+@method(ID, 10, *BY_BOARD, gas=40, pause_seconds_max=0, zh="恢复{member}的资格")
 def lift_suspension(ctx: Context, member: MemberId) -> Status:
     """End a suspension."""
     row = get_member(ctx.view, member)
     return change(ctx, member, row, check_step(row, "lift")).status
 
 
-@method(ID, 11, *BY_BOARD, gas=20)
+@method(ID, 11, *BY_BOARD, gas=20, zh="预告{member}的除名，并安排申辩")
 def announce_expulsion(ctx: Context, member: MemberId, document: DecisionHash) -> Time:
     """Announce a hearing; returns the time from which the expulsion can be decided."""
     row = get_member(ctx.view, member)
@@ -280,7 +280,7 @@ def announce_expulsion(ctx: Context, member: MemberId, document: DecisionHash) -
     return from_time
 
 
-@method(ID, 12, GOV, gas=40)
+@method(ID, 12, GOV, gas=40, zh="把{member}除名")
 def expel(ctx: Context, member: MemberId) -> Status:
     """Expel a member after the hearing."""
     view, now = ctx.view, int(ctx.environment.time)
@@ -296,14 +296,14 @@ def expel(ctx: Context, member: MemberId) -> Status:
 # --- leaving
 
 
-@method(ID, 13, Owner("account"), gas=40)
+@method(ID, 13, Owner("account"), gas=40, zh="申请退社，今后不再参加表决")
 def exit_(ctx: Context, account: Address) -> Status:
     """Begin to leave: the vote ends, and all shares can be redeemed."""
     number, member = get_by_account(ctx.view, account)
     return change(ctx, number, member, check_step(member, "exit")).status
 
 
-@method(ID, 14, Signed(), GOV, gas=40)
+@method(ID, 14, Signed(), GOV, gas=40, zh="办结{member}的退社")
 def leave(ctx: Context, member: MemberId) -> Status:
     """End a membership that nothing holds any more."""
     row = get_member(ctx.view, member)
@@ -314,7 +314,7 @@ def leave(ctx: Context, member: MemberId) -> Status:
     return change(ctx, member, row, after).status
 
 
-@method(ID, 15, Role(REGISTRAR), GOV, gas=40)
+@method(ID, 15, Role(REGISTRAR), GOV, gas=40, zh="登记{member}已故，并冻结可用余额")
 def report_death(ctx: Context, member: MemberId, document: DecisionHash) -> bool:
     """Record a death; the free balance is frozen until the estate is opened."""
     row = get_member(ctx.view, member)
@@ -325,7 +325,7 @@ def report_death(ctx: Context, member: MemberId, document: DecisionHash) -> bool
     return True
 
 
-@method(ID, 16, Owner("account"), gas=40, pause_seconds_max=0)
+@method(ID, 16, Owner("account"), gas=40, pause_seconds_max=0, zh="声明本人健在，撤销已故登记")
 def refute_death(ctx: Context, account: Address) -> Status:
     """Say that a report of one's own death was wrong."""
     number, member = get_by_account(ctx.view, account)
@@ -343,7 +343,7 @@ def refute_death(ctx: Context, account: Address) -> Status:
     return change(ctx, number, member, after).status
 
 
-@method(ID, 17, *BY_BOARD, gas=60)
+@method(ID, 17, *BY_BOARD, gas=60, zh="让{executor}管理{member}的遗产")
 def open_estate(ctx: Context, member: MemberId, executor: Address, document: DecisionHash) -> bool:
     """Let an executor act for the account of the deceased."""
     view, now = ctx.view, int(ctx.environment.time)
@@ -366,7 +366,7 @@ def open_estate(ctx: Context, member: MemberId, executor: Address, document: Dec
 # --- what comes due
 
 
-@method(ID, 22, Signed(), GOV, gas=100)
+@method(ID, 22, Signed(), GOV, gas=100, zh="办理已经到期的资格和职务变动")
 def settle(ctx: Context) -> Uint16:
     """Do what has come due: ends of probations and suspensions, offices that begin or end. For anybody."""
     changes, roles = settle_due(ctx.view, int(ctx.environment.height), int(ctx.environment.time))

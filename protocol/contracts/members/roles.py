@@ -41,14 +41,14 @@ from protocol.vm.values import Time
 from protocol.vm.view import View
 
 
-@event(ID, 4)
+@event(ID, 4, zh="已设定职务{role}")
 class RoleDefined(EventRecord):
     """An office has other terms."""
 
     role: RoleName
 
 
-@event(ID, 5)
+@event(ID, 5, zh="已任命{holder}担任{role}，{effective_at}生效")
 class RoleGranted(EventRecord):
     """An office was given, and takes effect at a time."""
 
@@ -57,7 +57,7 @@ class RoleGranted(EventRecord):
     effective_at: Time
 
 
-@event(ID, 6)
+@event(ID, 6, zh="{holder}的{role}职务已变动。现在在任：{holds}")
 class RoleTurned(EventRecord):
     """Somebody holds an office from now on, or no more."""
 
@@ -66,7 +66,7 @@ class RoleTurned(EventRecord):
     holds: bool
 
 
-@method(ID, 18, GOV, gas=20)
+@method(ID, 18, GOV, gas=20, zh="设定职务{role}：由{admin}任命，{guardian}可以叫停")
 def define_role(ctx: Context, role: RoleName, terms: Inline[RoleTerms]) -> bool:
     """Set delay, term, admin and guardian of an office."""
     view, key = ctx.view, ROLES.key(role)
@@ -77,7 +77,7 @@ def define_role(ctx: Context, role: RoleName, terms: Inline[RoleTerms]) -> bool:
     return True
 
 
-@method(ID, 23, GOV, gas=20)
+@method(ID, 23, GOV, gas=20, zh="规定行使{role}的职权前须等待{seconds}")
 def delay_role(
     ctx: Context,
     role: RoleName,
@@ -99,7 +99,7 @@ def guards_delayed(view: View, guardian: Address, holder: Address) -> bool:
     return False
 
 
-@method(ID, 19, Signed(), GOV, gas=40)
+@method(ID, 19, Signed(), GOV, gas=40, zh="任命{holder}担任{role}")
 def grant_role(
     ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
 ) -> Time:
@@ -137,7 +137,7 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
     return effective_at
 
 
-@method(ID, 20, Signed(), GOV, gas=20, pause_seconds_max=0)
+@method(ID, 20, Signed(), GOV, gas=20, pause_seconds_max=0, zh="撤回{holder}还没生效的{role}任命")
 def cancel_role(ctx: Context, holder: Address, role: RoleName) -> bool:
     """Take back, as guardian, what has not taken effect."""
     row = _get_role(ctx.view, role)
@@ -150,7 +150,7 @@ def cancel_role(ctx: Context, holder: Address, role: RoleName) -> bool:
     return True
 
 
-@method(ID, 21, Signed(), GOV, gas=20, pause_seconds_max=0)
+@method(ID, 21, Signed(), GOV, gas=20, pause_seconds_max=0, zh="免去{holder}的{role}职务")
 def revoke_role(ctx: Context, holder: Address, role: RoleName) -> bool:
     """Take an office, as its admin, or lay it down."""
     row = _get_role(ctx.view, role)

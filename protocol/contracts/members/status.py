@@ -59,7 +59,7 @@ STEPS: Final[dict[str, tuple[tuple[int, ...], int]]] = {
 """Every step: from which standings, and to which. What is not here is refused with STANDING."""
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{member}的资格已从“{from}”改为“{to}”")
 class Changed(EventRecord):
     """A member is in another standing."""
 

@@ -49,7 +49,7 @@ OLD_STATUSES: Final = (
 )
 
 
-@take_over_method(ID, 24, gas=100)
+@take_over_method(ID, 24, gas=100, zh="从旧账转入{member}，账号{account}，{joined}入社，资格为{status}")
 def take_over(
     ctx: Context,
     member: MemberId,
@@ -103,7 +103,7 @@ def _take_tag(view: View, tag: bytes, member: int) -> None:
     TAGS.put(view, TAGS.key(tag), Tag(member))
 
 
-@take_over_method(ID, 25, gas=40)
+@take_over_method(ID, 25, gas=40, zh="按旧账让{holder}担任{role}")
 def take_office(
     ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
 ) -> Time:

@@ -54,7 +54,7 @@ class NewPending(Record):
     outcome: Inline[Outcome]
 
 
-@event(ID, 1)
+@event(ID, 1, zh="{proposer}已为{account}提出{pending}号待签事项")
 class Proposed(EventRecord):
     """A program waits for signers."""
 
@@ -64,7 +64,7 @@ class Proposed(EventRecord):
     hash: Hash
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{signer}已同意{pending}号待签事项")
 class Approved(EventRecord):
     """A signer approved a program."""
 
@@ -73,7 +73,7 @@ class Approved(EventRecord):
     signer: Address
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{signer}已撤回对{pending}号待签事项的同意")
 class Revoked(EventRecord):
     """A signer took an approval back."""
 
@@ -82,7 +82,7 @@ class Revoked(EventRecord):
     signer: Address
 
 
-@event(ID, 4)
+@event(ID, 4, zh="{pending}号待签事项{state}")
 class Closed(EventRecord):
     """A program was executed or cancelled, has expired or is void."""
 
@@ -91,7 +91,7 @@ class Closed(EventRecord):
     state: State
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{pending}号待签事项没有办成，可以再试：{code}")
 class RunFailed(EventRecord):
     """An approved program failed and stays open."""
 
@@ -101,7 +101,7 @@ class RunFailed(EventRecord):
     failed_instruction: Uint16 | None
 
 
-@event(ID, 6)
+@event(ID, 6, zh="{pending}号待签事项已签齐，{ready_at}起可以执行")
 class Met(EventRecord):
     """The policy is met and the delay runs."""
 
@@ -113,7 +113,7 @@ class Met(EventRecord):
 # --- methods
 
 
-@method(ID, 1, Owner("proposer"), gas=800)
+@method(ID, 1, Owner("proposer"), gas=800, zh="为{account}提出并同意待签事项：{program}")
 def propose(
     ctx: Context,
     proposer: Address,
@@ -152,7 +152,7 @@ def propose(
     return NewPending(number, _proceed(ctx, number, row, policy))
 
 
-@method(ID, 2, Owner("signer"), gas=800)
+@method(ID, 2, Owner("signer"), gas=800, zh="同意{pending}号待签事项")
 def approve(
     ctx: Context, signer: Address, pending: PendingId, hash_: Annotated[Hash, "of the program that was read"]
 ) -> Outcome:
@@ -171,7 +171,7 @@ def approve(
     return _proceed(ctx, pending, replace(row, approvals=(*row.approvals, signer)), policy)
 
 
-@method(ID, 3, Owner("signer"), gas=800, pause_seconds_max=0)
+@method(ID, 3, Owner("signer"), gas=800, pause_seconds_max=0, zh="撤回对{pending}号待签事项的同意")
 def revoke(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
     """Take an approval back."""
     row, policy = _find_open(ctx, pending)
@@ -187,7 +187,7 @@ def revoke(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
     return Outcome(PendingState.OPEN)
 
 
-@method(ID, 4, Owner("signer"), gas=800, pause_seconds_max=0)
+@method(ID, 4, Owner("signer"), gas=800, pause_seconds_max=0, zh="取消{pending}号待签事项")
 def cancel(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
     """Cancel a program: its proposer, the account itself, the guardian of an office that it waits for, or any
     signer where the account allows a veto."""
@@ -203,7 +203,7 @@ def cancel(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
     return _close(ctx, pending, replace(row, state=PendingState.CANCELLED))
 
 
-@method(ID, 5, Owner("signer"), gas=800)
+@method(ID, 5, Owner("signer"), gas=800, zh="执行{pending}号待签事项")
 def execute(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
     """Run an approved program whose delay is over, or whose last run failed."""
     row, policy = _find_open(ctx, pending)
@@ -217,7 +217,7 @@ def execute(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
     return _proceed(ctx, pending, row, policy)
 
 
-@method(ID, 6, Owner("account"), gas=20)
+@method(ID, 6, Owner("account"), gas=20, zh="修改{account}的共同签名办法")
 def configure(ctx: Context, account: Address, settings: Inline[Settings]) -> bool:
     """Say what an account asks beside its policy."""
     if ctx.grant:
@@ -226,7 +226,7 @@ def configure(ctx: Context, account: Address, settings: Inline[Settings]) -> boo
     return True
 
 
-@method(ID, 8, Owner("account"), gas=400)
+@method(ID, 8, Owner("account"), gas=400, zh="为{contract}.{method}设定第{tier}档签名规则，限{most}以内")
 def set_rule(
     ctx: Context,
     account: Address,
@@ -258,7 +258,7 @@ def set_rule(
     return True
 
 
-@method(ID, 7, Signed(), gas=400)
+@method(ID, 7, Signed(), gas=400, zh="公开{account}的签名规则：{policy}")
 def reveal(ctx: Context, account: Address, policy: auth.PolicyValue) -> bool:
     """Show the policy that an address was made from, so that its signers are known."""
     try:

@@ -30,7 +30,7 @@ from protocol.vm.records import Inline, Record, replace
 from protocol.vm.values import Page, Uint16
 
 
-@method(ID, 17, GOV, gas=200)
+@method(ID, 17, GOV, gas=200, zh="把模块{contract}改为第{version}版（0 为停用），由{type}类表决调用")
 def adopt(
     ctx: Context,
     contract: Uint16,

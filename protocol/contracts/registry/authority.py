@@ -28,7 +28,7 @@ def is_by_members(ctx: Context) -> bool:
     return ctx.environment.system == GOV.name
 
 
-@method(ID, 12, GOV, gas=20)
+@method(ID, 12, GOV, gas=20, zh="把{method}号事项永久交给社员表决，理事会不再决定")
 def take_over(ctx: Context, method: Annotated[Uint16, "of this contract, that the council may call"]) -> bool:
     """Let the council decide something no more, for good; returns whether that is new."""
     _, found = ctx.registry.methods.get((ID, method), (None, None))
@@ -49,7 +49,7 @@ def query_taken_over(ctx: QueryContext) -> Page[Uint16]:
 
 
 def council_method(
-    number: int, *, gas: int
+    number: int, *, gas: int, zh: str
 ) -> Callable[[Callable[Concatenate[Context, P], R]], DeclaredMethod[P, R]]:
     """Declare a method for a vote of members, and for the council until members have taken it over."""
 
@@ -60,7 +60,7 @@ def council_method(
                 fail(RegistryError.FOR_MEMBERS, "registry.taken_over", None, number)
             return function(ctx, *given, **named)
 
-        return method(ID, number, *DECIDERS, gas=gas)(decide)
+        return method(ID, number, *DECIDERS, gas=gas, zh=zh)(decide)
 
     return declare
 

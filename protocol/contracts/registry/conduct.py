@@ -78,7 +78,7 @@ CONVICTIONS: Final = Table(
 )
 
 
-@event(ID, 16)
+@event(ID, 16, zh="已解除运营方{operator}的停权")
 class SuspensionLifted(EventRecord):
     """An operator may be in the next epochs again."""
 
@@ -139,7 +139,7 @@ def check_not_suspended(view: View, operator: str, consensus_key: PublicKey, nod
             fail(RegistryError.SUSPENDED, "registry.not_suspended", None, operator)
 
 
-@council_method(16, gas=40)
+@council_method(16, gas=40, zh="解除运营方{operator}的停权")
 def lift(ctx: Context, operator: Operator) -> Annotated[int, Integer("count", 1, 1 << 31)]:
     """Lift all that stands against an operator; returns how many convictions that were."""
     view = ctx.view

@@ -62,7 +62,7 @@ ChosenHeight: TypeAlias = Annotated[BlockHeight, "last block of the epoch that r
 ChosenTime: TypeAlias = Annotated[Time, "earliest time of that block; 0: as soon as may be"]
 
 
-@method(ID, 1, Owner("node"), gas=gas.SIGNATURE)
+@method(ID, 1, Owner("node"), gas=gas.SIGNATURE, zh="声明运营方{operator}已就绪")
 def ready(
     ctx: Context,
     node: Annotated[Address, "of the node key"],
@@ -103,7 +103,7 @@ def check_own_key(node: Address, node_key: PublicKey) -> None:
         fail(RegistryError.OTHER_KEY, "registry.node_key", None, node_key)
 
 
-@council_method(2, gas=400)
+@council_method(2, gas=400, zh="让下一届运营方按{engine}方式记账")
 def propose(
     ctx: Context,
     engine: Annotated[int, ENGINE, Engines, "not from BFT to Raft"],
@@ -117,7 +117,7 @@ def propose(
     return _decide(ctx, engine, consensus_keys, seal_height, not_before, 0)
 
 
-@council_method(10, gas=400)
+@council_method(10, gas=400, zh="改回 Raft 方式记账，须相信运营方都不作假")
 def return_to_raft(
     ctx: Context, consensus_keys: ConsensusKeys, seal_height: ChosenHeight, not_before: ChosenTime
 ) -> BlockHeight:
@@ -192,13 +192,13 @@ def _choose_seal(ctx: Context, seal_height: int, not_before: int, earliest: int)
     return chosen, time
 
 
-@council_method(3, gas=20)
+@council_method(3, gas=20, zh="取消已经决定的换届")
 def cancel(ctx: Context) -> bool:
     """Cancel a decided change that is not sealed yet."""
     return _cancel(ctx, is_return=False)
 
 
-@council_method(11, gas=20)
+@council_method(11, gas=20, zh="取消改回 Raft 的决定")
 def cancel_return(ctx: Context) -> bool:
     """Cancel a return to Raft that is not sealed yet."""
     return _cancel(ctx, is_return=True)

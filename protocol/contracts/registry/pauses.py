@@ -20,7 +20,7 @@ PAUSE_KEYS_MAX: Final = 4_096
 """Keys of methods kept in memory: methods are few."""
 
 
-@council_method(4, gas=20)
+@council_method(4, gas=20, zh="暂停{contract}.{method}，为期{seconds}")
 def pause(
     ctx: Context,
     contract: Uint16,
@@ -45,7 +45,7 @@ def pause(
     return time + seconds
 
 
-@council_method(5, gas=20)
+@council_method(5, gas=20, zh="提前恢复{contract}.{method}")
 def resume(ctx: Context, contract: Uint16, method: Uint16) -> bool:
     """End a pause early."""
     view, time = ctx.view, int(ctx.environment.time)

@@ -175,7 +175,7 @@ TAKEN_OVER: Final = Table(ID, 11, "taken_over", (uint_key("method", 16),), Taken
 ADOPTIONS: Final = Table(ID, 17, "adoption", (uint_key("contract", 16),), Adoption)
 
 
-@event(ID, 1)
+@event(ID, 1, zh="运营方{operator}已就绪")
 class ReadyEvent(EventRecord):
     """A validator could take part in a next epoch."""
 
@@ -183,7 +183,7 @@ class ReadyEvent(EventRecord):
     operator: Operator
 
 
-@event(ID, 2)
+@event(ID, 2, zh="已决定换届：{validators}家运营方按{engine}方式记账，最早在区块{seal_height}交接")
 class EpochDecided(EventRecord):
     """The epoch that runs ends with a block that is known."""
 
@@ -193,14 +193,14 @@ class EpochDecided(EventRecord):
     not_before: SealTime
 
 
-@event(ID, 3)
+@event(ID, 3, zh="已取消区块{seal_height}的换届")
 class EpochCancelled(EventRecord):
     """A decided change will not happen."""
 
     seal_height: SealHeight
 
 
-@event(ID, 4)
+@event(ID, 4, zh="已暂停{contract}.{method}，直到{until}")
 class Paused(EventRecord):
     """A method cannot be called until a time."""
 
@@ -209,7 +209,7 @@ class Paused(EventRecord):
     until: Time
 
 
-@event(ID, 5)
+@event(ID, 5, zh="已恢复{contract}.{method}")
 class Resumed(EventRecord):
     """A pause has ended early."""
 
@@ -217,7 +217,7 @@ class Resumed(EventRecord):
     method: Uint16
 
 
-@event(ID, 6)
+@event(ID, 6, zh="已决定自区块{from_height}起，{parameter}号参数改为{value}")
 class ParameterDecided(EventRecord):
     """A parameter has another value from a block on."""
 
@@ -226,7 +226,7 @@ class ParameterDecided(EventRecord):
     from_height: BlockHeight
 
 
-@event(ID, 7)
+@event(ID, 7, zh="已决定{contract}改用第{version}版，最早自区块{first_height}起")
 class UpgradeDecided(EventRecord):
     """A contract is to run another version."""
 
@@ -235,7 +235,7 @@ class UpgradeDecided(EventRecord):
     first_height: BlockHeight
 
 
-@event(ID, 8)
+@event(ID, 8, zh="已取消{contract}改用第{version}版的决定")
 class UpgradeCancelled(EventRecord):
     """A decided upgrade will not happen."""
 
@@ -243,7 +243,7 @@ class UpgradeCancelled(EventRecord):
     version: Uint16
 
 
-@event(ID, 9)
+@event(ID, 9, zh="运营方{consensus_key}已安装{contract}第{version}版")
 class InstalledEvent(EventRecord):
     """A validator has a version of a contract."""
 
@@ -252,14 +252,14 @@ class InstalledEvent(EventRecord):
     version: Uint16
 
 
-@event(ID, 10)
+@event(ID, 10, zh="{method}号事项已交给社员表决")
 class TakenOverEvent(EventRecord):
     """From now on members alone decide what a method does."""
 
     method: Uint16
 
 
-@event(ID, 17)
+@event(ID, 17, zh="社员已决定模块{contract}使用第{version}版（0 为停用）")
 class Adopted(EventRecord):
     """Members have decided a version of a module; version 0 switches it off."""
 

@@ -61,7 +61,7 @@ from protocol.vm.values import BlockHeight, Uint16
 from protocol.vm.view import View
 
 
-@council_method(7, gas=160)
+@council_method(7, gas=160, zh="把本社规则{contract}改为第{version}版")
 def upgrade(
     ctx: Context,
     contract: Uint16,
@@ -137,7 +137,7 @@ def _find_holding(view: View, registry: Registry, running: Contract) -> Reason |
     return (None if find is None else find(view, running.address)) or running.find_unsettled(view)
 
 
-@council_method(8, gas=40)
+@council_method(8, gas=40, zh="取消本社规则{contract}的改版")
 def cancel_upgrade(ctx: Context, contract: Uint16) -> bool:
     """Cancel a decided upgrade that is not in force yet."""
     row = UPGRADES.need(
@@ -149,7 +149,7 @@ def cancel_upgrade(ctx: Context, contract: Uint16) -> bool:
     return True
 
 
-@method(ID, 9, Owner("node"), gas=100)
+@method(ID, 9, Owner("node"), gas=100, zh="声明已安装{contract}第{version}版")
 def installed(
     ctx: Context,
     node: Annotated[Address, "of the node key"],

@@ -24,7 +24,7 @@ from protocol.vm.values import BlockHeight, Uint63
 Name: TypeAlias = Annotated[str, Text("name", TEXT_BYTES_MAX)]
 
 
-@council_method(6, gas=40)
+@council_method(6, gas=40, zh="把参数{name}改为{value}")
 def set_parameter(
     ctx: Context,
     name: Name,

@@ -54,7 +54,7 @@ EXIT_GAS_MAX: Final = 200_000
 """Most that one payment from the queue may use, so that a run that has begun with it ends within its gas."""
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{account}有{amount}排队等待取出")
 class Waits(EventRecord):
     """A withdrawal waits until enough is liquid."""
 
@@ -111,7 +111,7 @@ def use_notice(ctx: Context, account: Account, product: Product, amount: int) ->
     return replace(account, notice=account.notice - amount)
 
 
-@method(ID, 9, Owner("from"), gas=60, pause_seconds_max=0)
+@method(ID, 9, Owner("from"), gas=60, pause_seconds_max=0, zh="把{account}排队等待取出的金额定为{amount}")
 def queue_exit(
     ctx: Context, from_: Address, account: AccountId, amount: Annotated[Amount, "0: wait no more"]
 ) -> Amount:

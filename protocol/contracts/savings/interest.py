@@ -71,7 +71,7 @@ CODE_CREDIT: Final = 3006
 CODE_TAX: Final = 3008
 
 
-@event(ID, 4)
+@event(ID, 4, zh="{account}的利息{amount}已入账")
 class Credited(EventRecord):
     """Interest was credited."""
 

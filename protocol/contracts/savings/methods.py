@@ -68,14 +68,14 @@ CREDIT_GAS: Final = 500_000
 """A run credits no more accounts once it has credited so many, or used so much; the rest waits a second."""
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已开办{product}")
 class ProductMade(EventRecord):
     """Members can save in a new way."""
 
     product: ProductId
 
 
-@event(ID, 2)
+@event(ID, 2, zh="已开立{account}（{product}）")
 class Opened(EventRecord):
     """A member has a savings account."""
 
@@ -84,7 +84,7 @@ class Opened(EventRecord):
     product: ProductId
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{account}已存入{paid_in}，取出{paid_out}")
 class Moved(EventRecord):
     """Money was put aside, or taken back."""
 
@@ -97,7 +97,7 @@ class Moved(EventRecord):
 # --- products
 
 
-@method(ID, 1, *DECIDERS, gas=200)
+@method(ID, 1, *DECIDERS, gas=200, zh="开办存款{name}，年利率{rates}")
 def create_product(
     ctx: Context, rates: Annotated[Rates, "one for each band"], product: Inline[Product]
 ) -> ProductId:
@@ -136,7 +136,7 @@ def create_product(
     return number
 
 
-@method(ID, 2, *DECIDERS, gas=40)
+@method(ID, 2, *DECIDERS, gas=40, zh="把{product}的年利率改为{rates}")
 def set_rates(ctx: Context, product: ProductId, rates: Rates) -> bool:
     """Set what a product earns from today on.
 
@@ -159,7 +159,7 @@ def _put_rates(ctx: Context, number: int, product: Product, rates: tuple[int, ..
 # --- accounts
 
 
-@method(ID, 3, Owner("from"), gas=100)
+@method(ID, 3, Owner("from"), gas=100, zh="从可用余额存入{amount}，开立{product}的账户")
 def open_(ctx: Context, from_: Address, product: ProductId, amount: Positive) -> AccountId:
     """Open an account with a first deposit; returns its number."""
     view, today = ctx.view, ctx.environment.day
@@ -197,7 +197,7 @@ def open_(ctx: Context, from_: Address, product: ProductId, amount: Positive) ->
     return new
 
 
-@method(ID, 4, Owner("from"), gas=100)
+@method(ID, 4, Owner("from"), gas=100, zh="从可用余额向{account}存入{amount}")
 def deposit(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
     """Put more aside; returns the balance."""
     saved, product = find_for_deposit(ctx, from_, account)
@@ -220,7 +220,14 @@ def find_for_deposit(ctx: Context, from_: Address, account: int) -> tuple[Accoun
     return saved, product
 
 
-@method(ID, 5, Owner("from"), gas=100, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+@method(
+    ID,
+    5,
+    Owner("from"),
+    gas=100,
+    pause_seconds_max=PAUSE_EXIT_SECONDS_MAX,
+    zh="从{account}取出{amount}，转入可用余额",
+)
 def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
     """Take money back; returns the balance.
 
@@ -241,7 +248,7 @@ def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive)
     return balance - amount
 
 
-@method(ID, 6, Owner("from"), gas=40, pause_seconds_max=0)
+@method(ID, 6, Owner("from"), gas=40, pause_seconds_max=0, zh="预约从{account}取出{amount}")
 def give_notice(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Uint32:
     """Give notice of a withdrawal; returns the first day of it."""
     saved, product = _find(ctx, from_, account)
@@ -252,7 +259,14 @@ def give_notice(ctx: Context, from_: Address, account: AccountId, amount: Positi
     return day
 
 
-@method(ID, 7, Owner("from"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+@method(
+    ID,
+    7,
+    Owner("from"),
+    gas=200,
+    pause_seconds_max=PAUSE_EXIT_SECONDS_MAX,
+    zh="取出{account}的全部本息；没到期的会损失利息",
+)
 def end_term(ctx: Context, from_: Address, account: AccountId) -> Amount:
     """Take a term deposit back; returns the amount.
 
@@ -279,7 +293,9 @@ def end_term(ctx: Context, from_: Address, account: AccountId) -> Amount:
     return balance
 
 
-@method(ID, 8, Owner("from"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+@method(
+    ID, 8, Owner("from"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX, zh="关闭{account}，取出全部本息"
+)
 def close(ctx: Context, from_: Address, account: AccountId) -> Amount:
     """Close an account with all that it has earned; returns the amount."""
     view = ctx.view
@@ -396,7 +412,7 @@ def _sleep(ctx: Context, number: int) -> None:
         TOTALS.put(ctx.view, TOTALS.key(number), replace(row, job=0))
 
 
-@method(ID, 12, System("sched:savings"), gas=200)
+@method(ID, 12, System("sched:savings"), gas=200, zh="把{product}的利息算到今天")
 def run_day(ctx: Context, product: ProductId) -> bool:
     """Bring a product up to today, by the chain itself.
 
@@ -418,7 +434,7 @@ def run_day(ctx: Context, product: ProductId) -> bool:
     return True
 
 
-@method(ID, 13, System("sched:savings"), gas=200)
+@method(ID, 13, System("sched:savings"), gas=200, zh="把{product}的利息入账，从{after}号账户之后开始")
 def credit_some(
     ctx: Context, product: ProductId, after: Annotated[Uint32, "number of the last account that was credited"]
 ) -> Uint16:

@@ -45,7 +45,9 @@ from protocol.vm.context import Context, fail
 from protocol.vm.values import Amount
 
 
-@take_over_method(ID, 14, gas=200)
+@take_over_method(
+    ID, 14, gas=200, zh="从旧账转入{member}的{account}（{product}），余额{balance}，应付利息{interest}"
+)
 def take_over(
     ctx: Context,
     account: AccountId,

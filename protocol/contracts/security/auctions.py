@@ -52,7 +52,7 @@ def find_price(piece: Collateral, time: int) -> int | None:
     return piece.start_price - (piece.start_price - piece.floor_price) * step // piece.steps
 
 
-@method(ID, 12, Owner("buyer"), gas=120)
+@method(ID, 12, Owner("buyer"), gas=120, zh="买下{loan}的{piece}号担保物，最多付{price_most}")
 def bid(ctx: Context, buyer: Address, loan: LoanId, piece: PieceId, price_most: Amount) -> Amount:
     """Take a piece that is for sale at its price; returns the price."""
     view, time = ctx.view, int(ctx.environment.time)

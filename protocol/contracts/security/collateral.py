@@ -62,7 +62,7 @@ CODE_GIVE_BACK: Final = 3318
 # --- methods
 
 
-@method(ID, 1, *DECIDERS, gas=20)
+@method(ID, 1, *DECIDERS, gas=20, zh="设定担保限额和担保物的出售办法")
 def set_limits(ctx: Context, limits: Inline[Limits]) -> bool:
     """Set what members can promise, and how collateral is sold."""
     if limits.floor_bp > limits.start_bp:
@@ -71,7 +71,7 @@ def set_limits(ctx: Context, limits: Inline[Limits]) -> bool:
     return True
 
 
-@method(ID, 2, *DECIDERS, gas=20)
+@method(ID, 2, *DECIDERS, gas=20, zh="接受{asset}作担保物")
 def set_kind(
     ctx: Context, asset: Annotated[AssetId, "0: what is on paper"], kind: Inline[CollateralKind]
 ) -> bool:
@@ -83,7 +83,7 @@ def set_kind(
     return True
 
 
-@method(ID, 7, Owner("owner"), gas=120)
+@method(ID, 7, Owner("owner"), gas=120, zh="用{amount}作{loan}的担保物")
 def pledge(ctx: Context, owner: Address, loan: LoanId, asset: AssetId, amount: Positive) -> PieceId:
     """Let an asset stand for one's loan; returns the number of the piece."""
     if asset == PAPER:
@@ -96,7 +96,7 @@ def pledge(ctx: Context, owner: Address, loan: LoanId, asset: AssetId, amount: P
     return number
 
 
-@method(ID, 8, Owner("owner"), gas=60)
+@method(ID, 8, Owner("owner"), gas=60, zh="用文件写明的财物作{loan}的担保物")
 def pledge_document(ctx: Context, owner: Address, loan: LoanId, document: Hash) -> PieceId:
     """Let something documented stand for one's loan; returns the number of the piece."""
     number = _add(ctx, owner, loan, PAPER, 1, document)
@@ -104,7 +104,7 @@ def pledge_document(ctx: Context, owner: Address, loan: LoanId, document: Hash) 
     return number
 
 
-@method(ID, 9, Owner("owner"), gas=120, pause_seconds_max=0)
+@method(ID, 9, Owner("owner"), gas=120, pause_seconds_max=0, zh="给{loan}的{piece}号担保物追加{amount}")
 def top_up(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: Positive) -> Amount:
     """Add to what is pledged; returns what is kept.
 
@@ -122,7 +122,7 @@ def top_up(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: P
     return record.amount + amount
 
 
-@method(ID, 10, Owner("owner"), gas=120)
+@method(ID, 10, Owner("owner"), gas=120, zh="从{loan}的{piece}号担保物取回{amount}")
 def take_back(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: Positive) -> Amount:
     """Take back what the loan does not need; returns what is kept.
 
@@ -147,7 +147,7 @@ def take_back(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount
     return left
 
 
-@method(ID, 11, Role(VALUER), gas=60)
+@method(ID, 11, Role(VALUER), gas=60, zh="把{loan}的{piece}号担保物估价为{value}")
 def value(
     ctx: Context,
     loan: LoanId,

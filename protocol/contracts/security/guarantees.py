@@ -61,7 +61,7 @@ CODE_PAY_BACK: Final = 3326
 # --- methods
 
 
-@method(ID, 3, Owner("owner"), gas=200)
+@method(ID, 3, Owner("owner"), gas=200, zh="用{account}中的{amount}为{loan}担保。借款人不还，就从这笔钱里扣")
 def offer_guarantee(
     ctx: Context, owner: Address, loan: LoanId, account: AccountId, amount: Positive
 ) -> Amount:
@@ -96,7 +96,7 @@ def offer_guarantee(
     return amount
 
 
-@method(ID, 4, Owner("owner"), gas=60, pause_seconds_max=0)
+@method(ID, 4, Owner("owner"), gas=60, pause_seconds_max=0, zh="撤回对{loan}的担保")
 def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
     """Take an offer back unless the loan is disbursed; returns what is free.
 
@@ -106,7 +106,7 @@ def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
     return _end_offer(ctx, loan, guarantor)
 
 
-@method(ID, 5, Owner("owner"), gas=60)
+@method(ID, 5, Owner("owner"), gas=60, zh="谢绝{guarantor}为{loan}担保")
 def decline_guarantee(ctx: Context, owner: Address, loan: LoanId, guarantor: MemberId) -> Amount:
     """Do without an offer, as the borrower; returns what is free."""
     case = get_case(ctx.view, loan)
@@ -123,7 +123,7 @@ def _end_offer(ctx: Context, loan: int, guarantor: int) -> int:
     return guarantee.held
 
 
-@method(ID, 6, Owner("owner"), gas=120)
+@method(ID, 6, Owner("owner"), gas=120, zh="让{by}接替对{loan}的担保")
 def substitute(
     ctx: Context, owner: Address, loan: LoanId, by: Annotated[MemberId, "who has offered as much"]
 ) -> Amount:

@@ -48,14 +48,14 @@ CODE_INSTALMENT: Final = 2304
 CODE_INSTALMENT_BACK: Final = 2306
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已新设{class}")
 class ClassCreated(EventRecord):
     """A class of shares exists."""
 
     class_: ClassId
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{member}已入股{shares}股，缴款{paid}")
 class Bought(EventRecord):
     """A member has paid shares."""
 
@@ -65,7 +65,7 @@ class Bought(EventRecord):
     paid: Amount
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{member}已分期缴纳股金{amount}")
 class Instalment(EventRecord):
     """A member has paid towards a share."""
 
@@ -74,7 +74,7 @@ class Instalment(EventRecord):
     amount: Amount
 
 
-@event(ID, 4)
+@event(ID, 4, zh="{member}现有{shares}股质押给{keeper}")
 class Pledged(EventRecord):
     """So many shares of a member are pledged to a keeper now."""
 
@@ -84,7 +84,7 @@ class Pledged(EventRecord):
     shares: Shares
 
 
-@method(ID, 1, GOV, gas=20)
+@method(ID, 1, GOV, gas=20, zh="新设股金{name}，每股{par}，每位社员持有{minimum}至{maximum}股")
 def create_class(ctx: Context, new: Inline[NewClass]) -> ClassId:
     """Create a class of shares; returns its number."""
     _check_terms(new.terms)
@@ -96,7 +96,7 @@ def create_class(ctx: Context, new: Inline[NewClass]) -> ClassId:
     return number
 
 
-@method(ID, 2, GOV, gas=20)
+@method(ID, 2, GOV, gas=20, zh="修改{class}：每位社员持有{minimum}至{maximum}股")
 def set_terms(ctx: Context, class_: ClassId, terms: Inline[Terms]) -> bool:
     """Change limits of a class; asset and par stay."""
     row = get_class(ctx.view, class_)
@@ -110,7 +110,7 @@ def _check_terms(terms: Terms) -> None:
         fail(SharesError.TERMS, "shares.minimum", terms.maximum, terms.minimum)
 
 
-@method(ID, 3, Owner("from"), gas=40)
+@method(ID, 3, Owner("from"), gas=40, zh="用可用余额入股{shares}股（{class}）")
 def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Shares:
     """Pay shares from the free balance; returns how many the member holds."""
     view = ctx.view
@@ -124,7 +124,7 @@ def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Sh
     return holding.count + shares
 
 
-@method(ID, 4, Owner("from"), gas=40)
+@method(ID, 4, Owner("from"), gas=40, zh="从可用余额分期缴纳股金{amount}（{class}）")
 def pay_instalment(ctx: Context, from_: Address, class_: ClassId, amount: Positive) -> Shares:
     """Pay towards shares; returns how many became whole."""
     view = ctx.view
@@ -173,7 +173,7 @@ def _add_instalment(
     return count
 
 
-@method(ID, 5, Owner("from"), gas=40)
+@method(ID, 5, Owner("from"), gas=40, zh="取回不满一股的股金（{class}）")
 def return_instalment(ctx: Context, from_: Address, class_: ClassId) -> Amount:
     """Take back what was paid towards a share; returns the amount."""
     view = ctx.view
@@ -221,7 +221,7 @@ def _add(
             set_shares_paid(ctx, member, check_amount(record.shares_paid + count * row.par))
 
 
-@method(ID, 6, Owner("from"), gas=40)
+@method(ID, 6, Owner("from"), gas=40, zh="把{shares}股质押给{keeper}（{class}）")
 def pledge(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares, keeper: Address) -> Shares:
     """Bind shares until a keeper frees them; returns how many are pledged to it."""
     view = ctx.view
@@ -240,7 +240,7 @@ def pledge(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares, ke
     return total
 
 
-@method(ID, 7, Owner("keeper"), gas=40)
+@method(ID, 7, Owner("keeper"), gas=40, zh="解除{member}的{shares}股质押（{class}）")
 def release_pledge(
     ctx: Context, keeper: Address, member: MemberId, class_: ClassId, shares: SomeShares
 ) -> Shares:

@@ -76,7 +76,7 @@ EXACT_VERSION: Final = 2
 DEPOSITS: Final = (2010, 2020, 2030)
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{member}已申请退股{shares}股（{request}号申请）")
 class RedemptionRequested(EventRecord):
     """A member waits to redeem shares."""
 
@@ -86,7 +86,7 @@ class RedemptionRequested(EventRecord):
     shares: Shares
 
 
-@event(ID, 6)
+@event(ID, 6, zh="{member}已退股{shares}股，退款{paid}")
 class Redeemed(EventRecord):
     """Shares were paid back."""
 
@@ -107,7 +107,7 @@ class Price(NamedTuple):
         return count * self.amount // self.shares
 
 
-@method(ID, 8, Owner("from"), gas=40)
+@method(ID, 8, Owner("from"), gas=40, zh="申请退股{shares}股（{class}）")
 def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Uint48:
     """Ask to redeem shares; returns the number of the request."""
     view, day = ctx.view, ctx.environment.day
@@ -136,7 +136,7 @@ def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -
     return newest
 
 
-@method(ID, 9, Owner("from"), gas=40)
+@method(ID, 9, Owner("from"), gas=40, zh="撤回{request}号退股申请（{class}）")
 def cancel_request(ctx: Context, from_: Address, class_: ClassId, request: Uint48) -> Shares:
     """Leave the queue; returns the shares that are free again."""
     view = ctx.view
@@ -151,7 +151,7 @@ def cancel_request(ctx: Context, from_: Address, class_: ClassId, request: Uint4
     return row.shares
 
 
-@method(ID, 10, Signed(), GOV, gas=100)
+@method(ID, 10, Signed(), GOV, gas=100, zh="按顺序办理最多{items}项退股申请（{class}）")
 def redeem(
     ctx: Context,
     class_: ClassId,
@@ -170,7 +170,7 @@ def redeem(
     return total
 
 
-@method(ID, 13, System("sched:shares"), gas=100)
+@method(ID, 13, System("sched:shares"), gas=100, zh="办理今天的退股（{class}）")
 def redeem_daily(ctx: Context, class_: ClassId) -> Amount:
     """Pay what the limits allow, once a day while anybody waits; returns the shares redeemed."""
     view = ctx.view
@@ -283,7 +283,7 @@ def _pay(ctx: Context, member: int, number: int, share: ShareClass, price: Price
     ctx.emit(Redeemed(member, number, count, paid))
 
 
-@method(ID, 14, GOV, gas=200)
+@method(ID, 14, GOV, gas=200, zh="立即退还{member}的全部股金，不用排队")
 def redeem_all(ctx: Context, member: MemberId) -> Shares:
     """Pay all shares of a member at once, ahead of the queue and its cap; returns how many."""
     view = ctx.view
@@ -325,7 +325,7 @@ def _find_payee(view: View, member: int, record: Member, asset: int) -> bytes:
     return payable
 
 
-@method(ID, 12, Owner("from"), gas=40)
+@method(ID, 12, Owner("from"), gas=40, zh="领取还没到账的{asset}退股款")
 def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
     """Take what could not be credited when shares were redeemed; returns the amount."""
     view = ctx.view
@@ -340,7 +340,7 @@ def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
     return amount
 
 
-@method(ID, 11, Owner("from"), gas=40)
+@method(ID, 11, Owner("from"), gas=40, zh="取回申请入社时缴的股金（{class}）")
 def refund(ctx: Context, from_: Address, class_: ClassId) -> Amount:
     """Take share capital back as an applicant; returns the amount."""
     view = ctx.view

@@ -32,7 +32,7 @@ from protocol.vm.records import replace
 from protocol.vm.values import Amount
 
 
-@take_over_method(ID, 15, gas=40)
+@take_over_method(ID, 15, gas=40, zh="从旧账转入{member}的股金{shares}股（{class}），最近一次入股在{since}")
 def take_over(
     ctx: Context,
     member: MemberId,

@@ -41,7 +41,7 @@ class MemberPoints(Record):
     points: Annotated[Uint63 | None, "nil: none are noted"]
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已登记{member}{year}年的{measure}：{new}")
 class Noted(EventRecord):
     """A member has other points."""
 
@@ -52,7 +52,7 @@ class Noted(EventRecord):
     new: Uint63 | None
 
 
-@method(ID, 2, Role(RECORDER), gas=100)
+@method(ID, 2, Role(RECORDER), gas=100, zh="登记{year}年的{measure}：{points}")
 def note(
     ctx: Context,
     measure: MeasureName,

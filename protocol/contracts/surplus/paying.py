@@ -74,7 +74,7 @@ STEP_GAS_MAX: Final = 30_000
 END_GAS: Final = 20 * JOB_GAS_MIN
 
 
-@event(ID, 4)
+@event(ID, 4, zh="已按{plan}发给{member} {amount}")
 class Paid(EventRecord):
     """A member has got a row, less its tax."""
 
@@ -84,7 +84,7 @@ class Paid(EventRecord):
     waits: Annotated[Amount, "of it, as a claim"]
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{member}在{plan}中待领的{amount}已结清")
 class Claimed(EventRecord):
     """What waited for a member was fetched, or has lapsed."""
 
@@ -94,7 +94,7 @@ class Claimed(EventRecord):
     has_lapsed: bool
 
 
-@method(ID, 6, Signed(), gas=400)
+@method(ID, 6, Signed(), gas=400, zh="发放{plan}名单的第{part}部分")
 def pay(
     ctx: Context,
     plan: PlanId,
@@ -168,7 +168,7 @@ def _open_free_balance(view: View, member: Member, asset: int) -> bytes:
     return account
 
 
-@method(ID, 7, Owner("from"), gas=40)
+@method(ID, 7, Owner("from"), gas=40, zh="选择今后的盈余返还转入{where}")
 def choose(ctx: Context, from_: Address, destination: Inline[Destination]) -> bool:
     """Say what one's surplus is paid into, for all years to come."""
     view, number = ctx.view, destination.number
@@ -189,14 +189,14 @@ def choose(ctx: Context, from_: Address, destination: Inline[Destination]) -> bo
 # --- claims
 
 
-@method(ID, 8, Owner("from"), gas=40, pause_seconds_max=0)
+@method(ID, 8, Owner("from"), gas=40, pause_seconds_max=0, zh="把待领的盈余返还领到可用余额")
 def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
     """Fetch into the free balance all that waits; returns the amount."""
     target = account_key(from_, MEMBER_FREE, asset)
     return _settle_claims(ctx, _list_claims(ctx.view, from_, asset), target, CODE_CLAIMED)
 
 
-@method(ID, 9, Signed(), GOV, gas=40)
+@method(ID, 9, Signed(), GOV, gas=40, zh="按规则转出{member}逾期未领的盈余返还")
 def lapse(ctx: Context, member: MemberId, asset: AssetId) -> Amount:
     """Hand on, as the rules say, what a member has not fetched in time; returns the amount. For anybody."""
     view, today = ctx.view, ctx.environment.day
@@ -243,7 +243,7 @@ def begin_paying(ctx: Context, plan: int, asset: int) -> None:
         auth.FEE.put(view, auth.FEE.key(), auth.Fee(asset, price=0))
 
 
-@method(ID, 10, System("sched:surplus"), gas=40, pause_seconds_max=0)
+@method(ID, 10, System("sched:surplus"), gas=40, pause_seconds_max=0, zh="结束发放{plan}期间的免费计算量")
 def end_free_gas(ctx: Context, plan: PlanId) -> bool:
     """Give gas its price again, by the chain itself; parts can still be paid."""
     view = ctx.view

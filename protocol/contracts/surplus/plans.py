@@ -74,7 +74,7 @@ from protocol.vm.values import Amount, AssetId, Hash, Uint8
 from protocol.vm.view import View
 
 
-@event(ID, 3)
+@event(ID, 3, zh="一家运营方已确认{plan}的分配名单")
 class Confirmed(EventRecord):
     """A validator has computed the list of a plan."""
 
@@ -83,7 +83,7 @@ class Confirmed(EventRecord):
     root: Hash
 
 
-@method(ID, 1, GOV, gas=40)
+@method(ID, 1, GOV, gas=40, zh="规定盈余分配的规则，先提取：{reserves}")
 def set_rules(ctx: Context, asset: AssetId, rules: Inline[Rules]) -> bool:
     """Set the reserves and the limits that every plan in a currency must keep."""
     view = ctx.view
@@ -114,7 +114,7 @@ def _check_asset(asset: int, other: int) -> None:
         fail(Code.ASSET, "surplus.asset", asset, other)
 
 
-@method(ID, 3, *BY_BOARD, gas=200)
+@method(ID, 3, *BY_BOARD, gas=200, zh="制定{year}年的盈余分配方案：{lines}")
 def plan(ctx: Context, terms: Inline[Terms]) -> PlanId:
     """Keep a plan for the newest closed year, so that validators compute its list; returns its number."""
     view = ctx.view
@@ -199,7 +199,7 @@ def _find_cap(view: View, asset: int, line: Line) -> int:
     return row.terms.dividend_cap_ppm
 
 
-@method(ID, 4, Owner("node"), gas=200, pause_seconds_max=0)
+@method(ID, 4, Owner("node"), gas=200, pause_seconds_max=0, zh="以运营方身份确认{plan}的分配名单")
 def confirm(
     ctx: Context,
     node: Annotated[Address, "of the node key"],
@@ -249,7 +249,7 @@ def _check_sums(terms: Terms, summary: Summary) -> None:
             fail(SurplusError.RULES, "surplus.sums_of_line", None, number)
 
 
-@method(ID, 5, GOV, gas=400)
+@method(ID, 5, GOV, gas=400, zh="通过{plan}，按名单分配盈余")
 def declare(
     ctx: Context, plan: PlanId, kept: Annotated[ClassId, "of the shares that are kept; 0: none are"]
 ) -> Amount:

@@ -364,7 +364,7 @@ class Counter(Record):
 COUNTER: Final = Table(ID, 13, "counter", (), Counter)
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{plan}：{state}")
 class PlanTurned(EventRecord):
     """A plan is in another state."""
 

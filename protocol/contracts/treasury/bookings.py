@@ -96,7 +96,7 @@ BOOKINGS: Final = Table(ID, 11, "booking", (uint_key("booking", 48),), Booking, 
 BOOKING_COUNTER: Final = Table(ID, 13, "booking_counter", (), Counter)
 
 
-@event(ID, 8)
+@event(ID, 8, zh="{booking}号记账申请：{state}")
 class BookingTurned(EventRecord):
     """A booking is in another state."""
 
@@ -104,7 +104,7 @@ class BookingTurned(EventRecord):
     state: State
 
 
-@method(ID, 21, Signed(), gas=60)
+@method(ID, 21, Signed(), gas=60, zh="申请记账{amount}：借方{debit}，贷方{credit}")
 def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
     """Ask for a booking between general accounts, or to a free balance, as a treasurer; returns its number.
 
@@ -125,7 +125,7 @@ def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
     return number
 
 
-@method(ID, 22, *BY_ANYBODY, gas=60)
+@method(ID, 22, *BY_ANYBODY, gas=60, zh="同意{booking}号记账申请")
 def approve_booking(ctx: Context, booking: BookingId) -> State:
     """Approve a booking, by the tiers of payments; the last approval posts it unless it has a delay.
 
@@ -156,7 +156,7 @@ def approve_booking(ctx: Context, booking: BookingId) -> State:
     return _put(ctx, booking, row)
 
 
-@method(ID, 23, *BY_ANYBODY, gas=40, pause_seconds_max=0)
+@method(ID, 23, *BY_ANYBODY, gas=40, pause_seconds_max=0, zh="终止{booking}号记账申请")
 def reject_booking(ctx: Context, booking: BookingId) -> State:
     """Refuse a booking, or take one's own request back; returns the state."""
     row = _get_booking(ctx.view, booking)
@@ -167,7 +167,7 @@ def reject_booking(ctx: Context, booking: BookingId) -> State:
     return _put(ctx, booking, replace(row, state=PaymentState.REJECTED))
 
 
-@method(ID, 24, *BY_ANYBODY, System("sched:treasury"), gas=40)
+@method(ID, 24, *BY_ANYBODY, System("sched:treasury"), gas=40, zh="把已批准的{booking}号记账申请入账")
 def post_booking(ctx: Context, booking: BookingId) -> State:
     """Post an approved booking whose delay is over, as the chain does; returns the state. For anybody."""
     row, now = _get_booking(ctx.view, booking), int(ctx.environment.time)

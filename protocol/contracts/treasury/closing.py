@@ -53,7 +53,7 @@ CLOSING_WAIT_SECONDS: Final = 600
 """After the last midnight of a year, in which the daily jobs book the interest of its last day."""
 
 
-@method(ID, 15, *BY_BOARD, gas=400)
+@method(ID, 15, *BY_BOARD, gas=400, zh="结清{year}年的账目")
 def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
     """Close the income and cost of a business year into the surplus; returns the result.
 
@@ -104,7 +104,7 @@ def _find_oldest_open(view: View, asset: int, year: int) -> int:
     return year
 
 
-@method(ID, 25, GOV, gas=20)
+@method(ID, 25, GOV, gas=20, zh="规定会计年度从{month}月开始")
 def set_year_month(ctx: Context, month: MonthOfYear) -> bool:
     """Set the month with which business years begin, while nothing is booked by its year."""
     view = ctx.view

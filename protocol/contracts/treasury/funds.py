@@ -63,14 +63,14 @@ FIRST_ASSET: Final = 1
 Deficit: TypeAlias = Annotated[bool, "allow more than there is; only gov"]
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已新设{fund}")
 class FundCreated(EventRecord):
     """A fund exists from now on."""
 
     fund: FundId
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{fund}已增加{amount}")
 class Funded(EventRecord):
     """A fund has so much more."""
 
@@ -78,7 +78,7 @@ class Funded(EventRecord):
     amount: Amount
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{line}已定为{amount}")
 class Allotted(EventRecord):
     """A budget line has this amount."""
 
@@ -86,7 +86,7 @@ class Allotted(EventRecord):
     amount: Amount
 
 
-@event(ID, 4)
+@event(ID, 4, zh="已结清{year}年的账目，本年盈余{result}")
 class YearClosed(EventRecord):
     """A year is closed with this result."""
 
@@ -95,7 +95,7 @@ class YearClosed(EventRecord):
     result: Balance
 
 
-@method(ID, 1, *BY_BOARD, gas=40)
+@method(ID, 1, *BY_BOARD, gas=40, zh="新设专项资金{name}，用于{purpose}")
 def create_fund(ctx: Context, name: Name, purpose: Purpose, asset: AssetId, restricted: Restricted) -> FundId:
     """Create an empty fund; returns its number."""
     number = COUNTER.count_up(ctx.view, "funds")
@@ -106,7 +106,7 @@ def create_fund(ctx: Context, name: Name, purpose: Purpose, asset: AssetId, rest
     return number
 
 
-@method(ID, 2, *BY_BOARD, gas=60)
+@method(ID, 2, *BY_BOARD, gas=60, zh="从盈余拨{amount}到{fund}")
 def appropriate(ctx: Context, fund: FundId, amount: Positive, deficit: Deficit) -> Amount:
     """Move surplus to a fund; returns the amount.
 
@@ -139,7 +139,7 @@ def open_fund(view: View, fund: int, asset: int) -> bytes:
     return account
 
 
-@method(ID, 3, Owner("from"), gas=40)
+@method(ID, 3, Owner("from"), gas=40, zh="从可用余额捐{amount}给{fund}")
 def contribute(ctx: Context, from_: Address, fund: FundId, amount: Positive) -> Amount:
     """Give to a fund from the free balance; returns the amount."""
     row = get_fund(ctx.view, fund)
@@ -149,7 +149,7 @@ def contribute(ctx: Context, from_: Address, fund: FundId, amount: Positive) -> 
     return amount
 
 
-@method(ID, 4, *BY_BOARD, gas=40)
+@method(ID, 4, *BY_BOARD, gas=40, zh="从{source}转{amount}到{target}")
 def transfer(ctx: Context, source: FundId, target: FundId, amount: Positive) -> Amount:
     """Move from an unrestricted fund what its lines do not need; returns the amount."""
     view = ctx.view
@@ -186,7 +186,7 @@ def restore_loss(ctx: Context, number: int, amount: int) -> None:
     ctx.emit(Funded(number, amount))
 
 
-@method(ID, 5, *BY_BOARD, gas=40)
+@method(ID, 5, *BY_BOARD, gas=40, zh="从{fund}安排{amount}用于{name}（{year}年），由{owner}负责")
 def allot(
     ctx: Context,
     fund: FundId,
@@ -212,7 +212,7 @@ def allot(
     return line
 
 
-@method(ID, 6, *BY_BOARD, gas=40)
+@method(ID, 6, *BY_BOARD, gas=40, zh="把{line}改为{amount}")
 def change_line(ctx: Context, line: LineId, amount: Amount, deficit: Deficit) -> Amount:
     """Change the amount of a budget line; returns it."""
     view = ctx.view
@@ -226,7 +226,7 @@ def change_line(ctx: Context, line: LineId, amount: Amount, deficit: Deficit) ->
     return amount
 
 
-@method(ID, 17, *BY_ANYBODY, gas=40)
+@method(ID, 17, *BY_ANYBODY, gas=40, zh="收回{line}往年没用完的钱")
 def lapse(ctx: Context, line: LineId) -> Amount:
     """Give back what a line of a past year has left, unless it carries over; returns it. For anybody."""
     view = ctx.view
@@ -263,7 +263,13 @@ def fund_balance(view: View, number: int, fund: Fund) -> int:
     return row.credit_balance
 
 
-@method(ID, 7, GOV, gas=20)
+@method(
+    ID,
+    7,
+    GOV,
+    gas=20,
+    zh="规定付款审批：{first}以内一人，{second}以内两人；再多须三人，并等待{delay_seconds}",
+)
 def set_tiers(ctx: Context, asset: AssetId, tiers: Inline[Tiers]) -> bool:
     """Set who approves how much."""
     if tiers.first > tiers.second:
@@ -272,7 +278,7 @@ def set_tiers(ctx: Context, asset: AssetId, tiers: Inline[Tiers]) -> bool:
     return True
 
 
-@method(ID, 15, *BY_BOARD, gas=400)
+@method(ID, 15, *BY_BOARD, gas=400, zh="结清{year}年的账目")
 def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
     """Close income and cost into the surplus; returns the result.
 

@@ -58,7 +58,7 @@ CODE_FREE: Final = 2012
 PAY_DUE_GAS: Final = 100_000
 
 
-@event(ID, 5)
+@event(ID, 5, zh="已申请从{line}付给{payee} {amount}（{payment}号付款）")
 class Requested(EventRecord):
     """Somebody asks for a payment."""
 
@@ -68,7 +68,7 @@ class Requested(EventRecord):
     amount: Amount
 
 
-@event(ID, 6)
+@event(ID, 6, zh="{payment}号付款：{state}")
 class Decided(EventRecord):
     """A payment is in another state."""
 
@@ -76,7 +76,7 @@ class Decided(EventRecord):
     state: State
 
 
-@event(ID, 7)
+@event(ID, 7, zh="{stream}号持续付款已付出{paid}")
 class Streamed(EventRecord):
     """A stream has paid so much more."""
 
@@ -87,7 +87,7 @@ class Streamed(EventRecord):
 # --- payments
 
 
-@method(ID, 8, Signed(), gas=40)
+@method(ID, 8, Signed(), gas=40, zh="申请从{line}付给{payee} {amount}")
 def request(
     ctx: Context, line: LineId, payee: Address, amount: Positive, document: Annotated[Hash, "the invoice"]
 ) -> PaymentId:
@@ -124,7 +124,7 @@ def count_approvals_needed(amount: int, first: int, second: int) -> int:
     return 1 if amount <= first else 2 if amount <= second else 3
 
 
-@method(ID, 9, *BY_ANYBODY, gas=60)
+@method(ID, 9, *BY_ANYBODY, gas=60, zh="同意{payment}号付款")
 def approve(ctx: Context, payment: PaymentId) -> State:
     """Approve a payment; the last approval pays it unless it has a delay. Returns the state.
 
@@ -167,7 +167,7 @@ def approve(ctx: Context, payment: PaymentId) -> State:
     return PaymentState.APPROVED
 
 
-@method(ID, 10, *BY_ANYBODY, gas=40, pause_seconds_max=0)
+@method(ID, 10, *BY_ANYBODY, gas=40, pause_seconds_max=0, zh="终止{payment}号付款申请")
 def reject(ctx: Context, payment: PaymentId) -> State:
     """Refuse a payment, or take one's own request back; returns the state."""
     view = ctx.view
@@ -185,7 +185,7 @@ def reject(ctx: Context, payment: PaymentId) -> State:
     return PaymentState.REJECTED
 
 
-@method(ID, 11, *BY_ANYBODY, gas=40)
+@method(ID, 11, *BY_ANYBODY, gas=40, zh="付出已批准的{payment}号付款")
 def pay(ctx: Context, payment: PaymentId) -> State:
     """Pay an approved payment that is due; returns the state. For anybody."""
     view, now = ctx.view, int(ctx.environment.time)
@@ -200,7 +200,7 @@ def pay(ctx: Context, payment: PaymentId) -> State:
     return PaymentState.PAID
 
 
-@method(ID, 16, System("sched:treasury"), gas=40)
+@method(ID, 16, System("sched:treasury"), gas=40, zh="付出到期的{payment}号付款")
 def pay_due(ctx: Context, payment: PaymentId) -> State:
     """Pay what is due, by the chain itself; returns the state."""
     state = _get_payment(ctx.view, payment).state
@@ -235,7 +235,13 @@ def _get_payment(view: View, number: int) -> Payment:
 # --- streams
 
 
-@method(ID, 12, *BY_BOARD, gas=40)
+@method(
+    ID,
+    12,
+    *BY_BOARD,
+    gas=40,
+    zh="从{line}持续付款给{payee}，自{from_time}至{until}；每{rate_denominator}秒付{rate_numerator}个最小单位",
+)
 def open_stream(
     ctx: Context,
     line: LineId,
@@ -260,7 +266,7 @@ def open_stream(
     return number
 
 
-@method(ID, 13, *BY_ANYBODY, gas=40)
+@method(ID, 13, *BY_ANYBODY, gas=40, zh="付出{stream}号持续付款已产生的部分")
 def claim_stream(ctx: Context, stream: StreamId) -> Amount:
     """Pay what a stream has earned; returns the amount. For anybody."""
     row = _get_stream(ctx.view, stream)
@@ -271,7 +277,7 @@ def claim_stream(ctx: Context, stream: StreamId) -> Amount:
     return due
 
 
-@method(ID, 14, *BY_BOARD, gas=40, pause_seconds_max=0)
+@method(ID, 14, *BY_BOARD, gas=40, pause_seconds_max=0, zh="结清并停止{stream}号持续付款")
 def stop_stream(ctx: Context, stream: StreamId) -> Amount:
     """End a stream and pay it up to now; returns the amount."""
     view = ctx.view

@@ -37,7 +37,7 @@ from protocol.vm.values import Amount, Balance, Positive, Uint16, Uint32
 from protocol.vm.view import View
 
 
-@take_over_method(ID, 18, gas=20)
+@take_over_method(ID, 18, gas=20, zh="从旧账转入科目{class}，借方余额{balance}")
 def take_over_account(
     ctx: Context,
     class_: Annotated[Uint16, "one that a treasurer books to"],
@@ -51,14 +51,19 @@ def take_over_account(
     return balance
 
 
-@take_over_method(ID, 19, gas=20)
+@take_over_method(ID, 19, gas=20, zh="从旧账转入{fund}的余额{balance}")
 def take_over_fund(ctx: Context, fund: FundId, balance: Positive) -> Amount:
     """Bring in what a fund has; returns it."""
     bring_in(ctx, reserve_key(fund, _get_fund(ctx.view, fund).asset), -balance)
     return balance
 
 
-@take_over_method(ID, 20, gas=40)
+@take_over_method(
+    ID,
+    20,
+    gas=40,
+    zh="从旧账转入{fund}的预算项目{name}（{year}年），预算{amount}，已用{spent}，由{owner}负责",
+)
 def take_over_line(
     ctx: Context,
     fund: FundId,

@@ -44,7 +44,7 @@ from protocol.vm.records import replace
 from protocol.vm.values import Hash, Time, Uint63
 
 
-@event(ID, 3)
+@event(ID, 3, zh="{proposal}已延长到{ends}截止")
 class Extended(EventRecord):
     """The result turned close to the end, so the vote takes longer."""
 
@@ -57,7 +57,7 @@ def compute_commitment(genesis_hash: Hash32, proposal: int, member: int, choice:
     return crypto.sha256(codec.encode(("ballot", genesis_hash, proposal, member, choice, salt)))
 
 
-@method(ID, 5, Owner("account"), gas=300, pause_seconds_max=0)
+@method(ID, 5, Owner("account"), gas=300, pause_seconds_max=0, zh="对{proposal}投{choice}票")
 def vote(ctx: Context, account: Address, proposal: ProposalId, choice: VoteChoice) -> Uint63:
     """Vote; returns the weight, with what it carries."""
     row, policy = find_open(ctx, proposal)
@@ -72,7 +72,7 @@ def vote(ctx: Context, account: Address, proposal: ProposalId, choice: VoteChoic
     return weight
 
 
-@method(ID, 6, Owner("account"), gas=300, pause_seconds_max=0)
+@method(ID, 6, Owner("account"), gas=300, pause_seconds_max=0, zh="对{proposal}投密封票")
 def commit(
     ctx: Context,
     account: Address,
@@ -89,7 +89,7 @@ def commit(
     return weight
 
 
-@method(ID, 8, Owner("account"), gas=60, pause_seconds_max=0)
+@method(ID, 8, Owner("account"), gas=60, pause_seconds_max=0, zh="公开对{proposal}投的{choice}票")
 def reveal(
     ctx: Context,
     account: Address,

@@ -78,7 +78,7 @@ LEFT_SHARES: Final = Table(
 )
 
 
-@event(ID, 9)
+@event(ID, 9, zh="{member}已因反对{proposal}而退社，退股{shares}股")
 class Left(EventRecord):
     """A member leaves over a decision, with all shares that are free."""
 
@@ -87,7 +87,7 @@ class Left(EventRecord):
     shares: Uint63
 
 
-@method(ID, 20, GOV, gas=40, pause_seconds_max=0)
+@method(ID, 20, GOV, gas=40, pause_seconds_max=0, zh="为{type}设定因反对而退社的界限：{retention_bp}")
 def set_retention(
     ctx: Context,
     type_: ProposalType,

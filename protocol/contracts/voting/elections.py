@@ -102,7 +102,7 @@ PAPERS: Final = Table(ID, 18, "paper", (uint_key("proposal", 32), uint_key("memb
 BUNDLES: Final = Table(ID, 19, "bundle", (uint_key("proposal", 32), data_key("digest", 32)), Bundle)
 
 
-@event(ID, 7)
+@event(ID, 7, zh="{member}已参选{proposal}")
 class Stood(EventRecord):
     """A member stands for election."""
 
@@ -111,7 +111,7 @@ class Stood(EventRecord):
     member: MemberId
 
 
-@event(ID, 8)
+@event(ID, 8, zh="{proposal}已选出：{members}")
 class Elected(EventRecord):
     """Who is elected, in the order of election."""
 
@@ -127,7 +127,7 @@ def open_election(view: View, number: int, terms: ElectionTerms) -> None:
     ELECTIONS.put(view, ELECTIONS.key(number), Election(terms))
 
 
-@method(ID, 14, Owner("account"), gas=60)
+@method(ID, 14, Owner("account"), gas=60, zh="参选{proposal}")
 def stand(ctx: Context, account: Address, proposal: ProposalId) -> CandidateId:
     """Stand for an election whose vote has not started; returns the number of the candidate."""
     view = ctx.view
@@ -147,7 +147,7 @@ def stand(ctx: Context, account: Address, proposal: ProposalId) -> CandidateId:
     return election.candidates
 
 
-@method(ID, 15, Owner("account"), gas=40, pause_seconds_max=0)
+@method(ID, 15, Owner("account"), gas=40, pause_seconds_max=0, zh="放弃参选{proposal}")
 def stand_down(ctx: Context, account: Address, proposal: ProposalId) -> bool:
     """Stand for election no more."""
     view = ctx.view
@@ -162,7 +162,7 @@ def stand_down(ctx: Context, account: Address, proposal: ProposalId) -> bool:
     return True
 
 
-@method(ID, 16, Owner("account"), gas=60, pause_seconds_max=0)
+@method(ID, 16, Owner("account"), gas=60, pause_seconds_max=0, zh="在{proposal}中依次选：{ranking}")
 def rank(
     ctx: Context,
     account: Address,

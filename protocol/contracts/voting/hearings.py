@@ -30,7 +30,7 @@ class Hearing(Record):
 HEARINGS: Final = Table(ID, 33, "hearing", (uint_key("proposal", 32),), Hearing)
 
 
-@event(ID, 11)
+@event(ID, 11, zh="{proposal}已定于{time}申辩")
 class HearingEvent(EventRecord):
     """Somebody is heard about a document ahead of the vote."""
 

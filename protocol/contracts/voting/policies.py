@@ -46,7 +46,7 @@ from protocol.vm.values import Uint32
 from protocol.vm.view import View
 
 
-@event(ID, 1)
+@event(ID, 1, zh="已设定{type}的表决规则（第{version}版）")
 class PolicySet(EventRecord):
     """A type of proposals is decided by other rules from now on; open proposals keep theirs."""
 
@@ -54,7 +54,7 @@ class PolicySet(EventRecord):
     version: Uint32
 
 
-@method(ID, 1, GOV, gas=100, pause_seconds_max=0)
+@method(ID, 1, GOV, gas=100, pause_seconds_max=0, zh="设定{type}的表决规则，名称为{name}")
 def set_policy(ctx: Context, type_: ProposalType, terms: Inline[PolicyTerms]) -> Uint32:
     """Set what it takes to decide a type of proposals; returns the version.
 
@@ -84,7 +84,7 @@ def set_policy(ctx: Context, type_: ProposalType, terms: Inline[PolicyTerms]) ->
     return version
 
 
-@method(ID, 24, GOV, gas=40, pause_seconds_max=0)
+@method(ID, 24, GOV, gas=40, pause_seconds_max=0, zh="把{type}定为{ballot}投票，由{clerks}监票")
 def set_ballot(
     ctx: Context,
     type_: ProposalType,

@@ -74,7 +74,7 @@ def open_priorities(view: View, number: int, names: tuple[str, ...], credit_coun
         OPTIONS.put(view, OPTIONS.key(number, option), Option(name, votes=0))
 
 
-@method(ID, 19, Owner("account"), gas=60, pause_seconds_max=0)
+@method(ID, 19, Owner("account"), gas=60, pause_seconds_max=0, zh="在{proposal}中分配点数：{spread}")
 def spread(
     ctx: Context,
     account: Address,

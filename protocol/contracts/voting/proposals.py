@@ -113,7 +113,7 @@ _DECISIONS: Final = {
 }
 
 
-@event(ID, 4)
+@event(ID, 4, zh="{proposer}已提出{proposal}")
 class Proposed(EventRecord):
     """A member proposes something."""
 
@@ -122,7 +122,7 @@ class Proposed(EventRecord):
     program_hash: Hash
 
 
-@event(ID, 5)
+@event(ID, 5, zh="{proposal}：{state}（{time}）")
 class Changed(EventRecord):
     """A proposal is in another state."""
 
@@ -131,7 +131,7 @@ class Changed(EventRecord):
     time: Annotated[Time, "of what comes next; 0: nothing"]
 
 
-@event(ID, 6)
+@event(ID, 6, zh="{proposal}已有{tries}次没能执行：{code}")
 class RunFailed(EventRecord):
     """The program of a proposal that passed has failed."""
 
@@ -143,7 +143,7 @@ class RunFailed(EventRecord):
 # --- before the vote
 
 
-@method(ID, 2, Owner("account"), gas=100)
+@method(ID, 2, Owner("account"), gas=100, zh="提出提案{title}（{type}）。通过后办理：{program}")
 def propose(
     ctx: Context,
     account: Address,
@@ -161,7 +161,9 @@ def propose(
     return _propose(ctx, account, type_, title, document, program)
 
 
-@method(ID, 23, Owner("account"), gas=100)
+@method(
+    ID, 23, Owner("account"), gas=100, zh="提出提案{title}（{type}），{hearing}申辩。通过后办理：{program}"
+)
 def call_hearing(
     ctx: Context,
     account: Address,
@@ -179,7 +181,13 @@ def call_hearing(
     return _propose(ctx, account, type_, title, document, program, hearing=hearing)
 
 
-@method(ID, 13, Owner("account"), gas=100)
+@method(
+    ID,
+    13,
+    Owner("account"),
+    gas=100,
+    zh="提出选举{title}（{type}）：选{seats}位{role}，任期{term}，按{method}计票",
+)
 def call_election(
     ctx: Context,
     account: Address,
@@ -204,7 +212,9 @@ def call_election(
     return number
 
 
-@method(ID, 18, Owner("account"), gas=100)
+@method(
+    ID, 18, Owner("account"), gas=100, zh="请社员为{title}排序（{type}），每人{credits}点。选项：{options}"
+)
 def call_priorities(
     ctx: Context,
     account: Address,
@@ -229,7 +239,7 @@ def call_priorities(
     return number
 
 
-@method(ID, 17, Signed(), gas=200)
+@method(ID, 17, Signed(), gas=200, zh="按{proposal}的选票，递补{candidate}空出的名额")
 def countback(ctx: Context, proposal: ProposalId, candidate: CandidateId) -> CandidateId | None:
     """Fill the seat of an elected candidate who has left the office; returns the successor, nil while it is
     counted. For anybody.
@@ -353,7 +363,7 @@ def _take_deposit(ctx: Context, number: int, account: Address, policy: Policy) -
     )
 
 
-@method(ID, 3, Owner("account"), gas=40)
+@method(ID, 3, Owner("account"), gas=40, zh="联名提议表决{proposal}")
 def sponsor(ctx: Context, account: Address, proposal: ProposalId) -> Uint32:
     """Sign for a proposal; returns how many have signed.
 
@@ -399,7 +409,7 @@ def _open(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> None
     ctx.emit(Changed(number, ProposalState.OPEN, time=starts))
 
 
-@method(ID, 4, Owner("account"), gas=40, pause_seconds_max=0)
+@method(ID, 4, Owner("account"), gas=40, pause_seconds_max=0, zh="撤回{proposal}")
 def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
     """Take back a proposal whose vote has not started."""
     view, now = ctx.view, ctx.environment.time
@@ -415,7 +425,7 @@ def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
 # --- the decision
 
 
-@method(ID, 7, Signed(), gas=60, pause_seconds_max=0)
+@method(ID, 7, Signed(), gas=60, pause_seconds_max=0, zh="结束{proposal}的表决并计票")
 def close(ctx: Context, proposal: ProposalId) -> State:
     """Decide a vote that is over; returns the state. For anybody.
 
@@ -465,7 +475,7 @@ def _wait(ctx: Context, proposal: Proposal, instruction: Value, due: int) -> int
     return proposal.state
 
 
-@method(ID, 10, Owner("account"), gas=100, pause_seconds_max=0)
+@method(ID, 10, Owner("account"), gas=100, pause_seconds_max=0, zh="要求叫停{proposal}")
 def veto(ctx: Context, account: Address, proposal: ProposalId) -> bool:
     """Object to what has passed and not run, by an office or as a member; returns whether it is
     stopped."""
@@ -476,7 +486,14 @@ def veto(ctx: Context, account: Address, proposal: ProposalId) -> bool:
     return is_stopped
 
 
-@method(ID, 21, Owner("account"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX)
+@method(
+    ID,
+    21,
+    Owner("account"),
+    gas=200,
+    pause_seconds_max=PAUSE_EXIT_SECONDS_MAX,
+    zh="因反对{proposal}而退社，退回全部可用股金",
+)
 def leave(ctx: Context, account: Address, proposal: ProposalId) -> State:
     """Leave over what has passed against one's vote, with all free shares; returns the proposal's state."""
     member, raw = begin_leaving(ctx, account, proposal)
@@ -523,7 +540,7 @@ def _give_deposit_back(ctx: Context, number: int, *, is_lost: bool) -> None:
 # --- the run
 
 
-@method(ID, 9, Signed(), gas=100)
+@method(ID, 9, Signed(), gas=100, zh="执行{proposal}")
 def execute(ctx: Context, proposal: ProposalId) -> State:
     """Run what has passed, when its time has come; returns the state. For anybody."""
     row, policy = get_proposal(ctx.view, proposal), get_frozen(ctx.view, proposal)

@@ -60,7 +60,7 @@ class ListedBallot(Record):
     marks: s.Marks
 
 
-@event(ID, 12)
+@event(ID, 12, zh="{member}已领取{proposal}的无记名票")
 class TokenAsked(EventRecord):
     """A member has asked for the token of a secret ballot."""
 
@@ -68,7 +68,7 @@ class TokenAsked(EventRecord):
     member: MemberId
 
 
-@method(ID, 25, Owner("account"), gas=100, pause_seconds_max=0)
+@method(ID, 25, Owner("account"), gas=100, pause_seconds_max=0, zh="担任{proposal}的监票人")
 def be_clerk(
     ctx: Context,
     account: Address,
@@ -93,7 +93,7 @@ def be_clerk(
     return len(poll.clerks)
 
 
-@method(ID, 26, Owner("account"), gas=200, pause_seconds_max=0)
+@method(ID, 26, Owner("account"), gas=200, pause_seconds_max=0, zh="领取{proposal}的无记名票")
 def ask_token(
     ctx: Context,
     account: Address,
@@ -122,7 +122,7 @@ def ask_token(
     return poll.askers + 1
 
 
-@method(ID, 27, Owner("account"), gas=100, pause_seconds_max=0)
+@method(ID, 27, Owner("account"), gas=100, pause_seconds_max=0, zh="以监票人身份为{proposal}的票签名")
 def sign_tokens(
     ctx: Context,
     account: Address,
@@ -150,7 +150,7 @@ def sign_tokens(
     return len(signatures)
 
 
-@method(ID, 28, Signed(), gas=200, pause_seconds_max=0)
+@method(ID, 28, Signed(), gas=200, pause_seconds_max=0, zh="投入{proposal}的无记名票")
 def cast_secret(
     ctx: Context,
     proposal: ProposalId,

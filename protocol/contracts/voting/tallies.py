@@ -24,7 +24,7 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.values import Uint63
 
 
-@event(ID, 2)
+@event(ID, 2, zh="{member}已对{proposal}投{choice}票，计{weight}票")
 class Cast(EventRecord):
     """A member voted, or changed his vote."""
 

@@ -41,7 +41,7 @@ OBJECTIONS: Final = Table(ID, 27, "objection", (uint_key("proposal", 32), uint_k
 OBJECTION_COUNTS: Final = Table(ID, 28, "objections", (uint_key("proposal", 32),), ObjectionCount)
 
 
-@event(ID, 10)
+@event(ID, 10, zh="{member}已要求叫停{proposal}，目前共{members}位")
 class Objected(EventRecord):
     """A member objects to what has passed."""
 

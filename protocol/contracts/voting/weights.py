@@ -102,7 +102,7 @@ def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> 
 # --- delegation
 
 
-@method(ID, 11, Owner("account"), gas=40)
+@method(ID, 11, Owner("account"), gas=40, zh="委托{to}代投今后的{type}")
 def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -> MemberId:
     """Let another member vote on proposals of a type that are made from now on; returns who it is."""
     view = ctx.view
@@ -120,7 +120,7 @@ def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -
     fail(VotingError.DELEGATES_FULL, "voting.delegators", DELEGATORS_MAX, DELEGATORS_MAX + 1)
 
 
-@method(ID, 12, Owner("account"), gas=40, pause_seconds_max=0)
+@method(ID, 12, Owner("account"), gas=40, pause_seconds_max=0, zh="收回对{type}的代投委托")
 def undelegate(ctx: Context, account: Address, type_: ProposalType) -> bool:
     """Vote oneself again on proposals that are made from now on."""
     member, _ = get_by_account(ctx.view, account)

@@ -58,14 +58,13 @@ def test_every_builtin_says_in_chinese_what_it_is_for() -> None:
 
 
 def test_every_method_and_event_has_a_sentence_whose_gaps_are_its_fields() -> None:
-    table, missing = load_table("contracts"), []
+    missing = []
     for contract in (*BUILTINS, *LATER_VERSIONS):
-        declared = [("calls", one.name, one.arguments) for one in contract.methods]
-        for part, name, fields in declared + [("events", one.name, one.fields) for one in contract.events]:
-            sentence = table[part].get(contract.name, {}).get(name)
-            if sentence is None or not set(list_gaps(sentence)) <= {field.name for field in fields}:
-                missing.append(f"[{part}.{contract.name}] {name}: {[field.name for field in fields]}")
-    assert missing == [], "add them to node/cli/chinese/contracts.toml"
+        declared = [(one, one.arguments) for one in contract.methods]
+        for one, fields in declared + [(one, one.fields) for one in contract.events]:
+            if not one.zh or not set(list_gaps(one.zh)) <= {field.name for field in fields}:
+                missing.append(f"{contract.name}.{one.name}: {[field.name for field in fields]}")
+    assert missing == [], 'give their declarations zh="..."'
 
 
 def test_a_sentence_has_no_english_and_changes_with_each_argument(words: Words) -> None:

@@ -1,9 +1,12 @@
 """A program for each method, on a world in which it succeeds: what `scripts/calibrate_gas` measures.
 
 A method that needs another one before it (a hold to capture) is measured together with it. The contracts of
-the co-op itself have a world of their own, `coop_gas_cases.py`; a test holds that every method has a case.
+the co-op itself have a world of their own, `coop_gas_cases.py`. Random histories begin from these cases, too.
+A new method needs none here: its own test calls `keep_gas_case`.
 """
 
+from collections.abc import Collection
+from copy import deepcopy
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -74,6 +77,11 @@ class Case:
     after: int = 0
     engine: EngineKind = EngineKind.RAFT
     contracts: Registry = REGISTRY
+
+
+Prepared = tuple[MemoryState, Registry, Environment, Value]
+KEPT: dict[tuple[int, int], Prepared] = {}
+"""What the tests of this process have kept, by (contract, method)."""
 
 
 def by(who: Person, *calls: Value, after: int = 0) -> Case:
@@ -323,7 +331,7 @@ def make_cases(time: int) -> dict[tuple[int, int], Case]:
     )
 
 
-def list_missing(cases: dict[tuple[int, int], Case]) -> list[str]:
+def list_missing(cases: Collection[tuple[int, int]]) -> list[str]:
     """List the methods that have no case, those of later versions included."""
     methods = REGISTRY.at(NEWEST).methods
     return [
@@ -331,8 +339,8 @@ def list_missing(cases: dict[tuple[int, int], Case]) -> list[str]:
     ]
 
 
-def prepare(case: Case, world: World) -> tuple[Registry, Environment, Value]:
-    """Return the contracts, the environment and the program of a case."""
+def prepare(case: Case, world: World) -> Prepared:
+    """Return the arguments of `run_case`."""
     time = Seconds(world.time + case.after)
     environment = Environment(
         time,
@@ -345,7 +353,7 @@ def prepare(case: Case, world: World) -> tuple[Registry, Environment, Value]:
         epoch=replace(world.genesis.epoch, engine=case.engine),
         genesis_hash=world.genesis.compute_hash(),
     )
-    return case.contracts, environment, ((), case.calls)
+    return world.state, case.contracts, environment, ((), case.calls)
 
 
 def run_case(
@@ -357,3 +365,14 @@ def run_case(
     outcome = run_program(view, contracts, environment, typed)
     view.collect_writes()
     return outcome, view.gas_used
+
+
+def keep_gas_case(world: World, case: Case) -> None:
+    """Check that a case would succeed now, and keep it for `scripts/calibrate_gas`; the world stays as it is.
+
+    Write its last call in place and by name, as in `by(ALICE, treasury.lapse(line=1))`: so it is found.
+    """
+    state, *rest = prepare(replace(case, contracts=world.running), world)
+    outcome, _ = run_case(state, *rest)
+    assert (outcome.code, outcome.reason) == (0, None)
+    KEPT[case.calls[-1][:2]] = deepcopy(state), *rest

@@ -3,9 +3,6 @@
 Alice has applied twice, Bob is approved, Carol pays a loan with an instalment a day and has paid ahead once.
 """
 
-import dataclasses
-
-from protocol.builtins import NEWEST, REGISTRY
 from protocol.codec import Value
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.collection import charge_off
@@ -13,8 +10,8 @@ from protocol.contracts.security import api
 from protocol.contracts.security.records import get_case, put_case
 from protocol.vm.records import replace
 from protocol.vm.view import View
-from tests.bench.gas_cases import Case, by, gov, index_by_method
-from tests.protocol.calls import auth, ledger, lending, members, security
+from tests.bench.gas_cases import Case, by, gov
+from tests.protocol.calls import auth, ledger, lending, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, product
 from tests.protocol.contracts.test_elections import Assembly
@@ -112,18 +109,3 @@ def lending_cases(hall: Assembly) -> list[Case]:
         by(OFFICER, lending.call_in(FIRST + 5)),
         Case((lending.run_day(product=1, actor=NONE),), (), "sched:lending", 2 * DAY),
     ]
-
-
-def make_later_cases(hall: Assembly) -> dict[tuple[int, int], Case]:
-    """Return the cases of the methods that version 2 adds: Carol pays tomorrow, and it counts from today."""
-    paid, today = FIRST + 3, int(hall.time) // DAY
-    calls = lending.repay(CAROL, paid, amount=100), lending.backdate(paid, event=0, day=today, actor=1)
-    actors = CAROL.address, OFFICER.address
-    course = bytes(32)
-    cases = (
-        Case(calls, actors, after=DAY),
-        gov(members.certify(1, course, until=hall.time)),
-        gov(lending.require_course("small", course)),
-        by(CAROL, auth.become_adviser(CAROL)),
-    )
-    return index_by_method(*[dataclasses.replace(case, contracts=REGISTRY.at(NEWEST)) for case in cases])

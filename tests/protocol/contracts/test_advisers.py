@@ -9,6 +9,7 @@ from protocol.contracts.policies import LeafTag
 from protocol.errors import Rejected
 from protocol.transition import check_admission
 from protocol.vm.program import literal
+from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.calls import assets, auth, multisig
 from tests.protocol.contracts.test_grants import grant_call, granted, pull
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, World, founding, program
@@ -30,6 +31,7 @@ def test_a_grant_is_neither_given_nor_used() -> None:
     world = granted()
     world.ok(pull(world, 1))
     mark_bob(world)
+    keep_gas_case(world, by(ALICE, auth.become_adviser(ALICE)))
     assert world.failed(pull(world, 1)).code == AuthError.ADVISER
     assert world.failed(world.tx(grant_call())).code == AuthError.ADVISER
     world.ok(world.tx(grant_call(grantee=CAROL)), world.tx(grant_call(methods=(), caps=(), gas=1_000)))

@@ -16,6 +16,7 @@ from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method, PeriodUnit
 from protocol.money import add_months, days_from_date
 from protocol.vm.view import View
+from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.calls import auth, lending, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending
@@ -303,6 +304,7 @@ def test_a_payment_counts_from_the_day_on_which_it_was_taken() -> None:
     for bank in (late, prompt):
         bank.pay_on(1, 2, 100)
     late.pay_on(1, 4, INSTALMENT)
+    keep_gas_case(late, by(OFFICER, lending.backdate(loan=1, event=0, day=late.day - 4)))
     late.do(OFFICER, lending.backdate(loan=1, event=0, day=late.day - 4))
     for bank in (late, prompt):
         bank.go(2)

@@ -5,6 +5,7 @@ from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members import contract as members_contract
 from protocol.vm.view import View
+from tests.bench.gas_cases import gov, keep_gas_case
 from tests.protocol.calls import lending, members
 from tests.protocol.contracts.lending_world import Lender, product
 from tests.protocol.ledger_world import ALICE, BOB
@@ -20,6 +21,8 @@ def test_a_certificate_counts_for_its_member_course_and_time() -> None:
     def ask(who, number=1) -> int:
         return bank.code(who, lending.apply(who, number, 120_000, 12, 10_000_000, "seed"))
 
+    keep_gas_case(bank, gov(lending.require_course(name, COURSE)))
+    keep_gas_case(bank, gov(members.certify(1, COURSE, bank.time + 1_000)))
     bank.gov(lending.require_course(name, COURSE), members.certify(1, OTHER, bank.time + 1_000), product())
     assert ask(ALICE) == ask(ALICE, 2) == LendingError.NO_CERTIFICATE, "its successor asks for it, too"
     bank.gov(members.certify(1, COURSE, bank.time + 1_000))

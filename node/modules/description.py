@@ -13,6 +13,7 @@ from node.modules.schema import (
 )
 from node.modules.speaker import AMOUNTS, Wording
 from protocol.plugin.v2 import ContractError, Module, Money, Number, Object, Retry
+from protocol.plugin.v2.values import SECRET
 from protocol.vm.contract import Method, Query, Role
 from protocol.vm.kinds import HASH, Data, Field, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text
 
@@ -32,6 +33,14 @@ def describe_module(module: Module, language: str, running: Iterable[Module]) ->
             _describe_object(Wording(one, language), kind) for one in keepers for kind in one.objects
         ],
         "methods": [_describe_method(wording, one) for one in list_commands(module) if _is_for_page(one)],
+        "events": {
+            one.name: {
+                "sentence": wording.pick(module.words.events[one.name]),
+                "fields": _describe_fields(wording, one.fields),
+            }
+            for one in module.events
+            if one.name in module.words.events
+        },
         "finalErrors": [
             int(one) for one in codes if isinstance(one, ContractError) and one.retry is Retry.NEVER
         ],
@@ -119,8 +128,10 @@ def _describe_kind(wording: Wording, kind: Kind) -> dict[str, Any]:
                 "high": str(kind.high),
                 **_name_form(wording, kind),
             }
+        case Data(name="seal"):
+            return {"form": "seal", "high": SECRET.high}
         case Data(name=name, low=low, high=high):
-            return {"form": "address" if name == "address" else "bytes", "low": low, "high": high}
+            return {"form": name if name == "address" else "bytes", "low": low, "high": high}
         case Text(high=high):
             return {"form": "text", "high": high}
     return {"form": "flag" if isinstance(kind, Flag) else "other"}

@@ -3,17 +3,21 @@
 from collections.abc import Iterable
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from protocol import codec, crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.plugin.v2 import VOTE, Module, Number, Object
+from protocol.types import Address
 from protocol.vm.contract import Method, Owner, Query, Signed, System
 from protocol.vm.kinds import Field, Fields, Flag, Kind, Many, Maybe, bare
 
 ASSET: Final = "asset"
 """The name of the kind, and of the argument that is the co-op's first currency unless one is named."""
 AFTER: Final = "after"
-_BOOKKEEPING: Final = ("job", "cursor", "hold")
-"""Kinds that mean nothing to a member."""
+MANDATE: Final = "grant"
+"""The name of its kind."""
+_BOOKKEEPING: Final = ("job", "cursor", "hold", MANDATE)
+"""Kinds whose numbers mean nothing to a member."""
 
 
 class Given(NamedTuple):
@@ -113,6 +117,11 @@ def list_actions(module: Module, kind: Object, state: Value) -> list[Method]:
     return [commands[number] for number in dict.fromkeys(wanted) if number in commands]
 
 
+def compute_seal(signer: Address, secret: str) -> bytes:
+    """Compute the value of a `Seal`."""
+    return crypto.sha256(codec.encode((signer, secret)))
+
+
 def is_optional(kind: Kind) -> bool:
     """Return whether a value may be left out: it is then nil, no, or an empty list."""
     return isinstance(kind, Maybe | Flag) or (isinstance(kind, Many) and not kind.low)
@@ -121,6 +130,15 @@ def is_optional(kind: Kind) -> bool:
 def leave_out(kind: Kind) -> Value:
     """Return the value of what was left out."""
     return False if isinstance(kind, Flag) else () if isinstance(kind, Many) else None
+
+
+def flatten(scope: Scope) -> Scope:
+    """Return the fields of a record, with those of each record in it in its place unless a name is taken."""
+    flat: Scope = {}
+    for name, (kind, value) in scope.items():
+        inner = name_values(kind.fields, value) if isinstance(kind, Fields) and value else {}
+        flat |= inner if inner and not inner.keys() & {*scope, *flat} else {name: Given(kind, value)}
+    return flat
 
 
 def list_facts(scope: Scope, besides: Iterable[str] = ()) -> list[str]:

@@ -6,7 +6,7 @@ module and one line in `protocol/builtins.py`. Builtins make them by `declare.py
 *Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any, Final, Protocol, TypeAlias, TypeVar
 
@@ -195,6 +195,10 @@ class Contract:
     def __post_init__(self) -> None:
         object.__setattr__(self, "address", compute_contract_address(self.name))
 
+    def list_filled(self, view: View) -> Iterator[bytes] | None:
+        """List its accounts that may hold something; None: it keeps no such list."""
+        return None
+
     def find_unsettled(self, view: View) -> Reason | None:
         """Return what its records say against taking it out, or None."""
         return None
@@ -296,7 +300,7 @@ class Registry:
         grants: GrantKeeper | None = None,
         paused_until: Callable[[View, int, int], int] | None = None,
         newer: tuple[Contract, ...] = (),
-        find_holding: Callable[[View, Address], Reason | None] | None = None,
+        find_holding: Callable[[View, Contract], Reason | None] | None = None,
     ) -> None:
         self.contracts = contracts
         self.has_role = has_role

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from node.modules.schema import compute_seal
 from node.plugins.kit import CNY, Coop, Story, expect, story
 from protocol.errors import Code
 from protocol.modules.circles import first as circles
@@ -32,7 +33,7 @@ def gather(coop: Coop, terms: Terms, *, mandate: bool = False) -> list[Address]:
     people = coop.members("ana", "bo", "cy")
     circle = coop.call(people[0], circles.open_, people[0], terms)
     for who in people:
-        seal = coop.ask(circles.query_seal, who, "plum") if terms.order == Order.LOT else None
+        seal = compute_seal(who, "plum") if terms.order == Order.LOT else None
         coop.call(who, circles.join, who, circle, mandate, seal)
     return people
 
@@ -57,7 +58,7 @@ def on_mandates(coop: Coop) -> None:
 
 @story
 def stops_paying(coop: Coop) -> None:
-    """Ana takes the first pot and stops paying. She joins no other circle until she has made it good."""
+    """Ana takes the first pot and stops paying. She joins no other circle until it is paid or forgiven."""
     ana, bo, cy = gather(coop, replace(TERMS, deposits=1))
     coop.call(ana, circles.pay, ana, MONDAYS)
     with coop.refuses(Error.PAID):
@@ -71,8 +72,10 @@ def stops_paying(coop: Coop) -> None:
     with coop.refuses(Error.NOT_OWED):
         coop.call(ana, circles.make_good, ana, MONDAYS, 2_001)
     expect(coop.call(ana, circles.make_good, ana, MONDAYS, 500), 1_500)
-    expect(coop.call(ana, circles.make_good, ana, MONDAYS, 1_500), 0)
-    expect([coop.gained(who) for who in (ana, bo, cy)], [0, 0, 0])
+    with coop.refuses(Error.NO_DEBT):
+        coop.call(bo, circles.forgive, bo, MONDAYS, ana)
+    expect(coop.call(cy, circles.forgive, cy, MONDAYS, ana), 1_500)
+    expect([coop.gained(who) for who in (ana, bo, cy)], [1_500, 0, -1_500])
     coop.call(ana, circles.join, ana, other, False, None)
 
 

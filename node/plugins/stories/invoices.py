@@ -133,8 +133,9 @@ def what_is_not_funded(coop: Coop) -> None:
         coop.call(ana, invoices.buy, ana, other, TERMS)
     coop.set_parameter(invoices.MODULE, invoices.BUYER_MOST, invoices.BUYER_MOST.default)
     coop.wait(days=47)
+    expect(coop.ask(invoices.query_offers, None), ())
     with coop.refuses(Error.OVERDUE):
-        coop.call(ana, invoices.buy, ana, other, TERMS)
+        coop.call(farm, invoices.offer, farm, other, TERMS, False)
     coop.call(farm, invoices.withdraw, farm, other)
 
 

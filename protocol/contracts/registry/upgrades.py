@@ -134,7 +134,7 @@ def _check_retirement(ctx: Context, number: int, running: Contract | None) -> No
 
 def _find_holding(view: View, registry: Registry, running: Contract) -> Reason | None:
     find = registry.find_holding
-    return (None if find is None else find(view, running.address)) or running.find_unsettled(view)
+    return (None if find is None else find(view, running)) or running.find_unsettled(view)
 
 
 @council_method(8, gas=40, zh="取消本社规则{contract}的改版")

@@ -23,7 +23,6 @@ from protocol.plugin.v2 import (
     ContractId,
     Ctx,
     EventRecord,
-    Hash,
     Inline,
     Integer,
     JobId,
@@ -37,9 +36,10 @@ from protocol.plugin.v2 import (
     Purse,
     QueryCtx,
     Record,
+    Seal,
+    Secret,
     Signed,
     Table,
-    Text,
     Time,
     Title,
     Uint8,
@@ -62,7 +62,6 @@ PAGE: Final = 50
 CircleId: TypeAlias = Annotated[int, Number("circle")]
 Sum: TypeAlias = Annotated[int, Money(of="asset")]
 InCircle: TypeAlias = Annotated[int, Money(of="circle")]
-Secret: TypeAlias = Annotated[str, Text("secret", 64), "words that nobody can guess"]
 ByMandate: TypeAlias = Annotated[bool, "whether each payment is collected from your balance"]
 
 
@@ -116,7 +115,7 @@ class Seat(Record):
     turn: Annotated[Uint8, "in which it gets the pot, unless somebody bids"]
     deposit: InCircle
     mandate: Mandate
-    seal: Hash | None
+    seal: Seal | None
     secret: Secret | None = None
     paid: Annotated[Uint8, "the last round that was paid ahead of its end"] = 0
     bid: InCircle = 0
@@ -206,13 +205,14 @@ def join(
     member: Address,
     circle: CircleId,
     mandate: ByMandate,
-    seal: Annotated[Hash | None, "where lots are drawn: the seal of your secret"],
+    seal: Annotated[Seal | None, "where lots are drawn; nobody should guess them"],
 ) -> Uint8:
     """Take the first free seat and leave the deposit; returns the seat."""
     known = _need(ctx, circle, State.FORMING)
     terms, place = known.terms, _find_free(ctx, circle)
     require((seal is not None) == (terms.order == Order.LOT), Error.SEAL)
-    grant, deposit = _admit(ctx, circle, terms, member, place, mandate), terms.deposits * terms.payment
+    ctx.emit(Joined(circle, member, place, _compute_risk(terms, place)))
+    grant, deposit = _admit(ctx, circle, known, member, mandate), terms.deposits * terms.payment
     ctx.collect(member, terms.asset, deposit, circle, Why.DEPOSIT)
     ctx.save(SEATS, (circle, place), Seat(member, place, deposit, grant, seal))
     known = ctx.change(CIRCLES, circle, taken=known.taken + 1, held=known.held + deposit)
@@ -226,21 +226,23 @@ def join(
     return place
 
 
-def _admit(ctx: Ctx, circle: int, terms: Terms, member: Address, place: int, mandate: bool) -> int:
-    """Check that somebody may take a seat, and say what he risks; returns his mandate, or 0."""
+def _admit(ctx: Ctx, circle: int, known: Circle, member: Address, mandate: bool) -> int:
+    """Check that somebody may take a seat; returns his mandate for the rounds that are left, or 0."""
+    terms = known.terms
     ctx.need_member(member)
     require(not ctx.found(SEATS, SEAT_OF, circle, member), Error.SEATED)
     require(not terms.members or member in terms.members, Error.NOT_ASKED)
     require(not ctx.found(DEBTS, BY_DEBTOR, member, limit=1), Error.OWES)
-    ctx.emit(Joined(circle, member, place, _compute_risk(terms, place)))
-    most = terms.payment * terms.seats
+    most = terms.payment * (terms.seats - max(known.round - 1, 0))
     return ctx.mandate(member, terms.asset, terms.payment, most, 0, pay.id) if mandate else 0
 
 
 def _compute_risk(terms: Terms, place: int) -> int:
-    """Compute what a seat loses if all others pay nothing: their deposits fill only the first pots."""
-    latest = place if terms.order == Order.SEAT else terms.seats
-    return 0 if latest <= terms.deposits else (terms.seats - 1) * terms.payment
+    """Compute the most that a seat can lose: deposits fill the first pots, and later pots repay the next."""
+    turn = place if terms.order == Order.SEAT else terms.seats
+    if turn <= terms.deposits:
+        return 0
+    return terms.payment * (turn - 1 if turn == terms.deposits + 1 else terms.seats - 1)
 
 
 def _find_free(ctx: QueryCtx, circle: int) -> int:
@@ -442,6 +444,16 @@ def make_good(
     return seat.owes - amount
 
 
+@method(ID, 14, Owner("member"), gas=200, pause=0)
+def forgive(ctx: Ctx, member: Address, circle: CircleId, debtor: Address) -> InCircle:
+    """Give up what another seat owes you, such as when you had it in cash; returns it."""
+    (place, seat), (_, own) = _seat(ctx, circle, debtor), _seat(ctx, circle, member)
+    amount = ctx.need(DEBTS, Error.NO_DEBT, circle, place, own.pot_round).amount
+    ctx.delete(DEBTS, circle, place, own.pot_round)
+    ctx.change(SEATS, circle, place, owes=seat.owes - amount)
+    return amount
+
+
 @method(ID, 11, Signed(), gas=200, pause=0)
 def claim(ctx: Ctx, circle: CircleId, member: Address) -> InCircle:
     """Pay a member what his account could not take earlier; returns it. For anybody."""
@@ -477,10 +489,12 @@ def take_over(
     ctx: Ctx, member: Address, circle: CircleId, giver: Address, price: InCircle, mandate: ByMandate
 ) -> Uint8:
     """Take the seat that was offered to you, with its deposit and its pot; returns the seat."""
-    terms = _need(ctx, circle, State.RUNNING).terms
-    place, seat = _movable_seat(ctx, circle, giver)
+    known = _need(ctx, circle, State.RUNNING)
+    terms, (place, seat) = known.terms, _movable_seat(ctx, circle, giver)
     require(seat.taker == member and seat.price == price, Error.NOT_OFFERED)
-    grant = _admit(ctx, circle, terms, member, place, mandate)
+    put_in = seat.deposit + terms.payment * max(known.round - 1, seat.paid)
+    ctx.emit(Joined(circle, member, place, _compute_risk(terms, place) + max(price - put_in, 0)))
+    grant = _admit(ctx, circle, known, member, mandate)
     ctx.collect(member, terms.asset, price, circle, Why.SEAT)
     ctx.pay(giver, terms.asset, price + seat.due, circle, Why.SEAT)
     _hold(ctx, circle, -seat.due)
@@ -503,7 +517,7 @@ class CircleAnswer(Record):
 
     circle: CircleId
     record: Inline[Circle]
-    at_risk: Annotated[Sum, "the most that the next free seat, or the last one, can lose"]
+    at_risk: Annotated[Sum, "the most that the next free seat can lose"]
 
 
 class SeatAnswer(Record):
@@ -515,8 +529,10 @@ class SeatAnswer(Record):
 
 
 def _answer(ctx: QueryCtx, circle: int, known: Circle) -> CircleAnswer:
-    place = _find_free(ctx, circle) if known.state == State.FORMING else known.terms.seats
-    return CircleAnswer(circle, known, _compute_risk(known.terms, place))
+    is_forming = known.state == State.FORMING
+    return CircleAnswer(
+        circle, known, _compute_risk(known.terms, _find_free(ctx, circle)) if is_forming else 0
+    )
 
 
 @query(ID, reads=MEMBERS)
@@ -550,19 +566,14 @@ def query_seats(ctx: QueryCtx, circle: CircleId, member: Address) -> Page[SeatAn
     return tuple([SeatAnswer(place, circle, seat) for (_, place), seat in seats])
 
 
-@query(ID, reads=OWN("member"))
-def query_seal(ctx: QueryCtx, member: Address, secret: Secret) -> Hash:
-    """Return the seal of a secret, with which you join a circle that draws lots. The gateway sees it."""
-    return ctx.digest(member, secret)
-
-
 ACTIONS: Final = (
     (State.FORMING, (join, leave)),
     (State.DRAWING, (reveal,)),
     (State.RUNNING, (pay, bid, make_good, claim, hand_over, take_over)),
-    (State.ENDED, (make_good, claim)),
+    (State.ENDED, (make_good, forgive, claim)),
     (State.LAPSED, (claim,)),
 )
+FORMING: Final = (open_, join, leave, lapse, reveal, draw)
 
 MODULE: Final = module(
     ID,
@@ -570,10 +581,11 @@ MODULE: Final = module(
     1,
     WORDS,
     tables=(CIRCLES, SEATS, DEBTS),
-    methods=(open_, join, leave, lapse, reveal, draw, pay, bid, end, make_good, claim, hand_over, take_over),
-    queries=(query_circle, query_circles, query_seat, query_seats, query_seal),
+    methods=(*FORMING, pay, bid, end, make_good, forgive, claim, hand_over, take_over),
+    queries=(query_circle, query_circles, query_seat, query_seats),
     events=(Changed, Joined, Missed, PotGiven),
     errors=Error,
     movements=Why,
     objects=(Object("circle", query_circle, query_circles, query_seat, ACTIONS),),
+    unsettled=((DEBTS, BY_DEBTOR),),
 )

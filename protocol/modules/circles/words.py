@@ -21,8 +21,8 @@ class Error(ContractError):
         ("按这个互助会目前的状态，不能这样办理。", "请查看互助会现在可以办理什么。"))
     SEAL = (104_904, Retry.CHANGE,
         ("A circle takes a seal if it draws lots, and only then.",
-         "For lots, get the seal of a secret from the query seal; else leave it out."),
-        ("只有抽签的互助会需要校验码，而且必须填写。", "抽签时请用 seal 查询暗语的校验码；否则请留空。"))
+         "For lots, give secret words as the seal and remember them; else leave it out."),
+        ("只有抽签的互助会需要密封暗语，而且必须填写。", "抽签时请填写暗语（seal）并记住；否则请留空。"))
     SEATED = (104_905, Retry.NEVER,
         ("You have a seat in this circle already.", "Nothing: a member has one seat."),
         ("您已经在这个互助会里。", "无需操作：每位社员只有一个会份。"))
@@ -60,6 +60,9 @@ class Error(ContractError):
     NOT_OFFERED = (104_916, Retry.CHANGE,
         ("The seat is not offered to you at this price.", "Ask its member for the offer and its price."),
         ("这个会份没有按这个价格转让给您。", "请向转让人核对转让对象和价格。"))
+    NO_DEBT = (104_917, Retry.CHANGE,
+        ("This member owes you nothing in the circle.", "Look at the seats to see who owes something."),
+        ("这位社员在这个互助会里不欠您的钱。", "请查看各个会份的欠款。"))
     # fmt: on
 
 
@@ -96,6 +99,7 @@ WORDS: Final = Words(
         ),
         "end": ("End the round of {circle}.", "结束 {circle} 的本期。"),
         "make_good": ("Pay {amount} of what is owed in {circle}.", "向 {circle} 补缴 {amount}。"),
+        "forgive": ("Give up what {debtor} owes you in {circle}.", "免除 {debtor} 在 {circle} 欠您的会款。"),
         "claim": ("Pay {member} what is due from {circle}.", "从 {circle} 向 {member} 支付应得的款项。"),
         "hand_over": (
             "Offer the seat in {circle} to {taker} for {price}.",
@@ -138,13 +142,13 @@ WORDS: Final = Words(
         "circles": "列出互助会，最新的在前。",
         "seat": "查看一位社员在互助会中的会份。",
         "seats": "列出互助会的全部会份，只限参加者查看。",
-        "seal": "算出暗语的校验码，用于参加抽签的互助会。服务器能看到暗语。",
     },
     names={
         "at_risk": "最大损失",
         "bid": "标金",
         "circle": "互助会",
         "days": "每期天数",
+        "debtor": "欠款人",
         "deposit": "押金",
         "deposits": "押金期数",
         "due": "待付款项",
@@ -158,7 +162,7 @@ WORDS: Final = Words(
         "pot_round": "得会期次",
         "price": "转让价",
         "round": "期次",
-        "seal": "暗语的校验码",
+        "seal": "密封的暗语",
         "seat": "会份",
         "seats": "会份数",
         "secret": "暗语",

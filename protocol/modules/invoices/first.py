@@ -136,6 +136,7 @@ class Conduct(Record):
     advanced: Annotated[Sum, "on invoices that he has to pay"] = 0
     paid: Annotated[Uint32, "invoices that he has paid"] = 0
     paid_late: Uint32 = 0
+    amount_late: Annotated[Sum, "of the invoices that he has paid late, or not in 45 days"] = 0
     recourses: Annotated[Uint32, "invoices from or to him that were 45 days late"] = 0
     debt: Annotated[Sum, "as a seller"] = 0
 
@@ -165,6 +166,16 @@ class Changed(EventRecord):
     state: Annotated[Uint8, State]
 
 
+@event(ID, 2)
+class Accepted(EventRecord):
+    """A buyer owes an invoice."""
+
+    invoice: InvoiceId
+    seller: Address
+    amount: InInvoice
+    due: Day
+
+
 # --- before money moves
 
 
@@ -189,18 +200,24 @@ def register(ctx: Ctx, seller: Address, bill: Inline[Bill]) -> InvoiceId:
 
 @method(ID, 2, Owner("member"), gas=200, pause=0)
 def withdraw(ctx: Ctx, member: Address, invoice: InvoiceId) -> bool:
-    """Strike out an invoice that is not accepted, as its seller or buyer; or take your offer back."""
-    known = _need(ctx, invoice, State.REGISTERED, State.OFFERED)
-    is_offer = known.state == State.OFFERED
-    require(member == known.seller or (member == known.bill.buyer and not is_offer), Error.NOT_YOURS)
-    if is_offer:
-        ctx.end_mandate(known.seller_mandate)
-        _turn(ctx, invoice, replace(known, terms=None, seller_mandate=0), State.ACCEPTED)
+    """Take your offer back, or strike out an invoice that is not financed; its buyer may until he accepts."""
+    known = _need(ctx, invoice, State.REGISTERED, State.ACCEPTED, State.OFFERED)
+    is_new = known.state == State.REGISTERED
+    require(member == known.seller or (member == known.bill.buyer and is_new), Error.NOT_YOURS)
+    if known.state == State.OFFERED:
+        _end_offer(ctx, invoice, known)
     else:
+        ctx.cancel(known.job)
+        ctx.end_mandate(known.buyer_mandate)
         ctx.delete(INVOICES, invoice)
         ctx.delete(PARTIES, invoice, known.seller)
         ctx.delete(PARTIES, invoice, known.bill.buyer)
     return True
+
+
+def _end_offer(ctx: Ctx, invoice: int, known: Invoice) -> None:
+    ctx.end_mandate(known.seller_mandate)
+    _turn(ctx, invoice, replace(known, terms=None, seller_mandate=0), State.ACCEPTED)
 
 
 @method(ID, 3, Owner("buyer"), gas=300)
@@ -208,6 +225,7 @@ def accept(ctx: Ctx, buyer: Address, invoice: InvoiceId, mandate: bool) -> bool:
     """Say that you owe an invoice and will pay it here; with a mandate it is collected on its day."""
     known = _need(ctx, invoice, State.REGISTERED)
     require(buyer == known.bill.buyer, Error.NOT_YOURS)
+    ctx.emit(Accepted(invoice, known.seller, known.bill.amount, known.bill.due))
     given = _mandate(ctx, buyer, known.bill, pay.id) if mandate else 0
     _turn(ctx, invoice, replace(known, buyer_mandate=given), State.ACCEPTED)
     return True
@@ -308,8 +326,8 @@ def pay(ctx: Ctx, buyer: Address, invoice: InvoiceId) -> InInvoice:
 
 def _settle(ctx: Ctx, invoice: int, known: Invoice) -> int:
     bill, claim = known.bill, _claim(ctx, known)
-    paid = Conduct(-_advanced(known), paid=1, paid_late=1 if ctx.day > bill.due else 0)
-    _note(ctx, bill.buyer, bill, paid)
+    late = 1 if ctx.day > bill.due and known.state <= State.FINANCED else 0  # a recourse has counted
+    _note(ctx, bill.buyer, bill, Conduct(-_advanced(known), 1, late, late * bill.amount))
     _note(ctx, known.seller, bill, Conduct(debt=-known.debt))
     known = replace(known, debt=0, held=known.held + bill.amount, for_funder=known.for_funder + claim)
     _turn(ctx, invoice, _pass_on(ctx, invoice, known), State.PAID)
@@ -318,7 +336,7 @@ def _settle(ctx: Ctx, invoice: int, known: Invoice) -> int:
 
 @method(ID, 8, CHAIN, gas=400, pause=0)
 def collect(ctx: Ctx, invoice: InvoiceId) -> bool:
-    """Try the buyer's mandate, and take recourse 45 days after the day; returns whether he has paid."""
+    """Try the buyer's mandate, end an offer, take recourse after 45 days; returns whether he has paid."""
     known = ctx.need(INVOICES, Error.NO_INVOICE, invoice)
     bill = known.bill
     if ctx.try_collect(known.buyer_mandate, bill.asset, bill.amount, invoice, Why.PAYMENT):
@@ -326,10 +344,12 @@ def collect(ctx: Ctx, invoice: InvoiceId) -> bool:
         return True
     if known.state == State.FINANCED and ctx.day >= bill.due + RECOURSE_DAYS:
         claim = _claim(ctx, known)
-        _note(ctx, bill.buyer, bill, Conduct(-_advanced(known), recourses=1))
+        _note(ctx, bill.buyer, bill, Conduct(-_advanced(known), amount_late=bill.amount, recourses=1))
         _note(ctx, known.seller, bill, Conduct(recourses=1, debt=claim))
         got = ctx.collect_up_to(known.seller_mandate, bill.asset, claim, invoice, Why.RECOURSE)
         _lower_debt(ctx, invoice, replace(known, debt=claim), got, got)
+    elif known.state == State.OFFERED:
+        _end_offer(ctx, invoice, known)
     else:
         _turn(ctx, invoice, known, known.state)
     return False
@@ -396,8 +416,8 @@ def _turn(ctx: Ctx, invoice: int, known: Invoice, state: int) -> None:
         known = replace(known, buyer_mandate=0, seller_mandate=0)
     elif known.buyer_mandate:
         day = max(due, ctx.day + 1 if state == known.state else ctx.day)
-    elif state == State.FINANCED:
-        day = last
+    elif state != State.ACCEPTED:
+        day = last if state == State.FINANCED else due
     time = max(ctx.midnight(day), ctx.time + 1) if day else 0
     job = ctx.at(time, collect, invoice) if time else 0
     ctx.save(INVOICES, invoice, replace(known, state=state, next=time, job=job))
@@ -419,10 +439,9 @@ def _conduct(ctx: QueryCtx, member: Address, bill: Bill) -> Conduct:
 
 def _note(ctx: Ctx, member: Address, bill: Bill, more: Conduct) -> None:
     old = _conduct(ctx, member, bill)
-    counts = (old.paid + more.paid, old.paid_late + more.paid_late, old.recourses + more.recourses)
-    ctx.save(
-        CONDUCT, (member, bill.asset), Conduct(old.advanced + more.advanced, *counts, old.debt + more.debt)
-    )
+    paid = (old.paid + more.paid, old.paid_late + more.paid_late, old.amount_late + more.amount_late)
+    new = Conduct(old.advanced + more.advanced, *paid, old.recourses + more.recourses, old.debt + more.debt)
+    ctx.save(CONDUCT, (member, bill.asset), new)
 
 
 # --- queries
@@ -433,7 +452,6 @@ class OfferAnswer(Record):
 
     seller: Address
     buyer: Address
-    amount: Sum
     due: Day
     document: Hash
     identity: Annotated[Hash, "by which other co-ops say whether they know it"]
@@ -444,14 +462,30 @@ class OfferAnswer(Record):
 
 
 class InvoiceAnswer(Record):
-    """What all members see of an invoice: its parties and its amount only while it is offered."""
+    """What members see of an invoice: others its parties and its amount only while it is offered."""
 
     invoice: InvoiceId
     number: InvoiceNumber
     asset: AssetId
+    amount: Annotated[Sum, "0: not shown"]
     state: Annotated[Uint8, State]
     next: Time
     offer: OfferAnswer | None
+
+
+class OfferRow(Record):
+    """An offer in a list."""
+
+    invoice: InvoiceId
+    seller: Address
+    buyer: Address
+    asset: AssetId
+    amount: Sum
+    due: Day
+    terms: Inline[Terms]
+    price: Sum
+    seller_late: Annotated[Uint32, "invoices that he has paid late, and recourses"]
+    buyer_late: Uint32
 
 
 class OwnAnswer(Record):
@@ -461,20 +495,21 @@ class OwnAnswer(Record):
     record: Inline[Invoice]
 
 
-def _answer(ctx: QueryCtx, invoice: int, known: Invoice) -> InvoiceAnswer:
+def _answer(ctx: QueryCtx, invoice: int, known: Invoice, is_party: bool) -> InvoiceAnswer:
     bill, terms, offered = known.bill, known.terms, None
     if known.state == State.OFFERED and terms is not None:
         conduct = (_conduct(ctx, known.seller, bill), _conduct(ctx, bill.buyer, bill))
-        paper = (known.seller, bill.buyer, bill.amount, bill.due, bill.document, known.identity)
+        paper = (known.seller, bill.buyer, bill.due, bill.document, known.identity)
         offered = OfferAnswer(*paper, terms, _price(ctx, bill, terms), *conduct)
-    return InvoiceAnswer(invoice, bill.number, bill.asset, known.state, known.next, offered)
+    amount = bill.amount if offered or is_party else 0
+    return InvoiceAnswer(invoice, bill.number, bill.asset, amount, known.state, known.next, offered)
 
 
 @query(ID, reads=MEMBERS)
 def query_invoice(ctx: QueryCtx, invoice: InvoiceId) -> InvoiceAnswer | None:
     """Return the state of an invoice, and its offer."""
     known = ctx.get(INVOICES, invoice)
-    return None if known is None else _answer(ctx, invoice, known)
+    return None if known is None else _answer(ctx, invoice, known, False)
 
 
 @query(ID, reads=OWN("member"), pages=PAGE)
@@ -485,7 +520,24 @@ def query_invoices(ctx: QueryCtx, member: Address, after: After[InvoiceId]) -> P
     if ctx.is_member(member):
         numbers += [key[0] for key, _ in ctx.found(INVOICES, OFFERED, after=after) if key[0] not in numbers]
     newest = sorted(numbers, reverse=True)[:PAGE]
-    return tuple([_answer(ctx, one, ctx.need(INVOICES, Error.NO_INVOICE, one)) for one in newest])
+    return tuple([_answer(ctx, one, ctx.need(INVOICES, Error.NO_INVOICE, one), True) for one in newest])
+
+
+@query(ID, reads=MEMBERS, pages=PAGE)
+def query_offers(ctx: QueryCtx, after: After[InvoiceId]) -> Page[OfferRow]:
+    """List the invoices that wait for a funder, with how often seller and buyer were late."""
+    page = ctx.found(INVOICES, OFFERED, after=after)
+    return tuple(
+        [_list_offer(ctx, key[0], one.seller, one.bill, one.terms) for key, one in page if one.terms]
+    )
+
+
+def _list_offer(ctx: QueryCtx, invoice: int, seller: Address, bill: Bill, terms: Terms) -> OfferRow:
+    late = [
+        one.paid_late + one.recourses for one in [_conduct(ctx, who, bill) for who in (seller, bill.buyer)]
+    ]
+    paper = (seller, bill.buyer, bill.asset, bill.amount, bill.due)
+    return OfferRow(invoice, *paper, terms, _price(ctx, bill, terms), *late)
 
 
 @query(ID, reads=OWN("member"))
@@ -503,7 +555,7 @@ def query_known(ctx: QueryCtx, identity: Hash) -> bool:
 
 ACTIONS: Final = (
     (State.REGISTERED, (accept, withdraw)),
-    (State.ACCEPTED, (offer, pay)),
+    (State.ACCEPTED, (offer, pay, withdraw)),
     (State.OFFERED, (buy, withdraw, pay)),
     (State.FINANCED, (pay,)),
     (State.DEBT, (repay, pay, forgive, pass_on)),
@@ -518,7 +570,7 @@ MODULE: Final = module(
     WORDS,
     tables=(INVOICES, PARTIES, CONDUCT),
     methods=(register, withdraw, accept, offer, buy, buy_for_coop, pay, collect, repay, forgive, pass_on),
-    queries=(query_invoice, query_invoices, query_own, query_known),
+    queries=(query_invoice, query_invoices, query_offers, query_own, query_known),
     events=(Changed,),
     errors=Error,
     movements=Why,

@@ -104,14 +104,20 @@ WORDS: Final = Words(
         "forgive": ("Give up the seller's debt on {invoice}.", "免除卖方在 {invoice} 上的欠款。"),
         "pass_on": ("Pay out what {invoice} holds.", "付出 {invoice} 保管的款项。"),
     },
-    events={"changed": ("{invoice} is now: {state}.", "{invoice} 现在的状态：{state}。")},
+    events={
+        "changed": ("{invoice} is now: {state}.", "{invoice} 现在的状态：{state}。"),
+        "accepted": (
+            "The buyer owes {seller} {amount} for {invoice}, due on {due}.",
+            "买方就 {invoice} 欠 {seller} {amount}，{due} 到期。",
+        ),
+    },
     next={
         "registered": ("It waits for the buyer to accept it.", "等待买方确认。"),
         "accepted": (
             "The buyer pays it here; the seller may offer it.",
             "买方在这里付款；卖方可以申请融资。",
         ),
-        "offered": ("It waits for a funder.", "等待垫资人。"),
+        "offered": ("It waits for a funder until {next}.", "等待垫资人，{next} 截止。"),
         "financed": (
             "If the buyer has not paid 45 days after its day, the seller pays the funder.",
             "到期 45 天后买方仍未付款的，由卖方偿还垫资人。",
@@ -125,13 +131,16 @@ WORDS: Final = Words(
     queries={
         "invoice": "查看一张发票的状态和融资报价。",
         "invoices": "列出一位社员的发票和正在融资的发票，最新的在前。",
+        "offers": "列出等待垫资的发票，以及卖方和买方的逾期次数。",
         "own": "向卖方、买方或垫资人显示发票的全部内容。",
         "known": "查询一张发票是否已在本社登记，以免在别处重复融资。",
     },
     names={
         "advance_bp": "垫资比例",
         "advanced": "其应付发票的垫资余额",
+        "amount_late": "逾期付款金额",
         "buyer": "买方",
+        "buyer_late": "买方逾期次数",
         "buyer_mandate": "买方的扣款授权",
         "buyer_most": "单个买方的垫资上限",
         "debt": "欠款",
@@ -151,6 +160,7 @@ WORDS: Final = Words(
         "rate": "年利率",
         "recourses": "追索次数",
         "seller": "卖方",
+        "seller_late": "卖方逾期次数",
         "seller_mandate": "卖方的扣款授权",
         "terms": "融资条件",
     },

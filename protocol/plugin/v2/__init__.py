@@ -40,6 +40,8 @@ from protocol.plugin.v2.values import (
     Money,
     Number,
     Rate,
+    Seal,
+    Secret,
     Title,
     split,
 )
@@ -133,6 +135,8 @@ __all__ = [
     "JobId",
     "Mandate",
     "Rate",
+    "Seal",
+    "Secret",
     "Time",
     "Title",
     "Uint8",

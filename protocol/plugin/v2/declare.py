@@ -7,14 +7,16 @@
 Whatever a module's code raises fails one program with the rule `plugin.bug`, never a node.
 '''
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, fields, replace
 from functools import partial
 from typing import Annotated, Any, Concatenate, Final, ParamSpec, TypeAlias, TypeVar, cast
 
 from protocol.codec import Value
+from protocol.contracts.ledger.accounts import ACCOUNT, account_key
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.treasury.general import GeneralClass
 from protocol.errors import Code, Reason
 from protocol.params import PAUSE_SECONDS_MAX, PLUGIN_LAYER_MIN, QUERY_ITEMS_MAX, STATE_KEY_BYTES_MAX
 from protocol.plugin import schema
@@ -22,6 +24,7 @@ from protocol.plugin.v2.reading import QueryCtx
 from protocol.plugin.v2.tables import NUMBER_MAX, Kept, Lookup, Setting, Table
 from protocol.plugin.v2.words import INTERFACE_WORDS, Movement, Words, decode_reference
 from protocol.plugin.v2.writing import Ctx
+from protocol.plugin.world import ESCROW
 from protocol.types import ContractId
 from protocol.vm import declare as core
 from protocol.vm.context import Context, QueryContext, fail
@@ -179,6 +182,16 @@ class Module(Contract):
     unsettled: tuple[tuple[Table[Any], Lookup], ...]
     vote_type: str
 
+    def list_filled(self, view: View) -> Iterator[bytes] | None:
+        """List its accounts that may hold something; not of a plugin, which may have begun on v1."""
+        return None if self.code_hash else self._walk_filled(view)
+
+    def _walk_filled(self, view: View) -> Iterator[bytes]:
+        for key, _ in self.kept.filled.table.scan(view):
+            yield account_key(self.address, ESCROW, *self.kept.filled.table.parts(key))
+        for key, _ in ACCOUNT.scan(view, self.address, GeneralClass.BORROWINGS):
+            yield key.removeprefix(ACCOUNT.prefix)
+
     def find_unsettled(self, view: View) -> Reason | None:
         """Return a record that keeps the module from being taken out, or None."""
         for records, lookup in self.unsettled:
@@ -242,10 +255,10 @@ def module(
         name,
         version,
         doc=words.purpose[0],
-        records=(*tables, kept.counts, kept.settings, kept.allowances),
+        records=(*tables, kept.counts, kept.settings, kept.allowances, kept.filled),
         methods=tuple([_plain_method(one) for one in methods]),
         queries=tuple([_plain_query(one, lambda: made) for one in queries]),
-        events=event_types(*events),
+        events=(*event_types(*events), kept.charged, kept.mandated),
         errors=() if errors is None else errors.types(),
         invariants=(),
         layer=layer,
@@ -301,6 +314,7 @@ def _run(one: ModuleMethod[..., Any], given: Context, *arguments: Value) -> Valu
     ctx = Ctx(given, cast(Module, given.contract), one.id)
     result: Value = one.signature.run(ctx, *arguments)
     ctx._check_purses()
+    ctx._note_filled()
     return result
 
 
@@ -315,6 +329,7 @@ def _complete(words: Words) -> Words:
     return replace(
         words,
         calls={**INTERFACE_WORDS.calls, **words.calls},
+        events={**INTERFACE_WORDS.events, **words.events},
         queries={**INTERFACE_WORDS.queries, **words.queries},
         names={**INTERFACE_WORDS.names, **words.names},
     )

@@ -1,10 +1,13 @@
 """Tables of a module: records by name, lookups, and the purses whose money a record accounts for."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Annotated, Any, Final, Generic, TypeVar
 
 from protocol.plugin import schema
+from protocol.plugin.v2.events import Charged, Mandated
+from protocol.types import ContractId
+from protocol.vm.contract import EventType
 from protocol.vm.keys import KeyField, data_key, uint_key
 from protocol.vm.kinds import AMOUNT, U32, U63, Data, Field, Flag, Integer
 from protocol.vm.records import Record, shape_of, summary_of
@@ -14,7 +17,7 @@ from protocol.vm.view import Row
 R = TypeVar("R", bound=Record)
 
 NUMBER_MAX: Final = 249
-"""Of a module's own tables, lookups and methods; the interface has the next ones."""
+"""Of a module's own tables, lookups, methods and events; the interface has the next ones."""
 
 
 def address_key(name: str) -> KeyField:
@@ -169,19 +172,29 @@ class Allowance(Record):
     left: Annotated[int, AMOUNT]
 
 
+class Filled(Record):
+    """Purses with money or a hold, so that nobody has to search the empty ones."""
+
+
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """The tables that the interface keeps for a module."""
+    """The tables and events that the interface keeps for a module."""
 
     counts: Table[Count]
     settings: Table[Setting]
     allowances: Table[Allowance]
+    filled: Table[Filled]
+    charged: EventType
+    mandated: EventType
 
     @classmethod
-    def of(cls, contract: int) -> "Kept":
+    def of(cls, contract: ContractId) -> "Kept":
         """Declare them."""
         return cls(
             Table(contract, NUMBER_MAX + 1, "count", (uint_key("table", 8),), Count),
             Table(contract, NUMBER_MAX + 2, "setting", (uint_key("parameter", 16),), Setting),
             Table(contract, NUMBER_MAX + 3, "allowance", (uint_key("asset", 32),), Allowance),
+            Table(contract, NUMBER_MAX + 4, "filled", (uint_key("asset", 32), uint_key("purse", 32)), Filled),
+            replace(Charged.TYPE, contract=contract),
+            replace(Mandated.TYPE, contract=contract),
         )

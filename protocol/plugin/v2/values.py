@@ -7,7 +7,7 @@ from protocol.errors import Code
 from protocol.money import split_by_largest_remainder
 from protocol.params import AMOUNT_MAX
 from protocol.vm.context import fail
-from protocol.vm.kinds import AMOUNT, POSITIVE, Integer, Text
+from protocol.vm.kinds import AMOUNT, POSITIVE, Data, Integer, Text
 
 WHOLE_BP: Final = 10_000
 PPM: Final = 1_000_000
@@ -48,6 +48,10 @@ BasisPoints: TypeAlias = Annotated[int, Integer("basis points", 0, WHOLE_BP)]
 Rate: TypeAlias = Annotated[int, Integer("ppm", 0, PPM), "millionths a year"]
 JobId: TypeAlias = Annotated[int, Integer("job", 0, (1 << 48) - 1), "0: none"]
 Mandate: TypeAlias = Annotated[int, Integer("grant", 0, (1 << 48) - 1), "0: none"]
+SECRET: Final = Text("secret", 64)
+Secret: TypeAlias = Annotated[str, SECRET]
+Seal: TypeAlias = Annotated[bytes, Data("seal", 32, 32)]
+"""`ctx.digest(signer, secret)`. People type the `Secret`, and their own device makes the seal of it."""
 
 
 def split(total: int, weights: tuple[int, ...]) -> tuple[int, ...]:

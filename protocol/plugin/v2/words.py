@@ -74,11 +74,20 @@ INTERFACE_WORDS: Final = Words(
         "begin": ("Bring the records up to this version.", "把记录更新到这个版本。"),
         "set_parameter": ("Set {name} to {value}.", "把 {name} 设为 {value}。"),
     },
+    events={
+        "charged": ("The balance of {member} goes down by {amount}.", "{member} 的可用余额减少 {amount}。"),
+        "mandated": (
+            "{member} lets it collect up to {each} each time and {most} in all "
+            "(mandate {mandate}, end: {until}).",
+            "{member} 授权自动扣款：每次最多 {each}，合计最多 {most}（{mandate} 号授权，截止：{until}）。",
+        ),
+    },
     queries={"parameters": "列出各项参数及其范围和当前值。"},
     names={
         "after": "上一页的最后一项",
         "asset": "币种",
         "amount": "金额",
+        "each": "每次最多",
         "fund": "专项资金",
         "held": "保管的金额",
         "high": "上限",
@@ -86,11 +95,13 @@ INTERFACE_WORDS: Final = Words(
         "low": "下限",
         "mandate": "扣款授权",
         "member": "社员",
+        "most": "合计最多",
         "name": "名称",
         "next": "下一步的时间",
         "state": "状态",
         "title": "名称",
         "unit": "单位",
+        "until": "截止时间",
         "value": "数值",
     },
 )

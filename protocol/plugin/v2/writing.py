@@ -30,9 +30,10 @@ from protocol.contracts.voting.records import get_counter, get_frozen
 from protocol.errors import Code
 from protocol.plugin import world
 from protocol.plugin.v2 import proving
+from protocol.plugin.v2.events import Charged, Mandated
 from protocol.plugin.v2.proving import FinalHeader, SignedHeader
 from protocol.plugin.v2.reading import Declared, QueryCtx
-from protocol.plugin.v2.tables import Allowance, Count, Table
+from protocol.plugin.v2.tables import Allowance, Count, Filled, Table
 from protocol.plugin.v2.words import Movement, encode_reference
 from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
@@ -141,6 +142,8 @@ class Ctx(QueryCtx):
         """Move money from the free balance of the actor into a purse."""
         self._acting._authority(owner)
         self._collect(self._ctx, owner, asset, amount, purse, why)
+        if amount:
+            self._acting.emit(self._module.kept.charged, *Charged.SHAPE.write(Charged(owner, asset, amount)))
 
     def pay(self, payee: Address, asset: int, amount: int, purse: int, why: Movement) -> None:
         """Pay from a purse to somebody, whose balance in this asset is opened when he has none."""
@@ -185,19 +188,17 @@ class Ctx(QueryCtx):
     def hold(self, owner: Address, asset: int, amount: int, purse: int, why: Movement, expires: int) -> int:
         """Reserve money of the actor for a purse until a time, 0: for ever; returns the hold."""
         self.open(asset, purse)
+        self._purse(asset, purse)
         return self._acting.hold(owner, asset, amount, expires, purse, encode_reference(why, purse))
 
     def capture(self, hold: int, amount: int | None = None) -> int:
         """Move all or a part of a hold into its purse and release the rest; returns the amount."""
-        row = HOLDS.get(self._view, HOLDS.key(world._typed(HOLD, hold)))
-        captured = self._acting.capture(hold, amount)
-        if row is not None:
-            purse = AccountName.from_key(row.credit)
-            self._purse(purse.asset, purse.sub)
-        return captured
+        self._note_hold(hold)
+        return self._acting.capture(hold, amount)
 
     def release(self, hold: int) -> int:
         """Give a hold back; returns the amount."""
+        self._note_hold(hold)
         return self._acting.release(hold)
 
     # --- what the co-op borrows
@@ -252,7 +253,9 @@ class Ctx(QueryCtx):
             period=Period(Unit.ONCE, 1, self.day),
             gas=0,
         )
-        return grants.create(ctx.enter(grants.ID), terms)
+        given = Mandated(owner, grants.create(ctx.enter(grants.ID), terms), asset, each, most, until)
+        self._acting.emit(self._module.kept.mandated, *Mandated.SHAPE.write(given))
+        return given.mandate
 
     def try_collect(self, mandate: int, asset: int, amount: int, purse: int, why: Movement) -> bool:
         """Collect by a mandate, or change nothing and return False: it is gone or used up, or no money."""
@@ -372,6 +375,23 @@ class Ctx(QueryCtx):
                     said += held if held_asset == asset else 0
             if said != self.balance(asset, purse):
                 fail(Code.INVARIANT, "module.purse", said, self.balance(asset, purse))
+
+    def _note_filled(self) -> None:
+        """Keep the list of purses that hold something in step with those which this call has touched."""
+        filled = self._module.kept.filled
+        for key in sorted(self._purses):
+            row = get_account(self._view, account_key(self.address, world.ESCROW, *key))
+            is_filled = row is not None and row.credit_balance + row.credits_pending > 0
+            if not is_filled:
+                self.delete(filled, *key)
+            elif self.get(filled, *key) is None:
+                self.save(filled, key, Filled())
+
+    def _note_hold(self, hold: int) -> None:
+        row = HOLDS.get(self._view, HOLDS.key(world._typed(HOLD, hold)))
+        if row is not None:
+            purse = AccountName.from_key(row.credit)
+            self._purse(purse.asset, purse.sub)
 
     def _note_purses(self, table: Table[R], key: Key) -> None:
         record = self.get(table, *key) if table.purses else None

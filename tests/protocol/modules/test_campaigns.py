@@ -20,6 +20,7 @@ from protocol.modules.campaigns.first import (
     Terms,
 )
 from protocol.modules.campaigns.words import Error, Why
+from protocol.params import JOB_GAS_MAX
 from protocol.plugin.v2 import replace
 from protocol.plugin.v2.failing import find_asset
 from tests.protocol.modules.all_modules import tell_stories
@@ -35,7 +36,7 @@ def coop():
 
 def run_example(coop, given):
     owner, fund = coop.member("owner"), coop.fund(given["match"])
-    parts = tuple(Part(share, 30 * at) for at, share in enumerate(given["parts_bp"]))
+    parts = tuple(Part(share, 30 * at) for at, share in enumerate(given["parts_bp"], 1))
     coop.call(owner, campaigns.open_, owner, Terms("x", CNY, given["goal"], 10**12, coop.in_days(10), parts))
     if given["match"]:
         coop.vote(campaigns.match, WELL, fund, given["match"], given["match_each"])
@@ -43,7 +44,7 @@ def run_example(coop, given):
         raised = pledge(coop, name, amount)
     backers = dict(zip(dict(given["pledges"]), coop.members(*dict(given["pledges"])), strict=True))
     if "stopped_before_part" in given:
-        coop.wait(days=10 + 30 * (given["stopped_before_part"] - 1) - 1)
+        coop.wait(days=10 + 30 * given["stopped_before_part"] - 1)
         for who in list(backers.values())[: len(backers) // 2 + 1]:
             assert coop.record(CAMPAIGNS, WELL).state == State.PAYING, "half of them is not enough"
             coop.call(who, campaigns.object_, who, WELL)
@@ -76,6 +77,25 @@ def test_the_fund_has_its_part_of_a_stopped_campaign_back(coop):
     }
     found = run_example(coop, {**given, "pledges": [["a", 101], ["b", 101]]})
     assert (found["owner"], found["back"], found["match_back"]) == (151, {"a": 51, "b": 50}, 30 + 50)
+
+
+def test_a_campaign_that_is_stopped_before_its_first_part_gives_all_back(coop):
+    given = {"goal": 9, "match": 7, "match_each": 2, "parts_bp": [10_000], "stopped_before_part": 1}
+    found = run_example(coop, {**given, "pledges": [["a", 1], ["b", 3], ["a", 4]]})
+    assert (found["owner"], found["back"], found["match_back"]) == (0, {"a": 5, "b": 3}, 7)
+
+
+@pytest.mark.slow
+def test_a_thousand_backers_are_matched_and_stop_a_campaign_within_the_gas_of_a_job(coop):
+    open_the_well(coop)
+    backers, fund = coop.members(*[f"backer {n}" for n in range(BACKERS_MAX)]), coop.fund(10_000)
+    coop.block(*[coop.sign(who, campaigns.pledge.instruction(who, WELL, 600)) for who in backers])
+    coop.vote(campaigns.match, WELL, fund, 10_000, 10)
+    coop.wait(days=10)
+    coop.block(*[coop.sign(who, campaigns.object_.instruction(who, WELL)) for who in backers[:501]])
+    coop.wait(days=1)
+    assert ({coop.gained(who) for who in backers}, coop.fund_balance(fund)) == ({-300}, 5_000)
+    assert max(one.gas for one in coop.jobs) < JOB_GAS_MAX * 3 // 4
 
 
 def test_a_failed_campaign_gives_the_whole_match_back(coop):

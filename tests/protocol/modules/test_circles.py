@@ -4,14 +4,26 @@ import random
 
 import pytest
 
+from node.modules.schema import compute_seal
 from node.plugins.kit import CNY, Coop, Refused
 from node.plugins.stories.circles import MONDAYS, TERMS, gather, play_round
 from protocol.contracts import grants
+from protocol.contracts.registry.adoption import adopt
+from protocol.contracts.registry.errors import RegistryError
 from protocol.errors import Code
 from protocol.modules.circles import first as circles
-from protocol.modules.circles.first import BID_MAX_BP, CIRCLES, SEATS, SEATS_MAX, Order, PotGiven, State
+from protocol.modules.circles.first import (
+    BID_MAX_BP,
+    CIRCLES,
+    SEATS,
+    SEATS_MAX,
+    Joined,
+    Order,
+    PotGiven,
+    State,
+)
 from protocol.modules.circles.words import Error
-from protocol.params import JOB_GAS_MAX
+from protocol.params import JOB_GAS_MAX, QUOTA_GAS_PER_DAY
 from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.modules.examples import check_all, examples_of
@@ -91,7 +103,7 @@ def test_the_order_of_lots_follows_from_every_secret():
         secrets = dict(zip(coop.members(*"abcdefgh"), [*"1234567", last], strict=True))
         coop.call(min(secrets), circles.open_, min(secrets), replace(TERMS, seats=8, order=Order.LOT))
         for who, secret in secrets.items():
-            coop.call(who, circles.join, who, MONDAYS, True, coop.ask(circles.query_seal, who, secret))
+            coop.call(who, circles.join, who, MONDAYS, True, compute_seal(who, secret))
         assert [coop.call(who, circles.reveal, who, MONDAYS, one) for who, one in secrets.items()][-1]
         turns = {seat.turn: seat.member for seat in coop.records(SEATS).values()}
         coop.wait(days=56)
@@ -101,16 +113,69 @@ def test_the_order_of_lots_follows_from_every_secret():
     assert draw("plum") == draw("plum") != draw("pear")
 
 
-@pytest.mark.parametrize("seat", [1, 2, 3, 4])
-def test_a_seat_loses_what_it_was_shown_when_all_others_pay_nothing(coop, seat):
-    people, shown = coop.members(*"abcd"), []
-    coop.call(people[0], circles.open_, people[0], replace(TERMS, seats=4, deposits=2))
-    for who in people:
-        shown.append(coop.ask(circles.query_circle, MONDAYS).at_risk)
-        coop.call(who, circles.join, who, MONDAYS, who == people[seat - 1], None)
-    coop.wait(days=28)
-    assert shown == [0, 0, 6_000, 6_000]
-    assert -coop.gained(people[seat - 1]) <= shown[seat - 1]
+@pytest.mark.parametrize(
+    ("deposits", "risks"), [(0, [0, 6_000, 6_000, 6_000]), (1, [0, 2_000, 6_000, 6_000]), (4, [0, 0, 0, 0])]
+)
+def test_a_seat_loses_just_what_it_was_shown_when_all_others_pay_nothing(coop, deposits, risks):
+    for circle, risk in enumerate(risks, 1):
+        people, shown = coop.members(*[f"{name} {circle}" for name in "abcd"]), []
+        honest = people[circle - 1]
+        coop.call(honest, circles.open_, honest, replace(TERMS, seats=4, deposits=deposits))
+        for who in people:
+            shown.append(coop.ask(circles.query_circle, circle).at_risk)
+            receipt = coop.run(who, circles.join.instruction(who, circle, who == honest, None))
+            assert [one.at_risk for one in Joined.find_all(receipt.events)] == shown[-1:]
+        coop.wait(days=28)
+        assert (shown, -coop.gained(honest)) == (risks, risk)
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_who_pays_loses_no_more_than_he_was_shown_whatever_the_others_do(coop, seed):
+    draw = random.Random(seed)
+    terms = replace(TERMS, seats=5, deposits=seed % 3)
+    honest = terms.deposits + 1
+    people = fill(coop, terms, lambda seat: seat == honest)
+    for _ in people:
+        play_round(coop, *[who for who in people if draw.random() < 0.3])
+    assert -coop.gained(people[honest - 1]) <= terms.deposits * terms.payment
+
+
+def test_who_takes_a_seat_over_is_shown_what_he_pays_too_much_and_allows_only_the_rounds_left(coop):
+    _, _, cy = gather(coop, replace(TERMS, deposits=3), mandate=True)
+    di = coop.member("di")
+    coop.wait(days=7)
+    coop.call(cy, circles.hand_over, cy, MONDAYS, di, 8_500)
+    receipt = coop.run(di, circles.take_over.instruction(di, MONDAYS, cy, 8_500, True))
+    (grant,) = coop.ask(grants.query_by_grantor, di, None)
+    assert coop.ask(grants.query_grant, grant).record.terms.caps == (grants.Cap(CNY, 2_000, 4_000),)
+    coop.wait(days=14)
+    assert [one.at_risk for one in Joined.find_all(receipt.events)] == [-coop.gained(di)] == [500]
+
+
+@pytest.mark.slow
+def test_the_dearest_round_fits_a_job_and_making_it_good_the_free_gas_of_a_member(coop):
+    people = coop.members(*[f"seat {n}" for n in range(SEATS_MAX)], money=0)
+    coop.call(people[0], circles.open_, people[0], replace(TERMS, seats=SEATS_MAX, members=tuple(people)))
+    coop.block(*[coop.sign(who, circles.join.instruction(who, MONDAYS, True, None)) for who in people])
+    coop.wait(days=7 * (SEATS_MAX - 1))
+    first, *_, last = [seat.member for seat in coop.records(SEATS).values()]
+    for who in set(people) - {first, last}:
+        coop.give(who, TERMS.payment)
+    coop.wait(days=7)
+    coop.give(first, 49 * TERMS.payment)
+    receipt = coop.run(first, circles.make_good.instruction(first, MONDAYS, 49 * TERMS.payment))
+    assert max(one.gas for one in coop.jobs) < JOB_GAS_MAX // 2
+    assert (receipt.results, receipt.gas < QUOTA_GAS_PER_DAY) == ((0,), True)
+
+
+def test_the_module_stays_on_while_somebody_owes(coop):
+    ana, bo, cy = gather(coop, TERMS)
+    for payers in ((ana, bo, cy), (ana, bo, cy), (bo, cy)):
+        play_round(coop, *payers)
+    with coop.refuses(RegistryError.STILL_HOLDS):
+        coop.vote(adopt, circles.ID, 0, bytes(32), 0)
+    coop.call(ana, circles.make_good, ana, MONDAYS, 2_000)
+    assert coop.vote(adopt, circles.ID, 0, bytes(32), 0)
 
 
 def test_only_who_has_a_seat_sees_the_seats(coop):

@@ -5,7 +5,8 @@ import hashlib
 import pytest
 
 from node.localnet.demo_coop import NAMES
-from node.modules.schema import list_newest
+from node.localnet.demo_genesis import demo_address
+from node.modules.schema import compute_seal, list_newest
 from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe
 from tests.web.village import Village, at
@@ -137,10 +138,23 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
     dan.click("Continue")
     dan.sign("2 seats pay 20.00 CNY every 7 days", "Order bid", "members Ada; Dan")
     dan.click("market", "Take a seat in circle 1 “market” and leave the deposit", "yes", "Continue")
-    dan.sign("Mandate yes")
-    dan.see("Your part")
+    dan.sign("goes down by 20.00 CNY", "can lose 20.00 CNY", "20.00 CNY each time and 40.00 CNY in all")
+    dan.see("Your part", "40.00 CNY may still be collected")
     assert "Take a seat" not in dan.text()
     look_at(dan, "module-circle", ["en"], SIGHTS[1:])
+    (grant,) = village.ask("grants_byGrantor", address=at("dan"), after=None)
+    dan.click(f"Take mandate {grant} back")
+    dan.sign(f"Take mandate {grant} back")
+    assert village.ask("grants_byGrantor", address=at("dan"), after=None) == []
+
+    village.coop("ada", "circles", "open", "lots", "20", "2", "7", "lot", "0")
+    dan.go("module/circles/circle/2")
+    dan.click("Take a seat in circle 2 “lots” and leave the deposit")
+    dan.fill("Seal (may stay empty)", "李子 plum")
+    dan.click("Continue")
+    dan.sign("Take a seat")
+    seal = village.ask("circles_seat", circle=2, member=at("dan"))["seal"]
+    assert seal == "0x" + compute_seal(demo_address("dan"), "李子 plum").hex()
 
     paper = tmp_path / "invoice.txt"
     paper.write_text("Milk, March.")
@@ -154,3 +168,11 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
     dan.wait("document.querySelector('#field-document').value")
     dan.click("Continue")
     dan.sign("to Bo: 900.00 CNY, due on 30 Apr", hashlib.sha256(paper.read_bytes()).hexdigest())
+    village.coop("bo", "invoices", "accept", "7/60")
+    village.coop("dan", "invoices", "offer", "7/60", "80", "0")
+    cy = village.let_in(phone(), "cy")
+    cy.go("module/invoices")
+    cy.see("offered · amount 900.00 CNY")
+    cy.click("7/60")
+    cy.see("720.00 CNY", "paid late 0")
+    look_at(cy, "module-offer", ["en"], SIGHTS[1:])

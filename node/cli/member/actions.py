@@ -39,6 +39,10 @@ def act(
     if not dry_run:
         warn_of_equal(actor, (actor.address,), calls)
     trial = try_out(actor, calls, terms)
+    if any(event["contract"] == "invoices" for event in trial["events"]):
+        from node.cli.member.invoice_funding import check_funding
+
+        check_funding(actor, calls)
     if said := said or _say_program(actor, calls, trial):
         session.terminal.note(said)
     if dry_run:

@@ -15,7 +15,7 @@ from node.cli.member.arguments import Words
 from node.cli.member.instructions import list_calls, name_call, unwrap
 from node.cli.member.lookups import find_title, try_asking
 from node.cli.member.member_session import is_chinese, known_contracts, say, session
-from node.cli.member.module_books import open_speaker
+from node.cli.member.module_books import find_wording, open_speaker
 from node.cli.member.value_words import (
     SPAN_SECONDS_MAX,
     find_word,
@@ -29,7 +29,6 @@ from node.cli.member.value_words import (
 )
 from node.exports.memo_text import show_line
 from node.messages.vocabulary import reword
-from node.modules.speaker import Wording
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol.addresses import parse_address
 from protocol.builtins import FIRST_VERSIONS
@@ -37,7 +36,6 @@ from protocol.codec import Value
 from protocol.contracts.policies import LeafTag
 from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.errors import Rejected
-from protocol.plugin.v2 import Module
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
 from protocol.vm.declare import DeclaredMethod
@@ -137,8 +135,8 @@ def _describe(
     signer: Address | None,
     depth: int,
 ) -> str:
-    if isinstance(contract, Module) and (plain := _read_plain(method.arguments, values)) is not None:
-        return open_speaker(contract, words).call(method, plain, signer)
+    if spoken := _say_in_module(contract.name, method, values, words, signer):
+        return spoken
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
     sentence = _find_sentence(method)
     if not sentence:
@@ -155,14 +153,20 @@ def _describe(
     return f"{said}。{record.list_fields(rest)}。" if rest else f"{said}。"
 
 
-def _read_plain(fields: tuple[Field, ...], values: dict[str, Any]) -> tuple[Value, ...] | None:
-    """Return the plain values of a module's call or event; None when one is not known, or does not fit."""
+def _say_in_module(
+    name: str, what: Method | EventType, values: dict[str, Any], words: Words, signer: Address | None = None
+) -> str | None:
+    """Say a call or an event in its module's words; None for a builtin, or when a value is not known."""
+    wording = find_wording(name)
+    if wording is None or any(isinstance(value, _Piped) for value in values.values()):
+        return None
+    fields = what.arguments if isinstance(what, Method) else what.fields
     try:
-        plain = kind_value(Fields(fields), values, session.home.chain().hrp, "")
+        plain: Any = kind_value(Fields(fields), values, session.home.chain().hrp, "")
     except Rejected:
         return None
-    is_known = not any(isinstance(value, _Piped) for value in values.values())
-    return plain if is_known and isinstance(plain, tuple) else None
+    speaker = open_speaker(wording.module, words)
+    return speaker.call(what, plain, signer) if isinstance(what, Method) else speaker.event(what, plain)
 
 
 def describe_event(event: dict[str, Any], words: Words, time: int | None = None) -> str:
@@ -174,9 +178,8 @@ def describe_event(event: dict[str, Any], words: Words, time: int | None = None)
     declared, values = _find_event(event), event["fields"]
     if declared is None or not isinstance(values, dict):
         return f"{event['contract']}.{event['event']} {values}"
-    contract = known_contracts().by_name[event["contract"]]
-    if isinstance(contract, Module) and (plain := _read_plain(declared.fields, values)) is not None:
-        return open_speaker(contract, words).event(declared, plain)
+    if spoken := _say_in_module(event["contract"], declared, values, words):
+        return spoken
     name = f"{event['contract']}.{declared.name}"
     if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
         return ballot
@@ -230,9 +233,11 @@ def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | Non
 def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
     """Say from a trial what the call does not: what is paid for shares, what follows in a module."""
     for event in events:
-        if isinstance(known_contracts().by_name.get(event["contract"]), Module):
-            yield say("It would follow: ", "（试算）") + describe_event(event, words)
-        if (found := _SUMS.get((event["contract"], event["event"]))) and (declared := _find_event(event)):
+        if (declared := _find_event(event)) is None:
+            continue
+        if spoken := _say_in_module(event["contract"], declared, event["fields"], words):
+            yield say("It would follow: ", "（试算）") + spoken
+        elif found := _SUMS.get((event["contract"], event["event"])):
             key, english, chinese = found
             if minor := int(event["fields"][key]):
                 asset = words.find_currency(declared.fields, event["fields"])
@@ -252,8 +257,8 @@ def say_code(code: int) -> str:
 
 def say_method(contract: Contract, method: Method) -> str:
     """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
-    if isinstance(contract, Module) and is_chinese():
-        return Wording(contract, "zh").purpose(method)
+    if is_chinese() and (wording := find_wording(contract.name)):
+        return wording.purpose(method)
     sentence = _find_sentence(method)
     return fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)}) if sentence else method.doc
 

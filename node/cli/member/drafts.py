@@ -12,10 +12,10 @@ from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
 from node.cli.member.arguments import split_call
-from node.cli.member.call_words import describe_call
+from node.cli.member.call_words import describe_call, describe_sums
 from node.cli.member.lookups import try_asking
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, open_actor
+from node.cli.member.submit import Actor, find_gas_terms, open_actor, try_out
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
@@ -61,7 +61,9 @@ def sign_draft(file: Path, /) -> None:
 def _act(actor: Actor, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
     """Say the calls whatever the flags are, and also when the trial fails: the member has not typed them."""
     session.terminal.warn(said)
-    return act(actor, calls, dry_run=dry_run, said=say("All of it, or nothing.", "以上各项一起办理。"))
+    events = [] if dry_run else try_out(actor, calls, find_gas_terms(actor))["events"]
+    lines = [*describe_sums(events, actor.words), say("All of it, or nothing.", "以上各项一起办理。")]
+    return act(actor, calls, dry_run=dry_run, said="\n".join(lines))
 
 
 def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:

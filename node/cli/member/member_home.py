@@ -46,6 +46,7 @@ T = TypeVar("T")
 EVIDENCE_FILE: Final = "evidence.json"
 REMINDERS: Final = "ballots-to-open"
 CONTACTS_FILE: Final = "contacts.json"
+COOPS_FILE: Final = "other-coops.json"
 
 
 class Connection(msgspec.Struct, frozen=True):
@@ -208,6 +209,15 @@ class MemberHome:
     def save_contacts(self, contacts: dict[str, str]) -> None:
         """Replace names and addresses."""
         self._write(self.path / CONTACTS_FILE, msgspec.json.format(msgspec.json.encode(contacts)))
+
+    def other_coops(self) -> dict[str, str]:
+        """Return the names of other co-ops among the contacts, and their gateways."""
+        file = self.path / COOPS_FILE
+        return _load_json(file, dict[str, str]) if file.exists() else {}
+
+    def save_other_coops(self, gateways: dict[str, str]) -> None:
+        """Replace the other co-ops."""
+        self._write(self.path / COOPS_FILE, msgspec.json.format(msgspec.json.encode(gateways)))
 
     def write_address(self, address: Address) -> str:
         """Write an address as this chain does."""

@@ -12,18 +12,20 @@ from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import SENTENCE
-from node.modules.schema import Given, Scope, find_object, is_optional, leave_out, list_actions
+from node.modules.schema import Given, Scope, compute_seal, find_object, is_optional, leave_out, list_actions
 from node.modules.speaker import AMOUNTS, PERCENT_DIGITS, Wording
 from node.typed_input import BadInput, fold_name, read_amount, straighten
 from protocol.codec import Value
 from protocol.money import compute_day
 from protocol.plugin.v2 import Module, Number
+from protocol.plugin.v2.values import SECRET
 from protocol.types import Address, Seconds
 from protocol.vm.contract import Method
-from protocol.vm.kinds import Field, Fields, Flag, Integer, Kind, Many, Named, Text, bare
+from protocol.vm.kinds import Data, Field, Fields, Flag, Integer, Kind, Many, Named, Text, bare
 
 OFFERED_MAX: Final = 10
 """Objects that a refusal offers to choose from."""
+_NUMBER_DIGITS_MAX: Final = 10
 
 
 class ArgumentReader:
@@ -92,7 +94,10 @@ class ArgumentReader:
                 )
             case Text():
                 return unicodedata.normalize("NFC", text)
-            case Number() if not straighten(text).isdecimal():
+            case Data(name="seal"):
+                secret = self.read(Field(field.name, SECRET), text, scope)
+                return compute_seal(session.me().address, str(secret))
+            case Number():
                 return self._find_object(kind.name, text)
             case Named() if found := self._find_state(kind, text):
                 return found[0]
@@ -126,11 +131,16 @@ class ArgumentReader:
         return asset
 
     def _find_object(self, name: str, text: str) -> int | None:
-        if (found := find_object(self.module, name)) is None:
-            return None
+        """Return the object of a number; else the one with this title, which may be digits too."""
+        digits, found = straighten(text), find_object(self.module, name)
+        number = int(digits) if digits.isdecimal() and len(digits) <= _NUMBER_DIGITS_MAX else None
+        if found is None or (number and Number(name).holds(number) and self.speaker.find(name, number)):
+            return number
         keeper, kind = found
         rows = [row for row in list_objects(self.words, keeper, kind.listed) if kind.title in row]
         same = [row for row in rows if fold_name(str(row[kind.title].value)) == fold_name(text)]
+        if number is not None and not same:
+            return number
         if len(same) > 1 and kind.state and keeper is self.module and self.method:
             same = [r for r in same if self.method in list_actions(keeper, kind, r[kind.state].value)] or same
         titles = {next(iter(row.values())).value: str(row[kind.title].value) for row in same or rows}
@@ -195,6 +205,8 @@ def explain_argument(wording: Wording, kind: Kind) -> str:
             return say("{low:,} to {high:,}", "{low:,} 到 {high:,} 的整数", low=low, high=high)
         case Text(high=high):
             return say("text of at most {n} bytes", "文字，最多 {n} 字节", n=high)
+        case Data(name="seal"):
+            return say("secret words, to be typed again later", "暗语，以后要再输入一次")
         case Flag():
             return say("yes or no", "是或否")
     return explain_kind(kind)

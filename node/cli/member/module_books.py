@@ -2,11 +2,11 @@
 
 from node.cli.member.arguments import Words
 from node.cli.member.lookups import check_list_length, find_title
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.value_words import name_of
 from node.cli.terminal import Failure
 from node.modules.schema import AFTER, Scope, name_rows
-from node.modules.speaker import Speaker
+from node.modules.speaker import Speaker, Wording
 from node.rpc.values import camel, kind_json, kind_value
 from protocol.codec import Value
 from protocol.plugin.v2 import Module
@@ -54,6 +54,12 @@ class NodeBooks:
     def name_fund(self, fund: int) -> str:
         """Return the name of a fund."""
         return find_title(self.words.client, "fund", fund)
+
+
+def find_wording(contract: str) -> Wording | None:
+    """Return the words of a contract that is a module, in the member's language."""
+    found = known_contracts().by_name.get(contract)
+    return Wording(found, session.terminal.language) if isinstance(found, Module) else None
 
 
 def open_speaker(module: Module, words: Words) -> Speaker:

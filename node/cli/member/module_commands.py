@@ -35,6 +35,7 @@ from node.rpc.values import from_hex
 from protocol.chain.receipt import decode_receipt
 from protocol.plugin.v2 import VOTE, Module
 from protocol.plugin.v2.declare import ModuleQuery
+from protocol.plugin.v2.words import INTERFACE_WORDS
 from protocol.vm.contract import Method, Query, Role
 from protocol.vm.kinds import ADDRESS, Field, Flag, bare
 from protocol.vm.program import literal
@@ -102,9 +103,8 @@ def _call(actor: Actor, module: Module, method: Method, tokens: list[str]) -> No
     receipt = act(actor, (call,), dry_run=DRY_RUN in typed.switches)
     lines = describe_receipt({**receipt, "results": []}, actor.words)
     (result,) = decode_receipt(from_hex(receipt["raw"])).results
-    if all(event["contract"] != module.name for event in receipt["events"]) and not isinstance(
-        result, bool | None
-    ):
+    told = {event["event"] for event in receipt["events"] if event["contract"] == module.name}
+    if told <= INTERFACE_WORDS.events.keys() and not isinstance(result, bool | None):
         said = reader.speaker.show(Given(bare(method.result), result), name_values(method.arguments, values))
         lines.insert(-1, say("Result: ", "结果：") + said)
     session.terminal.show(receipt, "\n".join(lines))

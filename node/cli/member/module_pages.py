@@ -4,14 +4,17 @@ from typing import Any
 
 from node.cli.columns import line_up
 from node.cli.member.gas import GasTerms
+from node.cli.member.lookups import try_asking
 from node.cli.member.member_session import say, session
 from node.cli.member.module_books import list_objects, list_rows, open_speaker
 from node.cli.member.submit import Actor, find_gas_terms, simulate_calls
 from node.modules.schema import (
     ASSET,
+    MANDATE,
     Scope,
     find_own_argument,
     find_subject,
+    flatten,
     is_for_signers,
     is_optional,
     leave_out,
@@ -79,22 +82,48 @@ def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
     word = state.kind.words.get(state.value, "") if state and isinstance(state.kind, Named) else ""  # type: ignore[arg-type]
     coming = speaker.fill(speaker.pick(module.words.next.get(word, ("", ""))), row)
     lines = [speaker.show(number, row) + (say(": ", "：") + speaker.state(word) if word else "")]
-    lines += _list_lines(speaker, row, (key, kind.title, kind.state, *([kind.next] if coming else [])))
+    lines += list_lines(
+        speaker, flatten(row), (key, kind.title, kind.state, *([kind.next] if coming else []))
+    )
     for own in mine:
         lines += [
             say("Yours:", "您的部分："),
-            *_list_lines(speaker, row | own, (key, *row.keys() - own.keys())),
+            *list_lines(speaker, row | flatten(own), (key, *row.keys() - own.keys())),
         ]
+    mandates = _ask_mandates(actor, [row, *mine])
+    lines += [_say_mandate(actor, one) for one in mandates]
     if coming:
         lines.append(say("Next: ", "下一步：") + coming)
     commands = [(_write_command(module, one, kind, number.value), speaker.purpose(one)) for one in actions]
+    revoke = say("Take the mandate back.", "撤销扣款授权。")
+    commands += [(f"coop call grants revoke {one['grant']}", revoke) for one in mandates]
     if commands:
         lines += [say("You can:", "您现在可以："), line_up([(f"  {one}", does) for one, does in commands])]
     value = {kind.name: row_json(row), "mine": [row_json(own) for own in mine], "next": coming or None}
     session.terminal.show({**value, "actions": [one.name for one in actions]}, "\n".join(filter(None, lines)))
 
 
-def _list_lines(speaker: Speaker, scope: Scope, besides: tuple[str, ...]) -> list[str]:
+def _ask_mandates(actor: Actor, rows: list[Scope]) -> list[dict[str, Any]]:
+    """Return the grants that these records name, which the member has given and not taken back."""
+    numbers = {value for row in rows for kind, value in row.values() if kind.name == MANDATE and value}
+    found = [try_asking(actor.client, "grants_grant", grant=number).get("value") for number in numbers]
+    return [one for one in found if one and one["grantor"] == actor.account]
+
+
+def _say_mandate(actor: Actor, grant: dict[str, Any]) -> str:
+    (cap,), (spent,) = grant["caps"], grant["spent"]
+    each, left = int(cap["perCall"]), int(cap["perPeriod"]) - int(spent)
+    return say(
+        "Your mandate {grant}: up to {each} each time; {left} may still be collected.",
+        "您的 {grant} 号扣款授权：每次最多 {each}，还可以扣 {left}。",
+        grant=grant["grant"],
+        each=actor.words.show_amount(each, cap["asset"]),
+        left=actor.words.show_amount(left, cap["asset"]),
+    )
+
+
+def list_lines(speaker: Speaker, scope: Scope, besides: tuple[str, ...]) -> list[str]:
+    """Write the fields that tell something, one a line."""
     facts = list_facts(scope, besides)
     return [line_up([(f"  {speaker.name(name)}", speaker.show(scope[name], scope)) for name in facts])]
 

@@ -6,6 +6,7 @@ from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words, pin_program
 from node.cli.member.decision_words import TITLE_BYTES, describe_program
 from node.cli.member.decisions import find_type, find_vote_for
+from node.cli.member.invoice_funding import check_funding
 from node.cli.member.member_session import say, session
 from node.cli.member.module_books import open_speaker
 from node.cli.member.submit import Actor, open_words
@@ -202,13 +203,13 @@ def propose_call(
     actor: Actor, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
 ) -> None:
     """Put a call of a module to the vote, by the type that was named for it."""
+    calls = ((module.id, method.id, 0, tuple(map(literal, values))),)
+    check_funding(actor, calls)
     needed = {(int(module.id), method.id): f"{module.name}.{method.name}"}
     calling = ask_standings(actor.client)[module.name].calling or int(find_vote_for(actor.words, needed))
     speaker = open_speaker(module, actor.words)
     title = speaker.fill(speaker.sentence(method), name_values(method.arguments, values))
-    _propose(
-        actor, calling, title, ((module.id, method.id, 0, tuple(map(literal, values))),), dry_run=dry_run
-    )
+    _propose(actor, calling, title, calls, dry_run=dry_run)
 
 
 def _propose(actor: Actor, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:

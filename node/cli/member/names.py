@@ -1,7 +1,7 @@
 """`coop key` and `coop contacts`: the keys of this machine, and names for the addresses of others."""
 
 import sys
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any
 
 from cyclopts import App
@@ -9,17 +9,18 @@ from cyclopts import App
 from node.cli.columns import pad
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.devices import list_leaves
+from node.cli.member.gateways import look_at
 from node.cli.member.member_home import is_address
 from node.cli.member.member_session import say, session
 from node.cli.member.signers import ask_is_signer, is_unused, not_signer
 from node.cli.member.submit import open_actor
-from node.cli.rpc_client import WRONG_KEY
+from node.cli.rpc_client import WRONG_KEY, RpcClient
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_SIGNED
 from node.rpc.values import to_hex
-from node.typed_input import find_name, read_name
+from node.typed_input import find_name, read_name, straighten
 from node.wallet.derivation import BOARD_KEY_INDEX
 from node.wallet.letters import compute_check_number
 from protocol.addresses import format_address
@@ -188,9 +189,12 @@ def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
 
     Args:
         name: What to call it.
-        address: As its owner sees it with coop me.
+        address: As its owner sees it with coop me; or https://... of a co-op to ask about invoices.
         replace: The name stands for another address so far; change that.
     """
+    if straighten(address).lower().startswith(("http://", "https://")):
+        _add_coop(read_name(name), straighten(address), replace=replace)
+        return
     found = session.home.find_address(address)
     name, text = add_contact(name, found, replace=replace), session.home.write_address(found)
     session.terminal.show({"name": name, "address": text}, f"{name}   {text}")
@@ -212,26 +216,49 @@ def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
     known = find_name(name, [*contacts, *home.keyring.names()])
     if known is not None:
         name, before = known, contacts[known] if known in contacts else _address_text(known)
-        if before != text:
-            why = Bilingual(
-                "{name} has been {before} so far.", "{name} 原来是 {before}。", name=name, before=before
-            )
-            if not (replace or session.terminal.yes):
-                raise _not_saved(
-                    why,
-                    Bilingual(
-                        "choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换"
-                    ),
-                )
-            session.terminal.note(session.terminal.translate(why))
+        _check_replacing(name, before, text, replace=replace)
+    elif known := find_name(name, home.other_coops()):
+        raise _name_taken(known)
     home.save_contacts({**contacts, name: text})
     return name
+
+
+def _add_coop(name: str, url: str, *, replace: bool) -> None:
+    """Save the gateway of another co-op, once it has answered as one."""
+    home, coops = session.home, session.home.other_coops()
+    if known := find_name(name, [*home.contacts(), *home.keyring.names()]):
+        raise _name_taken(known)
+    name = find_name(name, coops) or name
+    _check_replacing(name, coops.get(name, url), url, replace=replace)
+    with closing(RpcClient(url, language=session.terminal.language)) as client:
+        served = look_at(client).genesis_hash
+    if served == to_hex(home.chain().genesis.compute_hash()):
+        why = Bilingual("{url} is a gateway of your own co-op.", "{url} 是本社的服务器。", url=url)
+        raise _not_saved(why, Bilingual("name one of another co-op", "请填写别的合作社的网址"))
+    home.save_other_coops({**coops, name: url})
+    session.terminal.show({"name": name, "address": url}, f"{name}   {url}")
+
+
+def _check_replacing(name: str, before: str, now: str, *, replace: bool) -> None:
+    if before != now:
+        why = Bilingual(
+            "{name} has been {before} so far.", "{name} 原来是 {before}。", name=name, before=before
+        )
+        if not (replace or session.terminal.yes):
+            do = Bilingual("choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换")
+            raise _not_saved(why, do)
+        session.terminal.note(session.terminal.translate(why))
+
+
+def _name_taken(name: str) -> Failure:
+    why = Bilingual("{name} cannot be a person and a co-op.", "{name} 不能既是个人又是合作社。", name=name)
+    return _not_saved(why, Bilingual("choose another name", "请换个名字"))
 
 
 @contacts_app.command(name="ls")
 def contacts_ls() -> None:
     """List the names."""
-    contacts = session.home.contacts()
+    contacts = session.home.contacts() | session.home.other_coops()
     lines = [f"{pad(name, 12)} {address}" for name, address in sorted(contacts.items())]
     none = say("no contacts yet: coop contacts add NAME ADDRESS", "还没有联系人：coop contacts add 名字 账号")
     session.terminal.show(contacts, "\n".join(lines) or none)
@@ -240,12 +267,14 @@ def contacts_ls() -> None:
 @contacts_app.command(name="rm")
 def contacts_rm(name: str, /) -> None:
     """Forget a name."""
-    contacts = session.home.contacts()
+    home = session.home
+    is_coop = find_name(name, home.other_coops()) is not None
+    contacts = home.other_coops() if is_coop else home.contacts()
     known = find_name(name, contacts)
     said = say("{name} was no contact", "联系人中没有 {name}", name=name)
     if known is not None:
         del contacts[known]
-        session.home.save_contacts(contacts)
+        (home.save_other_coops if is_coop else home.save_contacts)(contacts)
         said = say("{name} is forgotten", "已删除联系人 {name}", name=known)
     session.terminal.show({"name": name, "removed": known is not None}, said)
 

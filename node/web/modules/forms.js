@@ -1,21 +1,23 @@
 // The form of a call, from the kinds of its arguments; what was filled in is signed as one transaction.
-import { act } from '../act.js';
+import { act, trial } from '../act.js';
 import { findAddress, parseAddress } from '../address.js';
 import { METHODS } from '../calls.js';
-import { hex, unhex } from '../codec.js';
+import { encode, hex, unhex } from '../codec.js';
 import { button, choice, clearDraft, draft, form, numberField, openSheet, textField, write } from '../controls.js';
 import { h } from '../dom.js';
 import { me } from '../me.js';
 import { amount, currency, parseAmount, parseDecimal, symbol } from '../money.js';
+import { hint } from '../parts.js';
 import { sha256 } from '../sha256.js';
 import { DAY, t, who } from '../words.js';
-import { PPM, SPAN_SECONDS_MAX, assetOf, camel, fill, nameObject, numberOf, sayCall } from './values.js';
+import { PPM, SPAN_SECONDS_MAX, assetOf, camel, fill, nameObject, numberOf, sayCall, sayEvents } from './values.js';
 import { capital, word } from './words.js';
 
 const DIGEST_BYTES = 32;
 
-/** Let the page sign the calls of a module. */
+/** Let the page sign the calls of a module, and take a mandate back. */
 export function learnMethods({ name, contract, methods }) {
+  METHODS['grants.revoke'] = [6, 2, 'account grant'];
   for (const one of methods)
     METHODS[`${name}.${one.name}`] = [contract, one.id, one.fields.map((f) => f.name).join(' ')];
 }
@@ -73,6 +75,11 @@ function typing(book, field, path, label, scope) {
     return { type: 'datetime-local', read: (typed) => whole(moment(typed) - me.coop.utcOffset), wrong: t('needed') };
   if (form === 'address') return { read: findPerson, wrong: word('badPerson'), autocapitalize: 'off' };
   if (form === 'text') return textField(path, label, high, !field.isOptional);
+  if (form === 'seal') {
+    const secret = textField(path, label, high, true);
+    const seal = (words) => words && sha256(encode([parseAddress(me.address), words]));
+    return { ...secret, read: (typed) => seal(secret.read(typed)), autocapitalize: 'off' };
+  }
   if (form === 'bytes') {
     const fits = (typed) => RegExp(`^0x([0-9a-f]{2}){${low},${high}}$`, 'i').test(typed);
     return { read: (typed) => (fits(typed) ? unhex(typed) : null), wrong: word('badBytes'), autocapitalize: 'off' };
@@ -153,11 +160,15 @@ export function begin(book, method, fixed) {
   const known = method.fields
     .filter(({ name }) => name in fixed)
     .map((field) => [field.name, { field, value: fixed[field.name] }]);
-  const sign = (values) =>
-    act([[`${book.module.name}.${method.name}`, { ...fixed, ...values }]], {
+  const sign = async (values) => {
+    const calls = [[`${book.module.name}.${method.name}`, { ...fixed, ...values }]];
+    const follows = sayEvents(book, (await trial(calls)).receipt.events);
+    await act(calls, {
       say: (call) => sayCall(book, method, call.values),
+      more: () => follows.length > 0 && [hint(word('follows')), follows.map((line) => h('p', line))],
       done: clearDraft,
     });
+  };
   if (!open.length) return sign({});
   clearDraft();
   openSheet(purpose(book, method, fixed), () => {

@@ -1,13 +1,15 @@
 // A module that is on: #module/NAME lists its objects, #module/NAME/KIND/NUMBER is the page of one.
+import { act } from '../act.js';
 import { encodeBody } from '../calls.js';
 import { hex } from '../codec.js';
 import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { me } from '../me.js';
+import { price } from '../money.js';
 import { card, columns, facts, hint, row, rows } from '../parts.js';
 import { ask, call } from '../rpc.js';
 import { begin, learnMethods, listOpen, purpose } from './forms.js';
-import { camel, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
+import { camel, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
 import { capital, word } from './words.js';
 
 const TRIAL_GAS = 100_000;
@@ -45,6 +47,13 @@ async function mayDo(module, method, fixed) {
   return !trial || trial.ok || (open.length > 0 && ![NEEDS_ROLE, ...module.finalErrors].includes(trial.code));
 }
 
+/** The grants that the records of an object name, which the member has given and not taken back. */
+async function loadMandates(scopes) {
+  const named = scopes.flatMap(Object.values).filter(({ field, value }) => field.kind === 'grant' && Number(value));
+  const found = await ask(Object.fromEntries(named.map(({ value }) => [`${value}?`, ['grants_grant', { grant: value }]])));
+  return Object.values(found).filter((one) => one?.grantor === me.address);
+}
+
 async function loadObject(book, kind, number, methods) {
   const given = { [kind.one.arguments[0]]: number };
   const { one, mine } = await ask({
@@ -58,7 +67,9 @@ async function loadObject(book, kind, number, methods) {
     .filter((method) => state.actions.includes(method.name))
     .map((method) => [method, subjectOf(method, kind) ? { [subjectOf(method, kind).name]: number } : {}]);
   const may = await Promise.all(offers.map((offer) => mayDo(book.module, ...offer)));
-  return { kind, one, mine, next: state.next, offers: offers.filter((_, at) => may[at]) };
+  const parts = [mine ?? []].flat().map((record) => scopeOf(kind.mine.fields, record));
+  const mandates = await loadMandates([scopeOf(kind.one.fields, one), ...parts]);
+  return { kind, one, parts, mandates, next: state.next, offers: offers.filter((_, at) => may[at]) };
 }
 
 export async function load([name, kindName, number]) {
@@ -116,11 +127,19 @@ function list(book, kind) {
   ];
 }
 
-function page(book, { kind, one, mine, next, offers }) {
-  const scope = scopeOf(kind.one.fields, one);
+function mandate({ grant, caps: [{ asset, perCall, perPeriod }], spent: [spent] }) {
+  const left = price(BigInt(perPeriod) - BigInt(spent), asset);
+  const revoke = () => act([['grants.revoke', { grant }]], { say: ({ values }) => word('revoke', { n: values.grant }) });
+  return [
+    h('p', word('mandate', { n: grant, each: price(perCall, asset), left })),
+    signButton(word('revoke', { n: grant }), revoke, 'quiet'),
+  ];
+}
+
+function page(book, { kind, one, parts, mandates, next, offers }) {
+  const scope = flatten(scopeOf(kind.one.fields, one));
   const key = kind.one.fields[0].name;
-  const part = (record) => facts(...listFacts(book, scopeOf(kind.mine.fields, record), scope, [key]));
-  const parts = [mine ?? []].flat().map(part);
+  const yours = [...parts.map((own) => facts(...listFacts(book, flatten(own), scope, [key]))), ...mandates.map(mandate)];
   return [
     h(
       'div.head',
@@ -135,7 +154,7 @@ function page(book, { kind, one, mine, next, offers }) {
     columns(
       [
         next && card(word('next'), h('p', say(book, next, scope))),
-        parts.length > 0 && card(word('yours'), parts),
+        yours.length > 0 && card(word('yours'), yours),
         actions(book, offers),
       ],
       card(null, facts(...listFacts(book, scope, {}, [key, kind.title, kind.state, next && kind.next]))),

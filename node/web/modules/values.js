@@ -10,7 +10,7 @@ import { capital, pick, word } from './words.js';
 export const PPM = { 'basis points': 100, ppm: 1 };
 /** Seconds above this are a time since 1970. */
 export const SPAN_SECONDS_MAX = 10 ** 9;
-const BOOKKEEPING = ['job', 'cursor', 'hold', 'asset'];
+const BOOKKEEPING = ['job', 'cursor', 'hold', 'grant', 'asset'];
 
 export const camel = (name) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 
@@ -98,6 +98,23 @@ export function fill(sentence, valueOf) {
 
 export const say = (book, sentence, scope) =>
   fill(sentence, (name) => (name in scope ? show(book, scope[name].field, scope[name].value, scope) : '?'));
+
+/** The events of a trial in words: what would be paid now, and what may be collected later. */
+export const sayEvents = (book, events) =>
+  events.flatMap(({ contract, event, fields }) => {
+    const [, known] = Object.entries(book.module.events).find(([name]) => camel(name) === event) ?? [];
+    return contract === book.module.name && known ? [say(book, known.sentence, scopeOf(known.fields, fields))] : [];
+  });
+
+/** The fields of a record, with those of each record in it in its place unless a name is taken. */
+export function flatten(scope) {
+  const flat = {};
+  for (const [name, { field, value }] of Object.entries(scope)) {
+    const isFree = field.form === 'record' && value && !field.fields.some((one) => one.name in { ...scope, ...flat });
+    Object.assign(flat, isFree ? scopeOf(field.fields, value) : { [name]: scope[name] });
+  }
+  return flat;
+}
 
 /** Pairs of label and value for the fields that tell a member something. */
 export const listFacts = (book, scope, around, besides) =>

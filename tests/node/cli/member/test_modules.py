@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,6 +12,7 @@ import pytest
 from node.cli.coop import _keep_help
 from node.cli.member.module_arguments import OFFERED_MAX
 from node.cli.member.module_pages import list_required
+from node.cli.rpc_client import RpcClient
 from node.localnet.demo_coop import NAMES
 from node.localnet.demo_genesis import demo_address
 from node.modules.schema import list_commands, list_newest
@@ -20,6 +22,7 @@ from node.plugins.trial import open_source
 from protocol.modules.campaigns.first import PAGE
 from tests.cluster.transcript import ROOT, TRANSCRIPTS
 from tests.module_sample import campaigns_2
+from tests.node.cli.member import typing_member
 from tests.node.cli.member.test_every_command import BAD_TEXTS
 from tests.node.cli.member.typed_transcript import DAY, check_transcript, install, meet_everybody
 from tests.node.cli.member.typing_member import Village, open_village
@@ -28,6 +31,23 @@ from tests.protocol.calls import voting
 
 SAMPLE = ROOT / "tests" / "module_sample"
 KITTY_LINES_MAX = 60
+
+
+def switch_on(typed: Village, *modules) -> None:
+    calls = [f"registry.upgrade {m.id} 1 0x{m.compute_fingerprint().hex()} - 0" for m in modules]
+    typed.ok(f"--as dan -y multisig propose board '{'; '.join(calls)}'")
+    for who in ("eve", "fay"):
+        typed.ok(f"--as {who} -y multisig approve 1")
+    typed.daemon.commit(*typed.chain.say_installed())
+    for _ in range(10):
+        typed.advance(DAY)
+
+
+def read_and_decline(coop: Village, line: str) -> str:
+    """Return what a member reads ahead of the question; he answers no."""
+    code, text = coop(line, b"n\n", is_terminal=True)
+    assert code and "cli.not_confirmed" in text, text
+    return text
 
 
 @pytest.fixture(scope="module")
@@ -42,16 +62,7 @@ def coop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Village]:
             typed.advance(2 * DAY)
             votes = [(who, voting.vote(demo_address(who), 1, 1)) for who in NAMES[:8]]
             typed.daemon.commit(*[typed.chain.act(*vote) for vote in votes])
-            calls = [
-                f"registry.upgrade {m.id} 1 0x{m.compute_fingerprint().hex()} - 0"
-                for m in list_newest().values()
-            ]
-            typed.ok(f"--as dan -y multisig propose board '{'; '.join(calls)}'")
-            for who in ("eve", "fay"):
-                typed.ok(f"--as {who} -y multisig approve 1")
-            typed.daemon.commit(*typed.chain.say_installed())
-            for _ in range(10):
-                typed.advance(DAY)
+            switch_on(typed, *list_newest().values())
             yield typed
     for name in [name for name in sys.modules if name.startswith("coop_kitty")]:
         del sys.modules[name]
@@ -105,6 +116,96 @@ def test_a_title_that_two_have_is_never_guessed_on_whatever_page_they_stand(coop
     assert (
         coop.json("--as bo -y campaigns pledge 'ROOF 1' 1")["events"][-1]["fields"]["campaign"] == numbers[1]
     )
+
+
+def test_a_member_reads_what_he_pays_risks_and_allows_ahead_of_his_signature(coop: Village) -> None:
+    coop.ok("--as ada -y circles open mondays 20 12 7 bid 2")
+    Path("advice").write_text("circles.join mondays yes -")
+    for line in ("circles join mondays --mandate", "call circles join mondays yes -", "draft sign advice"):
+        english, chinese = [read_and_decline(coop, f"--as bo --lang {one} {line}") for one in ("en", "zh")]
+        for said in (
+            "goes down by 40.00 CNY",
+            "lose 220.00 CNY",
+            "20.00 CNY each time and 240.00 CNY in all",
+        ):
+            assert said in english
+        assert "每次最多 20.00 CNY，合计最多 240.00 CNY" in chinese
+
+
+def test_a_mandate_is_shown_with_its_object_until_it_is_taken_back(coop: Village) -> None:
+    coop.ok("--as ada -y circles open fridays 20 3 7 seat 0")
+    coop.ok("--as bo -y circles join fridays --mandate")
+    shown = coop.ok("--as bo circles show fridays")
+    assert "up to 20.00 CNY each time; 60.00 CNY may still be collected" in shown
+    coop.ok("--as bo -y " + re.search(r"coop (call grants revoke \d+)", shown)[1])
+    assert "mandate" not in coop.ok("--as bo circles show fridays")
+
+
+def test_the_secret_for_lots_stays_on_the_machine_until_it_is_opened(coop: Village) -> None:
+    coop.ok("--as ada -y circles open lots 20 2 7 lot 0")
+    assert "at most 64 bytes" in coop(f"--as ada -y circles join lots --seal {'a' * 65}").text
+    for who, secret in (("ada", "a" * 64), ("bo", "cafe\u0301")):
+        coop.ok(f"--as {who} -y circles join lots --seal {secret}")
+        assert secret[:3].encode() not in coop.daemon.submitted[-1]
+    coop.ok(f"--as ada -y circles reveal lots {'a' * 64}")
+    assert "is now: running" in coop.ok("--as bo -y circles reveal lots caf\u00e9")
+
+
+def accept_invoice(typed: Village, number: str, due: str = "+47d") -> None:
+    typed.ok(f"--as ada -y invoices register bo {number} 1000 {due} 0x{'11' * 32}")
+    typed.ok(f"--as bo -y invoices accept {number}")
+
+
+def test_a_funder_lists_offers_and_reads_who_paid_late_ahead_of_his_signature(coop: Village) -> None:
+    accept_invoice(coop, "20400001", "+1d")
+    coop.advance(2 * DAY)
+    coop.ok("--as bo -y invoices pay 20400001")
+    accept_invoice(coop, "20400002")
+    coop.ok("--as ada -y invoices offer 20400002 85 14.5")
+    (offer,) = coop.json("--as cy invoices offers")
+    assert (offer["buyer"], offer["price"], offer["buyerLate"]) == (coop.address("bo"), "83413", 1)
+    text = read_and_decline(coop, "--as cy invoices buy 20400002 85 14.5")
+    for said in ("paid late 1, amount late 1,000.00 CNY", "goes down by 834.13 CNY", "No other co-op"):
+        assert said in text
+    coop.ok("--as ada -y invoices withdraw 20400002")
+
+
+@pytest.mark.slow
+def test_the_co_ops_among_the_contacts_are_asked_ahead_of_an_advance(coop: Village, tmp_path, monkeypatch):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(typing_member, "FOUNDED_MS", typing_member.FOUNDED_MS + 1_000)
+        opened = open_village(tmp_path, patch, is_private=True)
+        valley = next(opened)
+        meet_everybody(valley)
+        switch_on(valley, list_newest()["invoices"])
+        accept_invoice(valley, "RE/7")
+    heard = []
+
+    def carry(client, *request, **_):
+        if client.url != "http://localhost:2":
+            return coop._carry(client, *request)
+        heard.append(client._headers.get("Authorization"))
+        return valley._carry(client, *request)
+
+    monkeypatch.setattr(RpcClient, "_request", carry)
+    assert "your own co-op" in coop("contacts add valley http://localhost:1").text
+    assert "cannot be a person and a co-op" in coop("contacts add bo http://localhost:2").text
+    coop.ok("contacts add valley http://localhost:2")
+    assert coop.json("contacts ls")["valley"] == "http://localhost:2"
+    for number in ("re-7", "re-8"):
+        accept_invoice(coop, number)
+        coop.ok(f"--as ada -y invoices offer {number} 10 5")
+    sent = len(coop.daemon.submitted)
+    for line in ("invoices buy", "call invoices buy", "invoices buy-for-coop running"):
+        assert "invoice.known_elsewhere" in coop(f"--as cy -y {line} re-7 10 5").text
+    assert len(coop.daemon.submitted) == sent
+    assert "valley does not know this invoice" in coop.ok("--as cy -y invoices buy re-8 10 5")
+    valley.is_lost = lambda method: True
+    assert "Warning: valley does not say" in read_and_decline(coop, "--as cy invoices buy re-7 10 5")
+    coop.ok("contacts rm valley")
+    coop.ok("--as cy -y invoices buy re-7 10 5")
+    assert set(heard) == {None}, "another co-op is not told who asks"
+    next(opened, None)
 
 
 def test_explain_says_call_authority_and_event(coop: Village) -> None:

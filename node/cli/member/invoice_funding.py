@@ -1,0 +1,85 @@
+"""Ahead of an advance on an invoice: show its parties, and ask other co-ops whether they know it."""
+
+from contextlib import closing
+from typing import Final
+
+from node.cli.member.gateways import LOOK_SECONDS
+from node.cli.member.instructions import name_call
+from node.cli.member.member_session import say, session
+from node.cli.member.module_books import list_rows, open_speaker
+from node.cli.member.module_pages import list_lines
+from node.cli.member.submit import Actor
+from node.cli.rpc_client import RpcClient
+from node.cli.terminal import Failure
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_SIGNED
+from node.modules.schema import flatten
+from node.rpc.values import to_hex
+from protocol.codec import Value
+from protocol.plugin.v2 import Module
+
+_FUNDING: Final = ("invoices.buy", "invoices.buy_for_coop")
+
+
+def check_funding(actor: Actor, calls: tuple[Value, ...]) -> None:
+    """Show the offer of each invoice that the calls advance money on.
+
+    Raises:
+        Failure: invoice.known_elsewhere.
+    """
+    for call in map(name_call, calls):
+        if call is None or call.name not in _FUNDING or not isinstance(call.contract, Module):
+            continue
+        module, kind = call.contract, call.contract.objects[0]
+        rows = map(flatten, list_rows(actor.words, module, kind.one, call.arguments[kind.name]))
+        for offer in [row for row in rows if "identity" in row]:
+            told = (kind.title, kind.state, kind.next, "identity")
+            session.terminal.note("\n".join(list_lines(open_speaker(module, actor.words), offer, told)))
+            _ask_other_coops(offer["identity"].value)
+
+
+def _ask_other_coops(identity: Value) -> None:
+    """Ask as a stranger: they get the digest, and neither a token nor a proof of who asks."""
+    assert isinstance(identity, bytes), "it has been read as a digest"
+    terminal, coops = session.terminal, session.home.other_coops()
+    if not coops:
+        hint = say(
+            "No other co-op was asked about it. To name one: coop contacts add NAME https://...",
+            "没有向别的合作社查询这张发票。添加合作社：coop contacts add 名字 https://...",
+        )
+        terminal.note(hint)
+    for name, url in sorted(coops.items()):
+        with closing(RpcClient(url, timeout=LOOK_SECONDS)) as client:
+            is_known = _ask(client, identity)
+        if is_known:
+            raise Failure(
+                NOTHING_SIGNED,
+                Bilingual(
+                    "the co-op {name} has this invoice on record too: it may be sold twice.",
+                    "合作社 {name} 也登记了这张发票，可能是重复融资。",
+                    name=name,
+                ),
+                Bilingual("ask the seller to withdraw it there", "请卖方先在那里撤回"),
+                "invoice.known_elsewhere",
+            )
+        if is_known is None:
+            said = say(
+                "Warning: {name} does not say whether it knows this invoice.",
+                "注意：{name} 没有答复是否登记过这张发票。",
+                name=name,
+            )
+            terminal.warn(said)
+        else:
+            terminal.note(say("{name} does not know this invoice.", "{name} 没有登记这张发票。", name=name))
+
+
+def _ask(client: RpcClient, identity: bytes) -> bool | None:
+    """Return None when the gateway is away, has no invoices, or answers neither yes nor no."""
+    try:
+        answer = client.call("invoices_known", identity=to_hex(identity))
+    except Failure:
+        return None
+    match answer:
+        case {"value": bool(is_known)}:
+            return is_known
+    return None

@@ -111,11 +111,11 @@ def test_of_several_files_the_newest_is_installed(machine: Machine, release: Pat
         file.writestr("__main__.py", whole.read("__main__.py"))
         file.writestr("release.json", json.dumps({"version": "0.0.9"}))
     try:
-        done = machine.run("python3 coopd-*.pyz")
+        done = machine.run(f"python3 coopd-*.pyz --prefix {machine.prefix}")
     finally:
         older.unlink()
     assert done.returncode == 0, done.stderr
-    assert machine.in_use().startswith(f"{VERSION}-")
+    assert f"coopd {VERSION} is in use: {machine.prefix}/" in done.stdout
 
 
 def test_what_is_installed_is_whole_and_has_its_licence(machine: Machine, release: Path) -> None:

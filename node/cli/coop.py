@@ -106,9 +106,6 @@ for command_name, place in COMMANDS.items():
     app.command(f"node.cli.member.{place}", name=command_name)
 
 
-app.register_install_completion_command(help="Complete commands and options in this shell.")
-
-
 @app.meta.default
 def launch(
     *tokens: Annotated[str, Parameter(show=False, allow_leading_hyphen=True)],
@@ -226,6 +223,7 @@ def main() -> None:
     """Run `coop`."""
     start_without_collecting()
     if not any(word in app or word == "balance" for word in sys.argv[1:] if not word.startswith("-")):
+        app.register_install_completion_command(help="Complete commands and options in this shell.")
         _add_summaries()
     choose_language(sys.argv[1:])
     run_command(lambda: _terminal, lambda: app.meta(_keep_help(sys.argv[1:]), **QUIET))

@@ -39,8 +39,9 @@ def _find_chinese(text: str) -> str:
     if re.search(_IS_CHINESE, text) or re.fullmatch(_QUOTED, text):
         return text
     body = text if text.endswith("...") else text.removesuffix(".")
-    for pattern, template in _compile_templates():
-        if found := pattern.fullmatch(body):
+    for longest, pattern, template in _list_patterns():
+        # Asking for its longest words first spares compiling all patterns: a tenth of a short command.
+        if longest in body and (found := re.fullmatch(pattern, body, re.DOTALL)):
             values = {gap: _read_value(gap, value) for gap, value in found.groupdict().items()}
             return template(**values).zh + ("" if body == text else "。")
     return text
@@ -53,19 +54,20 @@ def _read_value(gap: str, value: str) -> str:
 
 
 @cache
-def _compile_templates() -> list[tuple[re.Pattern[str], Template]]:
-    """Return a pattern for each known text, the one with the most words of its own first."""
+def _list_patterns() -> list[tuple[str, str, Template]]:
+    """List longest words, pattern and template of each known text, the one with the most words first."""
     from node.messages import daemon_texts, foreign_texts
 
     declared = [one for one in vars(daemon_texts).values() if isinstance(one, Template)]
     known = [*declared, *foreign_texts.LIBRARIES, *foreign_texts.CORE]
-    compiled = []
+    patterns = []
     for template in sorted(known, key=lambda one: -len(re.sub(_GAP, "", one.en))):
         parts = re.split(_GAP, template.en)
+        longest = max(parts[::2], key=len)
         parts[::2], parts[1::2] = map(re.escape, parts[::2]), [f"(?P<{gap}>.+?)" for gap in parts[1::2]]
         unformatted = Template(*[re.sub(_GAP, r"{\1}", text) for text in template])
-        compiled.append((re.compile("".join(parts), re.DOTALL), unformatted))
-    return compiled
+        patterns.append((longest, "".join(parts), unformatted))
+    return patterns
 
 
 class Say(Protocol):

@@ -24,6 +24,11 @@ def test_an_entry_point_loads_nothing_heavy(module: str) -> None:
     assert not HEAVY[module] & list_loaded(module), "import it inside the function that needs it"
 
 
+def test_commands_that_may_only_read_load_not_all_contracts() -> None:
+    groups = "borrowing cash membership names overview paying savings statements transactions verifying"
+    assert "protocol.builtins" not in list_loaded(", ".join(f"node.cli.member.{g}" for g in groups.split()))
+
+
 def test_a_constant_of_the_ledger_loads_no_other_contract() -> None:
     loaded = list_loaded("protocol.contracts.ledger.accounts")
     assert {name.split(".")[2] for name in loaded if name.startswith("protocol.contracts.")} == {"ledger"}

@@ -1,11 +1,13 @@
-"""Run a program as a member and describe it: its calls ahead of the signature, its events afterwards."""
+"""Run a program as a member and describe it: its calls ahead of the signature, its events afterwards.
+
+`call_words` loads all contracts, so it is imported where it is used: commands that only read do without it.
+"""
 
 from collections.abc import Callable
 from typing import Any, Final
 
 from node.cli.chinese.sentences import join
 from node.cli.member.arguments import Words
-from node.cli.member.call_words import describe_call, describe_event, describe_sums
 from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.signers import note_new_keys
@@ -56,6 +58,8 @@ def act(
 
 def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
     """Say what is about to be signed; in English to somebody who will be asked."""
+    from node.cli.member.call_words import describe_call, describe_sums
+
     if session.terminal.yes and not is_chinese():
         return ""
     lines = [join(say("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
@@ -79,6 +83,8 @@ def act_and_show(
 
 def describe_calls(tx: Transaction, words: Words) -> list[str]:
     """Write the calls of a transaction, one a line."""
+    from node.cli.member.call_words import describe_call
+
     return [
         describe_call(call, words)
         for call in list_calls(tx.program)
@@ -93,6 +99,8 @@ def show_receipt(receipt: dict[str, Any], words: Words) -> None:
 
 def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
     """Say in words what a program has done, or would do: its events, then where it stands."""
+    from node.cli.member.call_words import describe_event
+
     lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
     if not receipt["proven"]:
         would = say(

@@ -4,7 +4,6 @@ import re
 import sys
 from typing import Final
 
-from node.catalog import label_of
 from node.cli.member.member_session import session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
@@ -39,6 +38,8 @@ def _has_check_digit(number: str) -> bool:
 
 
 def _mistyped(why: Bilingual) -> Failure:
+    from node.catalog import label_of  # It loads all contracts.
+
     return Failure(
         Bilingual("No tag was made.", "没有生成查重码。"),
         why,

@@ -11,7 +11,6 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.annual_report import verify_report
-from node.cli.member.call_words import say_code
 from node.cli.member.epoch_chain import EpochChain, Seal
 from node.cli.member.member_session import say, session
 from node.cli.member.proving import prove, verify
@@ -177,10 +176,12 @@ def explain(proven: Proven) -> Iterator[str]:
             n=receipt.index,
         )
         yield say("transaction  ", "业务      ") + format_tx_id(proven.signed.id)
-    result = (
-        say("applied", "已入账") if receipt.is_ok else say("failed: ", "没有办成：") + say_code(receipt.code)
-    )
-    yield say("result       ", "结果      ") + result
+    if receipt.is_ok:
+        yield say("result       applied", "结果      已入账")
+    else:
+        from node.cli.member.call_words import say_code  # It loads all contracts.
+
+        yield say("result       failed: ", "结果      没有办成：") + say_code(receipt.code)
 
 
 @verify_app.command(name="accuse")

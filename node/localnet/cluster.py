@@ -27,7 +27,7 @@ from node.localnet.demo_genesis import LOAD_MEMBERS_MAX, Operator, demo_phrase
 from node.localnet.processes import Started, fork_into, is_alive, reap, spawn, stop_all
 from node.localnet.scenarios import PLAIN, SCENARIOS, Scenario
 from node.messages.message import Bilingual
-from node.messages.stock_phrases import NAME_ONE, NO_CLUSTER_MADE, SEE_LOCALNET_STATUS
+from node.messages.stock_phrases import NAME_ONE, NO_CLUSTER_MADE
 from node.process.garbage_collection import calm_collector
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_TEST, format_address
@@ -267,25 +267,6 @@ class LocalNet:
         """End all processes and remove the folder."""
         self.stop()
         shutil.rmtree(self.home)
-
-    def wait_height(self, height: int, seconds: float = READY_SECONDS) -> int:
-        """Wait until every node has a height; returns the lowest one.
-
-        Raises:
-            OperationError: localnet.stuck.
-        """
-        if not self.wait(lambda all_: all(s is not None and s.height >= height for s in all_), seconds):
-            raise OperationError(
-                "localnet.stuck",
-                Bilingual(
-                    "Not every node has height {height:,}.",
-                    "并非每个节点都到高度 {height:,}。",
-                    height=height,
-                ),
-                Bilingual("waited {seconds:.0f} s.", "已等待 {seconds:.0f} 秒。", seconds=seconds),
-                SEE_LOCALNET_STATUS,
-            )
-        return min(status.height for node in self.state.nodes if (status := node.status()) is not None)
 
     def wait(self, condition: Callable[[list[Status | None]], bool], seconds: float = READY_SECONDS) -> bool:
         """Ask all nodes again and again until a condition on their answers holds; return whether it did."""

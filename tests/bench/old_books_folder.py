@@ -18,7 +18,6 @@ from node.moving.reading.sheets import name_cell
 SHARE_PRICE = 500
 SYLLABLES = ["ba", "ra", "ka", "mi", "lo", "tu", "ne", "zu", "wa", "di", "sho", "ke", "ru", "pe", "ya", "go"]
 XML = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"'
-PACKAGE = "http://schemas.openxmlformats.org/package/2006/relationships"
 LINKS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 
 

@@ -54,7 +54,8 @@ def test_a_second_cluster_moves_to_other_ports_and_the_chain_goes_on_after_a_sto
     second = LocalNet.open(home)
     try:
         assert second.state.base_port != net.state.base_port and "were busy" in shown
-        height = second.wait_height(1)
+        assert second.wait(lambda nodes: all(node is not None and node.height >= 1 for node in nodes))
+        height = min(node.status().height for node in second.state.nodes)
         coopd("localnet", "down", home=home)
         second.state.ahead_ms += HOURS_OFF_MS
         second.save()

@@ -13,7 +13,6 @@ from protocol.chain.certificate import Certificate, Vote, VoteKind, check_certif
 from protocol.chain.conviction import check_evidence
 from protocol.chain.evidence import Evidence
 from protocol.chain.validators import EngineKind, EpochRecord, VerifySignature
-from protocol.consensus.bft_rounds import VIEWS_AHEAD_MAX, VIEWS_BEHIND_MAX
 from protocol.consensus.election import Role
 from protocol.consensus.engine import BUFFER_HEIGHTS, BUFFER_MESSAGES_MAX, Consensus
 from protocol.consensus.inputs import Verdict
@@ -22,8 +21,6 @@ from protocol.consensus.raft import Raft
 from protocol.errors import Rejected
 from tests.simulation.disk import Disk, Row
 from tests.simulation.ledger import GENESIS_HASH, ORIGIN, EpochPlan, Head, head_after, is_valid
-
-VIEWS_KEPT = VIEWS_AHEAD_MAX + VIEWS_BEHIND_MAX + 1
 
 MEMORY_CHECK_STEPS = 1_000
 """How often the memory of a node is looked at, in steps: what is kept too long is there for many."""

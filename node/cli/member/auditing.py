@@ -7,7 +7,6 @@ from typing import Any, Final, Literal
 
 from cyclopts import App
 
-from node.cli.columns import line_up
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words, pin_program
@@ -18,6 +17,7 @@ from node.cli.member.value_words import name_of, show_choice, show_day
 from node.cli.terminal import Exit, Failure
 from node.errors import disk_errors
 from node.files import write_new
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_SIGNED
 from node.typed_input import read_date, read_number, straighten

@@ -6,7 +6,6 @@ from typing import Any
 import msgspec
 from cyclopts import App
 
-from node.cli.columns import pad
 from node.cli.council import Account
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NOTHING, Words
@@ -21,6 +20,7 @@ from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.files import write_whole
+from node.messages.columns import pad
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_PROPOSED
 from node.rpc.amounts import format_amount

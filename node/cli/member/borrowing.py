@@ -17,7 +17,6 @@ from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NoMember, Words, find_method
 from node.cli.member.cash import place_order
 from node.cli.member.member_session import say, session
-from node.cli.member.refusals import show_bound
 from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
@@ -80,6 +79,8 @@ def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
 
 
 def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
+    from node.cli.member.refusals import show_bound  # It loads all contracts.
+
     yield say(*told.OUTCOMES[found["outcome"]])
     if found["rule"] is not None:
         yield say(

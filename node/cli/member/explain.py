@@ -10,7 +10,6 @@ from contextlib import suppress
 from typing import Any, Final
 
 from node.catalog import by_code, fill
-from node.cli.columns import pad
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import describe_event, describe_told_call
 from node.cli.member.member_session import is_chinese, say, session
@@ -20,6 +19,7 @@ from node.cli.member.submit import open_words
 from node.cli.member.value_words import name_of, show_role
 from node.exports.memo_text import show_line
 from node.exports.wording import CODES
+from node.messages.columns import pad
 from node.messages.message import Bilingual
 from node.modules.error_values import say_bounds
 from node.rpc.failure import room_left

@@ -5,7 +5,6 @@ from pathlib import Path
 from typing import Any, Final, Literal
 
 from node.audit.finding_words import read_words, salt_words
-from node.cli.columns import line_up
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
@@ -16,6 +15,7 @@ from node.cli.terminal import Failure
 from node.errors import disk_errors
 from node.exports.memo_text import show_line
 from node.files import write_whole
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.rpc.values import from_hex, to_hex
 from node.typed_input import read_number

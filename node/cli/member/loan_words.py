@@ -6,11 +6,11 @@ Is given the answers of a node, and asks for nothing.
 from collections.abc import Callable
 from typing import Any, Final, TypeAlias
 
-from node.cli.columns import pad
 from node.cli.member.member_session import say
 from node.cli.member.value_words import name_of, show_percent
 from node.exports.memo_text import show_line
 from node.exports.schedule_form import ScheduleRow, show_date
+from node.messages.columns import pad
 from protocol.addresses import parse_address
 from protocol.contracts.lending.records import EntryKind
 

@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from node.cli.columns import line_up
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.module_arguments import ArgumentReader, explain_argument, refuse
@@ -17,6 +16,7 @@ from node.cli.member.module_pages import list_required, row_json, show_object, s
 from node.cli.member.module_votes import check_on, propose_call
 from node.cli.member.submit import Actor, open_actor
 from node.cli.member.value_words import show_role
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.modules.schema import (
     AFTER,

@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from node.cli.columns import line_up
 from node.cli.member.gas import GasTerms
 from node.cli.member.lookups import try_asking
 from node.cli.member.member_session import say, session
 from node.cli.member.module_books import list_objects, list_rows, open_speaker
 from node.cli.member.submit import Actor, find_gas_terms, simulate_calls
+from node.messages.columns import line_up
 from node.modules.schema import (
     ASSET,
     MANDATE,

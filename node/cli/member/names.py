@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Any
 
 from cyclopts import App
 
-from node.cli.columns import pad
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.devices import list_leaves
 from node.cli.member.gateways import look_at
@@ -17,6 +16,7 @@ from node.cli.member.submit import open_actor
 from node.cli.rpc_client import WRONG_KEY, RpcClient
 from node.cli.terminal import Exit, Failure, slug_of
 from node.errors import OperationError
+from node.messages.columns import pad
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_SIGNED
 from node.rpc.values import to_hex

@@ -5,13 +5,13 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.columns import pad
 from node.cli.member.arguments import Words
 from node.cli.member.current_terms import LISTS, list_existing, open_coop
 from node.cli.member.decisions import Values, failure_of_terms, find_form, find_named, read_options
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import open_words
 from node.exports.memo_text import show_line
+from node.messages.columns import pad
 from node.terms.all_forms import SECTIONS, SINGLE
 from node.terms.form import CHANGES, LIKE, BadTerms, Form, choose_like, read_terms, write_terms
 from node.terms.templates import list_templates

@@ -9,7 +9,6 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from node.cli.columns import line_up
 from node.cli.exporting import read_days, read_form, save_export
 from node.cli.member.epoch_chain import read_hex
 from node.cli.member.member_session import say, session
@@ -28,6 +27,7 @@ from node.exports.memo_text import SEALED_PREFIX
 from node.exports.model import AccountExport, Asset, Days, Place
 from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
 from node.exports.wording import PAYMENT, describe, is_personal, name_party, tell_memo
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message

@@ -3,13 +3,13 @@
 from functools import partial
 from typing import Any
 
-from node.cli.columns import line_up
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import Actor
 from node.cli.member.year_check import Checked
 from node.cli.surplus_words import Money, tell_row, tell_steps
 from node.exports.memo_text import show_line
 from node.exports.postings import format_day
+from node.messages.columns import line_up
 from node.messages.message import join_messages
 from node.rpc.amounts import format_amount
 from node.rpc.values import kind_value

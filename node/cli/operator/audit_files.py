@@ -3,12 +3,12 @@
 from contextlib import closing
 
 from node.audit.read_log import KIND, ReadLog
-from node.cli.columns import line_up
 from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.errors import disk_errors
 from node.files import write_over
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.privacy import find_year_secret
 from node.store.store import Store

@@ -9,7 +9,6 @@ import msgspec
 from node.audit.balance_letters import Letter, LetterList, render_letters
 from node.audit.reply_codes import ReplyCode
 from node.audit.sampling import Population
-from node.cli.columns import line_up
 from node.cli.operator.audit_access import Reader, open_reader
 from node.cli.operator.audit_options import ReaderOptions
 from node.cli.operator.audit_samples import WRITE_FILES, Sample
@@ -18,6 +17,7 @@ from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.errors import disk_errors
 from node.files import write_whole
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.messages.vocabulary import choose_vocabulary
 from node.rpc.amounts import format_amount

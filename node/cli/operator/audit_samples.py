@@ -9,7 +9,6 @@ import msgspec
 
 from node.audit import sampling
 from node.audit.sampling import SAMPLE_ROWS_MAX, SECRET_BYTES, Draw, Population
-from node.cli.columns import line_up
 from node.cli.operator.audit_access import Reader, open_reader
 from node.cli.operator.audit_options import ReaderOptions
 from node.cli.payments import find_asset
@@ -18,6 +17,7 @@ from node.cli.terminal import Failure
 from node.errors import disk_errors
 from node.exports.postings import format_day
 from node.files import write_new, write_whole
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.rpc.amounts import format_amount
 from node.rpc.values import from_hex, to_hex

@@ -68,7 +68,7 @@ def compare(
 
 
 def _describe(report: "Report", export: Path) -> str:
-    from node.cli.columns import line_up
+    from node.messages.columns import line_up
     from node.moving.parallel.day_report import describe_head, list_remarks, list_rows
 
     translate = session.terminal.translate

@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.columns import pad
 from node.cli.operator.node_roles import ROLES
 from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.config import DEFAULT_HOME
+from node.messages.columns import pad
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NO_CLUSTER_MADE, NONE
 

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.columns import pad
 from node.cli.session import say, session
 from node.errors import OperationError
 from node.files import write_whole
+from node.messages.columns import pad
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SENTENCE
 from node.messages.translation import as_message

@@ -9,10 +9,10 @@ from typing import Any, TypeAlias
 
 import msgspec
 
-from node.cli.columns import line_up
 from node.cli.session import say, session
 from node.config import Config
 from node.exports.postings import format_day
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.messages.percent import write_percent
 from node.oversight.day_balances import Books

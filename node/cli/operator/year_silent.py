@@ -29,9 +29,9 @@ def silent(*, years: str = "2") -> None:
     Args:
         years: For at least so many.
     """
-    from node.cli.columns import line_up
     from node.cli.operator.target_node import find_place
     from node.exports.postings import format_day
+    from node.messages.columns import line_up
     from node.rpc.amounts import format_amount
     from node.store.store import Store
     from node.typed_input import read_number

@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.catalog import by_code
-from node.cli.columns import line_up
 from node.cli.session import say, session
 from node.cli.surplus_words import Money, tell_row, tell_steps
 from node.cli.terminal import Exit, Failure, failure_of_entry
 from node.config import Config
 from node.exports.memo_text import show_line
+from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.messages.percent import PPM, write_percent
 from node.messages.vocabulary import choose_vocabulary

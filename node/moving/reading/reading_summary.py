@@ -2,10 +2,10 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from itertools import zip_longest
+from textwrap import indent
 from typing import Final, NamedTuple
-from unicodedata import east_asian_width
 
+from node.messages.columns import line_up
 from node.messages.message import Bilingual, join_messages, verbatim
 from node.messages.translation import translate
 from node.moving.reading.controls import TOTALS
@@ -211,13 +211,8 @@ def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Bilin
 
 
 def _line_up(rows: Sequence[Sequence[str]], language: str, right: tuple[int, ...]) -> list[str]:
-    """Return rows as indented lines whose columns line up; a Chinese sign is as wide as two letters."""
-    lines = [""] * len(rows)
-    for at, column in enumerate(zip_longest(*rows, fillvalue="")):
-        texts = [cell.zh if language == "zh" and isinstance(cell, Bilingual) else cell for cell in column]
-        widths = [len(text) + sum(east_asian_width(sign) in "WF" for sign in text) for text in texts]
-        widest = max(widths)
-        for n, (text, width) in enumerate(zip(texts, widths, strict=True)):
-            gap = " " * (widest - width)
-            lines[n] += f"  {gap}{text}" if at in right else f"  {text}{gap}"
-    return [line.rstrip() for line in lines]
+    """Return rows as indented lines whose columns line up."""
+    texts = [
+        [one.zh if language == "zh" and isinstance(one, Bilingual) else one for one in row] for row in rows
+    ]
+    return indent(line_up(texts, right), "  ").splitlines()

@@ -34,7 +34,6 @@ RECORD = EpochRecord(
     Height(1),
     order_validators(tuple(Validator(f"n{i}", key, key) for i, key in enumerate(list(SECRETS)[:4]))),
 )
-NO_SIGNATURE = Signature(bytes(64))
 OUTSIDER = list(SECRETS)[4]
 
 

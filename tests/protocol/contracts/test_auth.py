@@ -30,7 +30,6 @@ from tests.protocol.ledger_world import (
 TWO_OF_THREE: Value = (2, ((0, ALICE.key, 1), (0, BOB.key, 1), (0, CAROL.key, 1)))
 CLUB = Person(PublicKey(b""), compute_address(TWO_OF_THREE))
 Keys = tuple[tuple[int, PublicKey], ...]
-Reveals = tuple[tuple[int, Value], ...]
 
 
 def open_all(*addresses: Address) -> Value:

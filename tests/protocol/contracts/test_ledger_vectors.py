@@ -44,7 +44,6 @@ CODES = {
     "debit_account_already_closed": Code.CLOSED,
     "credit_account_already_closed": Code.CLOSED,
 }
-SAYABLE = {*CODES, "linked_event_failed", "ledger_must_not_be_zero"}
 AT_MOST = {"BDR": ledger.DEBIT_AT_MOST, "BCR": ledger.CREDIT_AT_MOST}
 CLOSING = {"CDR": ledger.CLOSE_DEBIT, "CCR": ledger.CLOSE_CREDIT}
 FLAGS = {"D<C": ledger.NONNEG_CREDIT, "C<D": ledger.NONNEG_DEBIT}

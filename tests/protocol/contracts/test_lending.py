@@ -438,7 +438,6 @@ def test_the_payment_that_closed_a_loan_is_reversed() -> None:
 
 # --- properties
 
-BOOLS = st.booleans()
 amounts = st.lists(st.tuples(st.integers(0, 45), st.integers(1, 40_000)), min_size=1, max_size=6)
 kinds = st.sampled_from(list(FutureRule))
 

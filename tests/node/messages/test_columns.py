@@ -1,6 +1,6 @@
 """Columns line up whatever the script of their cells."""
 
-from node.cli.columns import line_up
+from node.messages.columns import line_up
 
 
 def test_wide_characters_count_twice_and_accents_not_at_all() -> None:

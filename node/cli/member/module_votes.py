@@ -104,8 +104,12 @@ def check_on(module: Module, *, may_be_retired: bool) -> bool:
     """
     version = dict(session.ask_versions()).get(module.id)
     if version is None or (version == RETIRED and not may_be_retired):
+        what = Bilingual("The module {name} is off.", "模块 {name} 没有启用。", name=module.name)
+        if ask_standings(session.client())[module.name].decided:
+            why = Bilingual("it is decided, and waits for the operators.", "表决已经通过，正在等运营方确认。")
+            raise Failure(what, why, Bilingual("try again later", "请稍后再试"), "module.off")
         raise Failure(
-            Bilingual("The module {name} is off.", "模块 {name} 没有启用。", name=module.name),
+            what,
             Bilingual("the members decide which modules the co-op has.", "用哪些模块由社员表决决定。"),
             Bilingual(
                 "ask them: coop propose module on {name}",

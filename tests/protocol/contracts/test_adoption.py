@@ -94,6 +94,17 @@ def test_a_module_is_off_until_one_vote_and_the_validators_word():
     assert (listed.version, listed.record.type, listed.record.since) == (1, BUDGET, village.time)
 
 
+def test_a_word_that_comes_after_the_first_try_does_not_wait_for_the_next():
+    village = Village()
+    village.adopt(MODULE)
+    village.block(), village.block()
+    village.wait(days=1)
+    village.block()
+    assert [one.upgrade.tries for one in village.ask(upgrades.query_upgrades)] == [1]
+    village.announce(MODULE)
+    assert village.runs() == 1
+
+
 def test_a_module_that_no_validator_has_lapses():
     village = Village()
     village.adopt(MODULE)

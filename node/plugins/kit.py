@@ -389,6 +389,8 @@ class Coop:
         for module in self.registry.contracts:
             if isinstance(module, Module) and any(table.purses for table in module.records):
                 expect(self.purses(module), self._list_said(module))
+            if isinstance(module, Module) and not module.code_hash:
+                expect(self.purses(module).keys() - self.records(module.kept.filled).keys(), set())
 
     def _list_said(self, module: Module) -> dict[tuple[int, int], int]:
         said: Counter[tuple[int, int]] = Counter()

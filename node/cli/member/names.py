@@ -230,8 +230,13 @@ def _add_coop(name: str, url: str, *, replace: bool) -> None:
         raise _name_taken(known)
     name = find_name(name, coops) or name
     _check_replacing(name, coops.get(name, url), url, replace=replace)
-    with closing(RpcClient(url, language=session.terminal.language)) as client:
-        served = look_at(client).genesis_hash
+    try:
+        with closing(RpcClient(url, language=session.terminal.language)) as client:
+            served = look_at(client).genesis_hash
+    except Failure as silence:
+        raise _not_saved(
+            silence.why, Bilingual("check the address with that co-op", "请向对方核对网址")
+        ) from None
     if served == to_hex(home.chain().genesis.compute_hash()):
         why = Bilingual("{url} is a gateway of your own co-op.", "{url} 是本社的服务器。", url=url)
         raise _not_saved(why, Bilingual("name one of another co-op", "请填写别的合作社的网址"))

@@ -113,6 +113,9 @@ def handed_over(coop: Coop) -> None:
     coop.wait(days=7)
     with coop.refuses(Error.BOUND):
         coop.call(ana, circles.hand_over, ana, MONDAYS, di, 0)
+    for taker in (di, cy):
+        coop.call(cy, circles.hand_over, cy, MONDAYS, taker, 4_000)
+    expect(coop.record(SEATS, MONDAYS, 3).taker, None)
     coop.call(cy, circles.hand_over, cy, MONDAYS, di, 4_000)
     with coop.refuses(Error.NOT_OFFERED):
         coop.call(di, circles.take_over, di, MONDAYS, cy, 3_999, True)

@@ -436,6 +436,7 @@ def make_good(
     """Pay what you owe to those whose pots were smaller; returns what you still owe."""
     asset = ctx.need(CIRCLES, Error.NO_CIRCLE, circle).terms.asset
     place, seat = _seat(ctx, circle, member)
+    require(seat.owes > 0, Error.NO_DEBT)
     require(amount <= seat.owes, Error.NOT_OWED, seat.owes, amount, asset=asset)
     ctx.collect(member, asset, amount, circle, Why.MADE_GOOD)
     _hold(ctx, circle, amount)
@@ -474,13 +475,13 @@ def hand_over(
     ctx: Ctx,
     member: Address,
     circle: CircleId,
-    taker: Annotated[Address | None, "none: take the offer back"],
+    taker: Annotated[Address, "yourself: take the offer back"],
     price: Annotated[InCircle, "that he pays you for your deposit and your payments"],
 ) -> Uint8:
     """Offer your seat to another member; returns the seat. Who has had the pot or owes something stays."""
     _need(ctx, circle, State.RUNNING)
     place, _ = _movable_seat(ctx, circle, member)
-    ctx.change(SEATS, circle, place, taker=taker, price=price)
+    ctx.change(SEATS, circle, place, taker=None if taker == member else taker, price=price)
     return place
 
 

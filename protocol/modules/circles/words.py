@@ -32,7 +32,7 @@ class Error(ContractError):
     OWES = (104_907, Retry.LATER,
         ("You owe payments in another circle.", "Make them good there, then join."),
         ("您在别的互助会还欠着会款。", "请先补缴，再参加。"))
-    NO_SEAT = (104_908, Retry.CHANGE,
+    NO_SEAT = (104_908, Retry.NEVER,
         ("This member has no seat in the circle.", "Check the circle and the member."),
         ("这位社员不在这个互助会里。", "请核对互助会和社员。"))
     SECRET = (104_909, Retry.CHANGE,
@@ -60,9 +60,9 @@ class Error(ContractError):
     NOT_OFFERED = (104_916, Retry.CHANGE,
         ("The seat is not offered to you at this price.", "Ask its member for the offer and its price."),
         ("这个会份没有按这个价格转让给您。", "请向转让人核对转让对象和价格。"))
-    NO_DEBT = (104_917, Retry.CHANGE,
-        ("This member owes you nothing in the circle.", "Look at the seats to see who owes something."),
-        ("这位社员在这个互助会里不欠您的钱。", "请查看各个会份的欠款。"))
+    NO_DEBT = (104_917, Retry.NEVER,
+        ("There is no such debt in the circle.", "Look at the seats to see who owes something."),
+        ("这个互助会里没有这笔欠款。", "请查看各个会份的欠款。"))
     # fmt: on
 
 

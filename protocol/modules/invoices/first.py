@@ -176,6 +176,14 @@ class Accepted(EventRecord):
     due: Day
 
 
+@event(ID, 3)
+class Offered(EventRecord):
+    """A seller looks for a funder."""
+
+    invoice: InvoiceId
+    price: Annotated[InInvoice, "advance less discount, today"]
+
+
 # --- before money moves
 
 
@@ -237,6 +245,7 @@ def offer(ctx: Ctx, seller: Address, invoice: InvoiceId, terms: Inline[Terms], m
     known = _need(ctx, invoice, State.ACCEPTED)
     require(seller == known.seller, Error.NOT_YOURS)
     _check_fundable(ctx, known, terms)
+    ctx.emit(Offered(invoice, _price(ctx, known.bill, terms)))
     given = _mandate(ctx, seller, known.bill, repay.id) if mandate else 0
     _turn(ctx, invoice, replace(known, terms=terms, seller_mandate=given), State.OFFERED)
     return _price(ctx, known.bill, terms)
@@ -571,7 +580,7 @@ MODULE: Final = module(
     tables=(INVOICES, PARTIES, CONDUCT),
     methods=(register, withdraw, accept, offer, buy, buy_for_coop, pay, collect, repay, forgive, pass_on),
     queries=(query_invoice, query_invoices, query_offers, query_own, query_known),
-    events=(Changed,),
+    events=(Changed, Accepted, Offered),
     errors=Error,
     movements=Why,
     objects=(Object("invoice", query_invoice, query_invoices, query_own, ACTIONS, title="number"),),

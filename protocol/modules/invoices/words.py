@@ -87,15 +87,15 @@ WORDS: Final = Words(
             "确认 {invoice}：承认欠款，并在这里付款。",
         ),
         "offer": (
-            "Offer {invoice}: {advance_bp} in advance at {rate}. If the buyer does not pay, you do.",
+            "Offer {invoice}: {advance_bp} in advance at {rate} a year. If the buyer does not pay, you do.",
             "为 {invoice} 申请融资：垫资 {advance_bp}，年利率 {rate}。买方不付款时由您偿还。",
         ),
         "buy": (
-            "Advance {advance_bp} of {invoice} at {rate}.",
+            "Advance {advance_bp} of {invoice} at {rate} a year.",
             "按年利率 {rate} 为 {invoice} 垫资 {advance_bp}。",
         ),
         "buy_for_coop": (
-            "Advance {advance_bp} of {invoice} at {rate} out of fund {fund}.",
+            "Advance {advance_bp} of {invoice} at {rate} a year out of fund {fund}.",
             "用专项资金 {fund} 按年利率 {rate} 为 {invoice} 垫资 {advance_bp}。",
         ),
         "pay": ("Pay {invoice}.", "支付 {invoice}。"),
@@ -106,6 +106,10 @@ WORDS: Final = Words(
     },
     events={
         "changed": ("{invoice} is now: {state}.", "{invoice} 现在的状态：{state}。"),
+        "offered": (
+            "For {invoice} a funder pays the seller {price} today.",
+            "今天为 {invoice} 垫资，卖方可得 {price}。",
+        ),
         "accepted": (
             "The buyer owes {seller} {amount} for {invoice}, due on {due}.",
             "买方就 {invoice} 欠 {seller} {amount}，{due} 到期。",

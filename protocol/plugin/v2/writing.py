@@ -128,7 +128,9 @@ class Ctx(QueryCtx):
         return page, table.table.key(*page[-1][0]) if len(page) == RENEWED_A_RUN else None
 
     def emit(self, event: EventRecord) -> None:
-        """Put an event of this module into the receipt."""
+        """Put an event that `module` lists into the receipt."""
+        if all(one.id != event.TYPE.id for one in self._ctx.contract.events):
+            fail(Code.TYPE, "module.event", None, event.TYPE.name)
         self._acting.emit(event.TYPE, *event.SHAPE.write(event))
 
     # --- money

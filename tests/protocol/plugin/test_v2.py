@@ -39,6 +39,11 @@ class Jar(Record):
 JARS = Table(ID, 1, "jar", KEY, Jar, purses=(v2.Purse(),), always=lambda jar: jar.held != 13)
 
 
+@v2.event(ID, 1)
+class Unlisted(v2.EventRecord):
+    """An event that the module does not list."""
+
+
 @method(ID, 1, Owner("member"), gas=1)
 def fill(ctx: Ctx, member: Address, paid: Sum, said: Sum | None) -> Uint32:
     """Pay one amount and write another, or nothing."""
@@ -85,6 +90,7 @@ def grab(ctx: Ctx, way: Uint8, victim: Address) -> bool:
             ctx.from_coop(CNY, 1, 0, jar, Why.ANY),
         ),
         lambda: 1 // 0,
+        lambda: ctx.emit(Unlisted()),
     )[way]()
     return True
 
@@ -208,6 +214,7 @@ def test_money_and_record_cannot_part(coop):
     assert rule_of(coop.call, ana, reserve, ana, 10) == "module.purse"
     assert rule_of(coop.call, ana, fill, ana, 13, 13) == "module.always"
     assert coop.call(ana, reserve, ana, 7) and coop.gained(ana) == -12
+    assert coop.records(FIRST.kept.filled).keys() == coop.purses(FIRST).keys()
 
 
 def test_a_mandate_is_a_grant_with_its_limits_that_its_giver_can_take_back(coop):
@@ -244,6 +251,10 @@ def test_a_module_gets_no_money_without_its_owner(coop):
         "ledger.nonneg_credit",
     ]
     assert [rule_of(coop.vote, grab, way, ana) for way in range(2)] == ["plugin.owner", "module.mandate"]
+
+
+def test_an_event_that_nobody_could_read_is_refused(coop):
+    assert rule_of(coop.vote, grab, 7, coop.officer) == "module.event"
 
 
 def test_the_kit_shows_what_a_bug_has_raised(coop):

@@ -149,11 +149,13 @@ def test_the_secret_for_lots_stays_on_the_machine_until_it_is_opened(coop: Villa
         assert secret[:3].encode() not in coop.daemon.submitted[-1]
     coop.ok(f"--as ada -y circles reveal lots {'a' * 64}")
     assert "is now: running" in coop.ok("--as bo -y circles reveal lots caf\u00e9")
+    actions = [coop.json(f"--as {who} circles show lots")["actions"] for who in ("bo", "cy")]
+    assert actions == [["pay", "hand_over", "take_over"], ["hand_over", "take_over"]]
 
 
 def accept_invoice(typed: Village, number: str, due: str = "+47d") -> None:
     typed.ok(f"--as ada -y invoices register bo {number} 1000 {due} 0x{'11' * 32}")
-    typed.ok(f"--as bo -y invoices accept {number}")
+    assert "owes ada 1,000.00 CNY" in typed.ok(f"--as bo -y invoices accept {number}")
 
 
 def test_a_funder_lists_offers_and_reads_who_paid_late_ahead_of_his_signature(coop: Village) -> None:
@@ -161,7 +163,7 @@ def test_a_funder_lists_offers_and_reads_who_paid_late_ahead_of_his_signature(co
     coop.advance(2 * DAY)
     coop.ok("--as bo -y invoices pay 20400001")
     accept_invoice(coop, "20400002")
-    coop.ok("--as ada -y invoices offer 20400002 85 14.5")
+    assert "pays the seller 834.13 CNY" in coop.ok("--as ada -y invoices offer 20400002 85 14.5")
     (offer,) = coop.json("--as cy invoices offers")
     assert (offer["buyer"], offer["price"], offer["buyerLate"]) == (coop.address("bo"), "83413", 1)
     text = read_and_decline(coop, "--as cy invoices buy 20400002 85 14.5")

@@ -3,11 +3,9 @@
 from collections.abc import Iterable
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from protocol import codec, crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.plugin.v2 import VOTE, Module, Number, Object
-from protocol.types import Address
 from protocol.vm.contract import Method, Owner, Query, Signed, System
 from protocol.vm.kinds import Field, Fields, Flag, Kind, Many, Maybe, bare
 
@@ -115,11 +113,6 @@ def list_actions(module: Module, kind: Object, state: Value) -> list[Method]:
     if not kind.actions:
         return [method for method in commands.values() if find_subject(method, kind.name)]
     return [commands[number] for number in dict.fromkeys(wanted) if number in commands]
-
-
-def compute_seal(signer: Address, secret: str) -> bytes:
-    """Compute the value of a `Seal`."""
-    return crypto.sha256(codec.encode((signer, secret)))
 
 
 def is_optional(kind: Kind) -> bool:

@@ -6,7 +6,8 @@ import pytest
 
 from node.localnet.demo_coop import NAMES
 from node.localnet.demo_genesis import demo_address
-from node.modules.schema import compute_seal, list_newest
+from node.modules.schema import list_newest
+from protocol.plugin.v2.values import compute_seal
 from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe
 from tests.web.village import Village, at
@@ -130,6 +131,11 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
             look_at(dan, f"module-{name}-form", ["en"], SIGHTS[1:])
             dan.click("Close")
 
+    join_circles(village, dan)
+    offer_an_invoice(village, dan, village.let_in(phone(), "cy"), tmp_path / "invoice.txt")
+
+
+def join_circles(village, dan):
     dan.go("module/circles")
     dan.click("Open the circle …", "bid", "Members: Add one", "Members: Add one")
     typed = {"Title": "market", "Payment (CNY)": 20, "Seats": 2, "Days": 7, "Deposits": 1}
@@ -156,7 +162,8 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
     seal = village.ask("circles_seat", circle=2, member=at("dan"))["seal"]
     assert seal == "0x" + compute_seal(demo_address("dan"), "李子 plum").hex()
 
-    paper = tmp_path / "invoice.txt"
+
+def offer_an_invoice(village, dan, cy, paper):
     paper.write_text("Milk, March.")
     dan.go("module/invoices")
     dan.click("Register invoice … to …")
@@ -170,7 +177,6 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
     dan.sign("to Bo: 900.00 CNY, due on 30 Apr", hashlib.sha256(paper.read_bytes()).hexdigest())
     village.coop("bo", "invoices", "accept", "7/60")
     village.coop("dan", "invoices", "offer", "7/60", "80", "0")
-    cy = village.let_in(phone(), "cy")
     cy.go("module/invoices")
     cy.see("offered · amount 900.00 CNY")
     cy.click("7/60")

@@ -12,20 +12,19 @@ from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual, verbatim
 from node.messages.stock_phrases import SENTENCE
-from node.modules.schema import Given, Scope, compute_seal, find_object, is_optional, leave_out, list_actions
+from node.modules.schema import Given, Scope, find_object, is_optional, leave_out, list_actions
 from node.modules.speaker import AMOUNTS, PERCENT_DIGITS, Wording
 from node.typed_input import BadInput, fold_name, read_amount, straighten
 from protocol.codec import Value
 from protocol.money import compute_day
 from protocol.plugin.v2 import Module, Number
-from protocol.plugin.v2.values import SECRET
+from protocol.plugin.v2.values import SECRET, compute_seal
 from protocol.types import Address, Seconds
 from protocol.vm.contract import Method
 from protocol.vm.kinds import Data, Field, Fields, Flag, Integer, Kind, Many, Named, Text, bare
 
 OFFERED_MAX: Final = 10
 """Objects that a refusal offers to choose from."""
-_NUMBER_DIGITS_MAX: Final = 10
 
 
 class ArgumentReader:
@@ -133,7 +132,7 @@ class ArgumentReader:
     def _find_object(self, name: str, text: str) -> int | None:
         """Return the object of a number; else the one with this title, which may be digits too."""
         digits, found = straighten(text), find_object(self.module, name)
-        number = int(digits) if digits.isdecimal() and len(digits) <= _NUMBER_DIGITS_MAX else None
+        number = int(digits) if re.fullmatch("[0-9]{1,10}", digits) else None
         if found is None or (number and Number(name).holds(number) and self.speaker.find(name, number)):
             return number
         keeper, kind = found

@@ -214,7 +214,7 @@ def list_help(wording: Wording, wanted: str = "") -> list[str]:
         if wanted in ("", word):
             lines.extend([" ".join(usage), f"    {does}"])
         if wanted == word and fields:
-            lines.append(line_up([_explain(wording, field) for field in fields]))
+            lines.append(line_up([explain_field(wording, field) for field in fields]))
 
     add("list", (), [], say("List what there is.", "列出现有的记录。"))
     for at, kind in enumerate(module.objects):
@@ -244,7 +244,8 @@ def _say_who(method: Method) -> str:
     )
 
 
-def _explain(wording: Wording, field: Field) -> tuple[str, str, str]:
+def explain_field(wording: Wording, field: Field) -> tuple[str, str, str]:
+    """Return the name of an argument, how it is typed, and what it means."""
     meaning = wording.pick((field.doc, wording.name(field.name)))
     return f"    {field.name.upper()}", explain_argument(wording, field.kind), meaning
 

@@ -2,12 +2,12 @@
 
 from typing import Final
 
-from node.modules.schema import compute_seal
 from node.plugins.kit import CNY, Coop, Story, expect, story
 from protocol.errors import Code
 from protocol.modules.circles import first as circles
 from protocol.modules.circles.first import CIRCLES, DEBTS, SEATS, Order, State, Terms
 from protocol.modules.circles.words import Error
+from protocol.plugin.v2.values import compute_seal
 from protocol.types import Address
 from protocol.vm.records import replace
 

@@ -205,7 +205,7 @@ def join(
     member: Address,
     circle: CircleId,
     mandate: ByMandate,
-    seal: Annotated[Seal | None, "where lots are drawn; nobody should guess them"],
+    seal: Annotated[Seal | None, "only where lots are drawn"],
 ) -> Uint8:
     """Take the first free seat and leave the deposit; returns the seat."""
     known = _need(ctx, circle, State.FORMING)

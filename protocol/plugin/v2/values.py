@@ -3,9 +3,11 @@
 from dataclasses import dataclass, field
 from typing import Annotated, Final, TypeAlias
 
+from protocol import codec, crypto
 from protocol.errors import Code
 from protocol.money import split_by_largest_remainder
 from protocol.params import AMOUNT_MAX
+from protocol.types import Address
 from protocol.vm.context import fail
 from protocol.vm.kinds import AMOUNT, POSITIVE, Data, Integer, Text
 
@@ -52,6 +54,11 @@ SECRET: Final = Text("secret", 64)
 Secret: TypeAlias = Annotated[str, SECRET]
 Seal: TypeAlias = Annotated[bytes, Data("seal", 32, 32)]
 """`ctx.digest(signer, secret)`. People type the `Secret`, and their own device makes the seal of it."""
+
+
+def compute_seal(signer: Address, secret: str) -> bytes:
+    """Compute the value of a `Seal`."""
+    return crypto.sha256(codec.encode((signer, secret)))
 
 
 def split(total: int, weights: tuple[int, ...]) -> tuple[int, ...]:

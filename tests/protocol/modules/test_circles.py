@@ -4,7 +4,6 @@ import random
 
 import pytest
 
-from node.modules.schema import compute_seal
 from node.plugins.kit import CNY, Coop, Refused
 from node.plugins.stories.circles import MONDAYS, TERMS, gather, play_round
 from protocol.contracts import grants
@@ -24,6 +23,7 @@ from protocol.modules.circles.first import (
 )
 from protocol.modules.circles.words import Error
 from protocol.params import JOB_GAS_MAX, QUOTA_GAS_PER_DAY
+from protocol.plugin.v2.values import compute_seal
 from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.modules.examples import check_all, examples_of

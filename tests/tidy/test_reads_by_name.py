@@ -12,7 +12,9 @@ import pytest
 
 BELOW_RECORDS = (
     "protocol/vm/",
-    "protocol/plugin/",
+    "protocol/plugin/schema.py",
+    "protocol/plugin/v1.py",
+    "protocol/plugin/world.py",
     "tests/protocol/vm/",
     "tests/released/schemas.py",
     "tests/plugin_sample/",

@@ -4,6 +4,7 @@ A node whose list is not the one that most validators have confirmed has another
 computes the list again from its peers' rows, so that it can show and pay it all the same.
 """
 
+import math
 import sys
 from contextlib import suppress
 from typing import Final
@@ -15,6 +16,7 @@ from node.log import get_logger
 from node.messages.daemon_texts import LIST_DIFFERS, LIST_FAILED
 from node.store.store import Store
 from node.transactions.executor import Executor
+from node.wakeup import Wakeup
 from node.year.balances import Year
 from node.year.fetched_rows import rows_path
 from node.year.list_file import DRAFT_SUFFIX, ListFile, ListMissing
@@ -27,7 +29,8 @@ from protocol.contracts.surplus.records import CONFIRMATIONS, Plan, PlanState
 from protocol.errors import Rejected
 from protocol.vm.view import View
 
-LOOK_SECONDS: Final = 0.5
+PAUSE_SECONDS: Final = 0.5
+"""Between two looks, however fast blocks come."""
 RETRY_SECONDS: Final = 2.0
 RETRY_SECONDS_MAX: Final = 600.0
 """The wait after a failure doubles up to this."""
@@ -59,19 +62,26 @@ class ListMaker:
         """Return which lists could not be made, and who has computed another one."""
         return [*[LIST_FAILED(plan=number) for number in self._failures], *self._differing]
 
-    async def run(self) -> None:
-        """Look which list is missing, and make it; for ever."""
+    async def run(self, wakeup: Wakeup) -> None:
+        """Make the lists that are missing; for ever.
+
+        Args:
+            wakeup: tells of a block or a damaged list, and is told of a new one.
+        """
         for draft in self._folder.glob(f"*{DRAFT_SUFFIX}"):
             draft.unlink(missing_ok=True)
         while True:
-            await trio.sleep(LOOK_SECONDS)
-            wanted = await trio.to_thread.run_sync(self._list_wanted)
+            woken, wanted = wakeup.expect(), await trio.to_thread.run_sync(self._list_wanted)
             self._failures = {one[0]: self._failures[one[0]] for one in wanted if one[0] in self._failures}
             for number, plan, height in wanted:
                 tries, not_before = self._failures.get(number, (0, 0.0))
                 if trio.current_time() >= not_before:
                     await self._try(number, plan, height, tries)
+                    wakeup.wake()
                     break
+            await trio.sleep(PAUSE_SECONDS)
+            with trio.move_on_at(min((at for _, at in self._failures.values()), default=math.inf)):
+                await woken.wait()
 
     def _list_wanted(self) -> list[tuple[int, Plan, int]]:
         """List the plans whose list is missing or wrong, with the height up to which peers' rows count."""

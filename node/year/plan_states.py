@@ -1,4 +1,4 @@
-"""What the state says of plans: which need a list, which parts are unpaid, who computed what, who votes."""
+"""What the state says of plans: which need a list, who computed what, who votes."""
 
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
@@ -8,7 +8,7 @@ from protocol.chain.validators import Validator
 from protocol.contracts.stored import load_program
 from protocol.contracts.surplus.notes import find_changed
 from protocol.contracts.surplus.plans import compute_digest, declare
-from protocol.contracts.surplus.records import CONFIRMATIONS, DECLARATIONS, PAID_PARTS, PLANS, Plan, PlanState
+from protocol.contracts.surplus.records import CONFIRMATIONS, DECLARATIONS, PLANS, Plan, PlanState
 from protocol.contracts.treasury.years import find_newest_closed
 from protocol.contracts.voting import records as voting
 from protocol.vm.view import View
@@ -41,14 +41,6 @@ def _counts(view: View, number: int, plan: Plan) -> bool:
         and DECLARATIONS.get(view, DECLARATIONS.key(terms.year, terms.asset)) is None
         and find_changed(view, number, plan) is None
     )
-
-
-def list_unpaid(view: View, number: int, plan: Plan) -> list[int]:
-    """List the parts of a declared plan that are not paid."""
-    if plan.state != PlanState.DECLARED or plan.summary is None:
-        return []
-    paid = {PAID_PARTS.parts(key)[1] for key, _ in PAID_PARTS.scan(view, number)}
-    return [part for part in range(plan.summary.parts) if part not in paid]
 
 
 def find_said(view: View, number: int, plan: Plan, validators: Sequence[Validator]) -> Said:

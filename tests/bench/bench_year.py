@@ -16,7 +16,7 @@ from pathlib import Path
 
 from node.store.store import Store
 from node.year.balances import Year
-from node.year.list_sender import LOOK_SECONDS, PARTS_UNDER_WAY
+from node.year.list_sender import PARTS_UNDER_WAY, PAUSE_SECONDS
 from protocol import codec
 from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, Account, Side, account_key
 from protocol.contracts.members.records import MEMBERS, Member, MemberStatus
@@ -117,7 +117,7 @@ def measure_payment(folder, members):
     seconds, parts = (time.process_time() - began) / 12, members * len(LINES) // PART_ROWS_MAX
     print(
         f"a part: {seconds * 1e3:.0f} ms of CPU a node; {parts:,} parts: {parts * seconds:,.0f} s, and "
-        f"{parts * LOOK_SECONDS / PARTS_UNDER_WAY:,.0f} s at the least when one node sends them all"
+        f"{parts * PAUSE_SECONDS / PARTS_UNDER_WAY:,.0f} s at the least when one node sends them all"
     )
     chain.store.close()
 

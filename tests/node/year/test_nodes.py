@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -25,7 +26,7 @@ from node.wallet.keyring import Keyring
 from node.year import list_maker, list_sender
 from node.year.list_file import ListFile, ListMissing
 from node.year.listing import compute_list
-from node.year.plan_states import find_said
+from node.year.plan_states import find_said, list_plans
 from protocol import codec
 from protocol.contracts.surplus.records import (
     CODE_PAID,
@@ -68,7 +69,7 @@ class Planned:
 @pytest.fixture
 def planned(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Planned:
     for module in (list_maker, list_sender):
-        monkeypatch.setattr(module, "LOOK_SECONDS", 0.05)
+        monkeypatch.setattr(module, "PAUSE_SECONDS", 0.05)
     monkeypatch.setattr(list_maker, "RETRY_SECONDS", 0.05)
     monkeypatch.setattr(list_maker, "RETRY_SECONDS_MAX", 0.5)
     chain = YearChain(tmp_path / "store", "2040-01-01", MEMBERS[-1])
@@ -183,6 +184,22 @@ async def test_a_node_with_another_row_is_named_and_mends_its_list(planned: Plan
         for node in net.nodes.values():
             await net.until(lambda node=node: any(named in text for text in node.handlers.status().warnings))
         await net.until(lambda: load_summary(net, 1) == plan.summary)
+
+
+@pytest.mark.slow
+async def test_no_plan_is_looked_at_between_blocks(planned: Planned, monkeypatch) -> None:
+    looks: Counter[tuple[int, int]] = Counter()
+
+    def count_look(view: View, module: int):
+        looks[module, view._reader.height] += 1
+        return list_plans(view)
+
+    async with run_nodes(planned.chain, monkeypatch) as net:
+        await net.until(lambda: all(len(read_plan(net, at)[1].alike) == 3 for at in net.nodes))
+        for at, module in enumerate((list_maker, list_sender)):
+            monkeypatch.setattr(module, "list_plans", partial(count_look, module=at))
+        await trio.sleep(40 * list_maker.PAUSE_SECONDS)
+    assert max(looks.values(), default=0) <= 2 * len(net.configs), "one for the block, one under way"
 
 
 @pytest.mark.slow

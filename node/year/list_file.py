@@ -8,12 +8,12 @@ import sqlite3
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, TypeVar
 
 from node.files import sync, write_part
 from protocol import codec, crypto
-from protocol.contracts.surplus.records import PART_ROWS_MAX, Plan, Row, Summary
-from protocol.contracts.surplus.rows import Payout, verify_part
+from protocol.contracts.surplus.records import Plan, Row, Summary
+from protocol.contracts.surplus.rows import Part, Payout, verify_part
 from protocol.errors import Rejected
 from protocol.vm.records import from_value, to_value
 
@@ -23,21 +23,13 @@ DRAFT_SUFFIX: Final = ".part"
 _TABLES: Final = """
 PRAGMA journal_mode = OFF;
 CREATE TABLE summary (value BLOB NOT NULL);
-CREATE TABLE part (number INTEGER PRIMARY KEY, rows BLOB NOT NULL, proof BLOB NOT NULL);
+CREATE TABLE part (number INTEGER PRIMARY KEY, value BLOB NOT NULL);
 CREATE TABLE holder (address BLOB, member INT, part INT, PRIMARY KEY (address, member, part)) WITHOUT ROWID;
 """
 
 
 class ListMissing(Exception):
     """The list is not computed yet, or its file is damaged."""
-
-
-class Part(NamedTuple):
-    """What `surplus.pay` takes."""
-
-    number: int
-    rows: tuple[Row, ...]
-    proof: tuple[bytes, ...]
 
 
 class ListFile:
@@ -57,14 +49,14 @@ class ListFile:
         draft = self.path.with_suffix(f".{os.getpid()}{DRAFT_SUFFIX}")
         write_part(draft, b"")
         parts = (
-            (number, codec.encode(tuple(map(to_value, payout.get_part(number)))), codec.encode(proof))
-            for number, proof in enumerate(payout.compute_proofs())
+            (part.number, codec.encode((tuple(map(to_value, part.rows)), part.proof)))
+            for part in payout.parts
         )
-        places = {(row.member, at // PART_ROWS_MAX) for at, row in enumerate(payout.rows)}
+        places = {(row.member, part.number) for part in payout.parts for row in part.rows}
         with closing(sqlite3.connect(draft)) as db:
             db.executescript(_TABLES)
             db.execute("INSERT INTO summary VALUES (?)", (codec.encode(to_value(payout.summary)),))
-            db.executemany("INSERT INTO part VALUES (?, ?, ?)", parts)
+            db.executemany("INSERT INTO part VALUES (?, ?)", parts)
             db.executemany(
                 "INSERT INTO holder VALUES (?, ?, ?)", ((address_of(m), m, part) for m, part in places)
             )
@@ -82,11 +74,11 @@ class ListFile:
         """Read a part, which must stand under the root of a summary."""
 
         def decode(found: list[Any]) -> Part:
-            rows, proof = map(_decode, found[0])
+            rows, proof = _decode(found[0][0])
             return Part(number, tuple(from_value(Row, row) for row in rows), proof)
 
-        part = self._read("SELECT rows, proof FROM part WHERE number = ?", (number,), decode)
-        if not verify_part(summary, number, part.rows, part.proof):
+        part = self._read("SELECT value FROM part WHERE number = ?", (number,), decode)
+        if not verify_part(summary, part):
             raise ListMissing(self.path.name)
         return part
 

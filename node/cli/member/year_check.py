@@ -155,13 +155,13 @@ def check_part(actor: Actor, part: dict[str, Any]) -> Checked:
 
 def _check_row(given: dict[str, Any], summary: Summary, members: list[int]) -> Row:
     row = Row(*[int(given[name]) for name in ("member", "line", "points", "gross", "tax", "kept", "paid")])
-    leaf = read_hex(str(given["leaf"]), 32)
+    salt, leaf = (read_hex(str(given[name]), 32) for name in ("salt", "leaf"))
     path, part_path = (
         ListProof(tuple(read_hex(step, 32) for step in given[name])) for name in ("path", "partPath")
     )
     if not (
         row.member in members
-        and verify_item(leaf, int(given["count"]), int(given["index"]), encode_row(row), path)
+        and verify_item(leaf, int(given["count"]), int(given["index"]), encode_row(row, salt), path)
         and verify_item(summary.root, summary.parts, int(given["part"]), leaf, part_path)
     ):
         raise _not_proven()

@@ -21,7 +21,7 @@ from protocol.contracts.surplus import records as surplus
 from protocol.contracts.surplus.allocation import compute_steps
 from protocol.contracts.surplus.plans import read_books
 from protocol.contracts.surplus.records import Plan, Summary
-from protocol.contracts.surplus.rows import count_samples, encode_row
+from protocol.contracts.surplus.rows import count_samples, derive_salt, encode_rows
 from protocol.merkle.proof import list_root, prove_item
 from protocol.params import STATE_KEY_BYTES_MAX
 from protocol.types import Address
@@ -61,7 +61,10 @@ class LineForm(Form):
 
 
 class OwnRow(Form):
-    """A row. `path` leads from `index` of `count` rows to the leaf of `part`, `partPath` on to the root."""
+    """A row, hashed behind its `salt`.
+
+    `path` leads from `index` of `count` rows to the leaf of `part`, `partPath` on to the root.
+    """
 
     member: int
     line: int
@@ -74,6 +77,7 @@ class OwnRow(Form):
     part: int
     index: int
     count: int
+    salt: str
     leaf: str
     path: list[str]
     part_path: list[str]
@@ -179,7 +183,8 @@ def _list_rows(
     found = []
     for member, part in parts:
         paid = surplus.PAID_PARTS.get(view, surplus.PAID_PARTS.key(number, part.number))
-        leaves = [encode_row(row) for row in part.rows]
+        salt, *part_path = part.proof
+        leaves = encode_rows(part.rows, salt)
         found += [
             OwnRow.of(
                 row,
@@ -187,9 +192,10 @@ def _list_rows(
                 part=part.number,
                 index=index,
                 count=len(leaves),
+                salt=derive_salt(salt, index),
                 leaf=list_root(leaves),
                 path=[to_hex(step) for step in prove_item(leaves, index).path],
-                part_path=[to_hex(step) for step in part.proof],
+                part_path=[to_hex(step) for step in part_path],
             )
             for index, row in enumerate(part.rows)
             if row.member == member

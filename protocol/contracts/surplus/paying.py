@@ -52,7 +52,7 @@ from protocol.contracts.surplus.records import (
     payable_key,
     put_plan,
 )
-from protocol.contracts.surplus.rows import verify_part
+from protocol.contracts.surplus.rows import Part, verify_part
 from protocol.contracts.treasury.funds import open_fund
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.money import SECONDS_PER_DAY, add_months
@@ -100,7 +100,7 @@ def pay(
     plan: PlanId,
     part: PartNumber,
     rows: Rows,
-    proof: Annotated[tuple[Hash, ...], AtMost(PROOF_HASHES_MAX), "that they stand under the root"],
+    proof: Annotated[tuple[Hash, ...], AtMost(PROOF_HASHES_MAX), "their salt, then their path to the root"],
 ) -> Uint8:
     """Pay a part of a declared list, once, in any order; returns its number of rows. For anybody."""
     view, row = ctx.view, get_plan(ctx.view, plan)
@@ -108,7 +108,7 @@ def pay(
         fail(SurplusError.NOT_READY, "surplus.state", PlanState.DECLARED, row.state)
     if PAID_PARTS.get(view, PAID_PARTS.key(plan, part)) is not None:
         fail(SurplusError.PAID, "surplus.part", None, part)
-    if not verify_part(row.summary, part, rows, proof):
+    if not verify_part(row.summary, Part(part, rows, proof)):
         fail(SurplusError.ROOT, "surplus.proof", None, part)
     # Whom a transaction has touched may read all of it, and a part holds the pay of many.
     touched, view.touched = view.touched, {}

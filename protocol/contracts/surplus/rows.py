@@ -1,13 +1,16 @@
 """The list of a plan: from each member's points to rows, sums, parts, root and proofs. Reads no state.
 
 A pool is shared by floor, not by largest remainder, so that a member checks a row with three numbers.
+
+Each row is hashed with a salt, so that nobody finds a neighbour's row by trying amounts against a proof. The
+salts follow from the hash of all rows: every node gets the same ones, and a member learns only the own.
 """
 
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Final, NamedTuple
 
-from protocol import codec
+from protocol import codec, crypto
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.surplus.records import PART_ROWS_MAX, Line, Row, Sample, Summary, Sums
 from protocol.elections.decision import WHOLE_BP
@@ -20,26 +23,29 @@ WHOLE_PPM: Final = 1_000_000
 MONTHS: Final = 12
 
 
+class Part(NamedTuple):
+    """What `surplus.pay` takes; row n of a list lies in part `n // PART_ROWS_MAX`.
+
+    Args:
+        proof: the salt of the part, then the path from its leaf to the root.
+    """
+
+    number: int
+    rows: tuple[Row, ...]
+    proof: tuple[bytes, ...]
+
+
 @dataclass(frozen=True, slots=True)
 class Payout:
     """The list of a plan.
 
     Args:
         rows: ascending by member, then by line.
-        leaves: the root of each part's rows.
     """
 
     rows: tuple[Row, ...]
-    leaves: tuple[bytes, ...]
+    parts: tuple[Part, ...]
     summary: Summary
-
-    def get_part(self, part: int) -> tuple[Row, ...]:
-        """Return the rows of a part, as `pay` takes them; row n lies in part `n // PART_ROWS_MAX`."""
-        return self.rows[part * PART_ROWS_MAX : (part + 1) * PART_ROWS_MAX]
-
-    def compute_proofs(self) -> list[tuple[bytes, ...]]:
-        """Compute the proof of each part, as `pay` takes it."""
-        return [proof.path for proof in prove_items(self.leaves)] if self.leaves else []
 
 
 def compute_payout(
@@ -72,8 +78,18 @@ def compute_payout(
         sums.append(Sums(whole, gross, sum([r.tax for r in paid]), sum([r.kept for r in paid]), len(paid)))
         rows += paid
     rows.sort(key=lambda row: row.member)
-    leaves = [encode_part(rows[at : at + PART_ROWS_MAX]) for at in range(0, len(rows), PART_ROWS_MAX)]
-    return Payout(tuple(rows), tuple(leaves), Summary(list_root(leaves), tuple(sums)))
+    return make_payout(tuple(rows), tuple(sums))
+
+
+def make_payout(rows: tuple[Row, ...], sums: tuple[Sums, ...]) -> Payout:
+    """Cut rows into parts under one root."""
+    cut = [rows[at : at + PART_ROWS_MAX] for at in range(0, len(rows), PART_ROWS_MAX)]
+    secret = crypto.sha256(b"".join([codec.encode(tuple(map(to_value, some))) for some in cut]))
+    salts = [derive_salt(secret, number) for number in range(len(cut))]
+    leaves = [list_root(encode_rows(some, salt)) for some, salt in zip(cut, salts, strict=True)]
+    proofs = prove_items(leaves) if leaves else []
+    parts = [Part(at, cut[at], (salts[at], *proof.path)) for at, proof in enumerate(proofs)]
+    return Payout(rows, tuple(parts), Summary(list_root(leaves), sums))
 
 
 def compute_row(
@@ -98,16 +114,24 @@ def count_samples(line: Line, days: int) -> int:
     return 1 if sample == Sample.ONCE else days if sample == Sample.DAILY else MONTHS
 
 
-def encode_part(rows: Sequence[Row]) -> bytes:
-    """Return the leaf of a part: the root of its rows, so that one of them is proven without the others."""
-    return list_root([encode_row(row) for row in rows])
+def derive_salt(secret: bytes, index: int) -> bytes:
+    """Return the salt of a part from the hash of all rows, or that of a row from its part's."""
+    return crypto.sha256(secret + index.to_bytes(4, "big"))
 
 
-def encode_row(row: Row) -> bytes:
-    """Return the canonical bytes of a row."""
-    return codec.encode(to_value(row))
+def encode_row(row: Row, salt: bytes) -> bytes:
+    """Return the bytes by which a row stands in its part."""
+    return salt + codec.encode(to_value(row))
 
 
-def verify_part(summary: Summary, part: int, rows: Sequence[Row], proof: tuple[bytes, ...]) -> bool:
-    """Return whether rows are that part of a list."""
-    return verify_item(summary.root, summary.parts, part, encode_part(rows), ListProof(proof))
+def encode_rows(rows: Sequence[Row], salt: bytes) -> list[bytes]:
+    """Encode the rows of a part. Their root is its leaf, so that one is proven without the others."""
+    return [encode_row(row, derive_salt(salt, index)) for index, row in enumerate(rows)]
+
+
+def verify_part(summary: Summary, part: Part) -> bool:
+    """Return whether a part is one of a list."""
+    if not part.proof:
+        return False
+    leaf = list_root(encode_rows(part.rows, part.proof[0]))
+    return verify_item(summary.root, summary.parts, part.number, leaf, ListProof(part.proof[1:]))

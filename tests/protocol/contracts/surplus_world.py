@@ -131,9 +131,7 @@ class Sharing(Coop):
         """Check that class 2050 of a plan is the rows that are not paid, and the claims."""
         view = View(self.state)
         paid = {PAID_PARTS.parts(key)[1] for key, _ in PAID_PARTS.scan(view, plan)}
-        unpaid = [
-            row for part in range(len(payout.leaves)) if part not in paid for row in payout.get_part(part)
-        ]
+        unpaid = [row for part in payout.parts if part.number not in paid for row in part.rows]
         claims = [row.amount for key, row in CLAIMS.scan(view) if CLAIMS.parts(key)[2] == plan]
         account = get_account(view, payable_key(plan, COOP))
         assert account.credit_balance == sum(row.gross for row in unpaid) + sum(claims)
@@ -153,4 +151,4 @@ def confirm(node: Person, plan: int, summary: Summary) -> Value:
 
 
 def pay(plan: int, payout: Payout, part: int = 0) -> Value:
-    return paying.pay.instruction(plan, part, payout.get_part(part), payout.compute_proofs()[part])
+    return paying.pay.instruction(plan, *payout.parts[part])

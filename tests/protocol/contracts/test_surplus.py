@@ -42,7 +42,7 @@ from protocol.contracts.surplus.records import (
     Terms,
     Where,
 )
-from protocol.contracts.surplus.rows import Payout, compute_payout, compute_row
+from protocol.contracts.surplus.rows import Payout, compute_payout, compute_row, encode_rows
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.voting.records import ProposalState
 from protocol.errors import CallFailed, Code, Rejected
@@ -325,7 +325,7 @@ def test_parts_are_paid_once_in_any_order_within_their_gas() -> None:
     assert world.code(BOARD2, pay(plan, payout, 1)) == SurplusError.NOT_READY
     world.gov(declare(plan, world.create_class()))
     assert world.read(query_fee.question()) == Fee(COOP, 0)
-    (row,), proof = payout.get_part(1), payout.compute_proofs()[1]
+    _, (row,), proof = payout.parts[1]
     for part, forged in (
         (1, replace(row, paid=row.paid + 1)),
         (1, replace(row, member=1)),
@@ -333,6 +333,8 @@ def test_parts_are_paid_once_in_any_order_within_their_gas() -> None:
         (2, row),
     ):
         assert world.code(BOARD2, paying.pay.instruction(plan, part, (forged,), proof)) == SurplusError.ROOT
+    for wrong in ((), proof[1:], (HASH, *proof[1:])):
+        assert world.code(BOARD2, paying.pay.instruction(plan, 1, (row,), wrong)) == SurplusError.ROOT
     last = world.run(world.tx(pay(plan, payout, 1), actors=(BOARD2,)))
     assert last.touched == ((BOARD2.address,),) and last.receipts[0].gas < STEP_GAS_MAX
     assert world.code(ALICE, pay(plan, payout, 1)) == SurplusError.PAID
@@ -343,6 +345,16 @@ def test_parts_are_paid_once_in_any_order_within_their_gas() -> None:
     after = world.trial_balance()
     assert (after[2050], after[2010], after[2020]) == (0, 0, saved - PART_ROWS_MAX * 450)
     assert world.read(query_fee.question()) == Fee(COOP, 7)
+
+
+def test_no_hash_of_a_row_follows_from_less_than_the_whole_list() -> None:
+    def list_hashed(first_points: int) -> set[bytes]:
+        points = dict.fromkeys(range(1, PART_ROWS_MAX + 3), 7) | {1: first_points}
+        parts = compute_payout([Line("By hours", HOURS, rate_ppm=1_000_000)], 365, [points], {}, ()).parts
+        return {item[:32] for part in parts for item in encode_rows(part.rows, part.proof[0])}
+
+    assert len(list_hashed(1)) == PART_ROWS_MAX + 2 and list_hashed(1) == list_hashed(1)
+    assert not list_hashed(1) & list_hashed(2)
 
 
 def test_gas_is_free_for_seven_days_at_most(world: Sharing) -> None:

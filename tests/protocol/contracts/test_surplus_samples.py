@@ -20,17 +20,15 @@ from protocol.contracts.surplus.records import (
     PlanState,
     Row,
     Steps,
-    Summary,
     Sums,
     Terms,
     Where,
     read_member,
 )
-from protocol.contracts.surplus.rows import Payout, count_samples, encode_part
+from protocol.contracts.surplus.rows import Payout, count_samples, make_payout
 from protocol.contracts.treasury import closing
 from protocol.contracts.treasury.funds import CODE_CLOSE
 from protocol.errors import CallFailed
-from protocol.merkle.proof import list_root
 from protocol.vm.program import NO_ACTOR, acted_by
 from protocol.vm.records import to_value
 from protocol.vm.view import View
@@ -212,9 +210,9 @@ def test_each_row_is_paid_as_the_member_chose_or_waits(case: dict[str, Any]) -> 
     world = Sharing(len(given["accounts"]))
     arrange_accounts(world, given)
     rows = tuple(Row(member, 1, 1, paid + kept, 0, kept, paid) for member, paid, kept in given["rows"])
-    gross, leaves = sum(row.gross for row in rows), (encode_part(rows),)
+    gross = sum(row.gross for row in rows)
     sums = Sums(len(rows), gross, 0, sum(row.kept for row in rows), len(rows))
-    payout = Payout(rows, leaves, Summary(list_root(leaves), (sums,)))
+    payout = make_payout(rows, (sums,))
     world.note({1: 1})
     world.close(result=gross)
     plan = world.prepare(Terms(COOP, 2026, (Line("Refund", HOURS, pool=gross),)), payout)

@@ -6,6 +6,7 @@ Cost: a bisection of each run of the index, then about 1 us an entry and 2 us a 
 from bisect import bisect_left
 from collections.abc import Iterator
 from heapq import merge
+from itertools import takewhile
 from operator import itemgetter
 from struct import iter_unpack
 from typing import Final
@@ -25,8 +26,9 @@ def walk_entries(peek: Peek, prefix: bytes, start: bytes = b"") -> Iterator[byte
         start: account and sequence at which to begin.
     """
     low, high = max(prefix, start), prefix + b"\xff" * (JOURNAL_ENTRY_BYTES + 1)
-    runs = [run[_find(run, low) : _find(run, high)] for _, run in peek.descend(JOURNAL_RUNS)]
-    return map(itemgetter(0), merge(*[iter_unpack(f"{JOURNAL_ENTRY_BYTES}s", run) for run in runs if run]))
+    runs = [run[_find(run, low) :] for _, run in peek.descend(JOURNAL_RUNS)]
+    entries = merge(*[iter_unpack(f"{JOURNAL_ENTRY_BYTES}s", run) for run in runs if run])
+    return takewhile(high.__gt__, map(itemgetter(0), entries))
 
 
 def height_of(entry: bytes) -> int:

@@ -53,18 +53,23 @@ class Account(msgspec.Struct, frozen=True):
 
 @dataclass(frozen=True, slots=True)
 class Council:
-    """The account that decides by so many of its `size` keys, and those of them that are here, by name."""
+    """The account that decides by so many of its `size` keys, and those of them that are here, by name.
+
+    Args:
+        account: where the policy is not the one from which the address was made.
+    """
 
     policy: Value
     threshold: int
     size: int
     ring: Keyring
     names: tuple[str, ...]
+    account: Address | None = None
 
     @property
     def address(self) -> Address:
         """Return its address."""
-        return compute_address(self.policy)
+        return self.account or compute_address(self.policy)
 
     @property
     def is_complete(self) -> bool:

@@ -1,19 +1,26 @@
 """Sign and send a call for the board: as the board's account, or as one who holds the office."""
 
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from node.cli.council import load_council, read_council, send_as_council, send_call
+from node.cli.council import Council, load_council, read_council, send_as_council, send_call
 from node.cli.operator.books_access import open_wallet_key
 from node.cli.operator.target_node import BOARD_FILE, Place
 from node.cli.payments import sign_transaction
+from node.store.store import Store
+from node.typed_input import find_name
+from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.codec import Value
+from protocol.contracts import auth
 from protocol.contracts.members.records import BOARD
+from protocol.contracts.policies import KeyLeaf, read_policy
+from protocol.vm.view import View
 
 
 def send_as_board(place: Place, wallet: Path | None, key: str | None, call: Value) -> dict[str, Any]:
-    """Return the receipt. Unless a key is named, the board's account signs where it holds the office itself.
+    """Return the receipt. Where the board's account needs more keys, propose the call to them and exit.
 
     Raises:
         Failure: there is no key, or the chain refuses.
@@ -23,5 +30,24 @@ def send_as_board(place: Place, wallet: Path | None, key: str | None, call: Valu
         address = format_address(read_council(place.board).address, HRP_TEST if genesis.is_dev else HRP_MAIN)
         if BOARD in client.call("auth_roles", address=address)["value"]:
             return send_as_council(client, genesis, load_council(place.board), call)
+    with closing(Store.open(place.configs[0].store_path, readonly=True)) as store, store.view() as state:
+        council = _find_council(View(state), Keyring((wallet or place.wallet) / "keys"), key)
+    if council is not None:
+        return send_as_council(client, genesis, council, call)
     _, actor, secret = open_wallet_key(place, wallet, key)
     return send_call(client, genesis, actor, call, lambda tx: sign_transaction(genesis, tx, secret))
+
+
+def _find_council(view: View, ring: Keyring, key: str | None) -> Council | None:
+    """Return an account of several keys that holds the office, if the named key, or any, is one of them."""
+    own = [name for name in ring.names() if key is None or name == find_name(key, ring.names())]
+    for address, role in (auth.ROLES.parts(row_key) for row_key, _ in auth.ROLES.scan(view)):
+        kept = auth.POLICIES.get(view, auth.POLICIES.key(address)) if role == BOARD else None
+        if kept is None:
+            continue
+        policy = read_policy(kept.policy)
+        keys = [leaf.key for leaf in policy.leaves if isinstance(leaf, KeyLeaf)]
+        names = tuple(name for name in own if ring.entry(name).public_key in keys)[: policy.threshold]
+        if names and len(keys) > 1:
+            return Council(kept.policy, policy.threshold, len(policy.leaves), ring, names, address)
+    return None

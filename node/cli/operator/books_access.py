@@ -118,10 +118,7 @@ def open_wallet_key(
     Raises:
         Failure: there is no key, or one must be named.
     """
-    from node.wallet.home import FOUNDER_FOLDER, find_wallet
-
-    founder = place.configs[0].home / FOUNDER_FOLDER
-    wallet = folder or (founder if founder.exists() else find_wallet())
+    wallet = folder or place.wallet
     return wallet, *open_named_key(wallet, key)
 
 

@@ -22,7 +22,7 @@ from node.config import (
     read_token,
 )
 from node.messages.message import Bilingual
-from node.wallet.home import FOUNDER_FOLDER
+from node.wallet.home import FOUNDER_FOLDER, find_wallet
 from protocol.chain.genesis import Genesis, decode_genesis
 
 if TYPE_CHECKING:
@@ -50,6 +50,12 @@ class Place:
     def genesis(self) -> Genesis:
         """Return the founding document."""
         return decode_genesis(self.configs[0].genesis_path.read_bytes())
+
+    @property
+    def wallet(self) -> Path:
+        """Return the folder of `coop` that signs unless another is named: the founder's, else the user's."""
+        founder = self.configs[0].home / FOUNDER_FOLDER
+        return founder if founder.exists() else find_wallet()
 
     def client(self) -> RpcClient:
         """Return a connection to the first gateway that answers.

@@ -282,6 +282,12 @@ def read_rules(file: TomlFile, coop: Coop) -> tuple[int, Rules]:
     """
     reading, table = _Reading(file, coop), file.table
     others = ("currency", "reserve", "unclaimed_to_fund", "unclaimed_to_account")
+    if not table:  # Else a file that was not saved would end all rules.
+        right = Bilingual(
+            'the file is empty; for no rules at all write by_use = "0 %"',
+            '文件是空的；如果不要任何规则，请写 by_use = "0 %"',
+        )
+        reading.refuse("terms.missing", ("by_use",), None, right)
     values = reading.read_table((), table, _RULES, Rules, others)
     reserves = []
     for at, reserve in enumerate(reading.list_tables("reserve", RESERVES_MAX)):

@@ -109,3 +109,9 @@ def test_rules() -> None:
         [[reserve]]\npart = "10 %"\n[[reserve]]\nfund = "Education"\npart = "5 %"\nuntil = "150 %" """
     reserves = (Reserve(0, 1_000), Reserve(3, 500, 15_000))
     assert read_rules(TomlFile("rules.toml", text), COOP) == (1, Rules(reserves, 0, 2_000, 24, Recipient(3)))
+
+
+def test_only_a_file_that_says_so_ends_all_rules() -> None:
+    assert read_rules(TomlFile("rules.toml", 'by_use = "0 %"'), COOP) == (1, Rules())
+    with pytest.raises(BadTerms):
+        read_rules(TomlFile("rules.toml", "# nothing"), COOP)

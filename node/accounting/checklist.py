@@ -70,21 +70,23 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
             payments.append(number)
     if bookings:
         what = Bilingual(
-            "Bookings for the year that are not posted: {numbers}",
-            "属于该年度、尚未入账的记账申请：{numbers}",
+            "Bookings for the year that are not posted: no. {numbers}",
+            "属于该年度、尚未入账的记账申请：{numbers} 号",
             numbers=_join(bookings),
         )
         yield Missing("bookings", what, "coop treasury book list")
     if payments:
         what = Bilingual(
-            "Bills of its budget that are not paid, and so are no cost of it: payments {numbers}",
-            "该年度预算中尚未支付、因而不计入其成本的付款申请：{numbers}",
+            "Bills of its budget that are not paid, and so are no cost of it: no. {numbers}",
+            "该年度预算中尚未支付、因而不计入其成本的付款申请：{numbers} 号",
             numbers=_join(payments),
         )
         yield Missing("bills", what, f"coop treasury book 5020 2110 AMOUNT --year {year}")
     if findings := [number for _, number in FINDINGS.scan_index(view, UNSETTLED)]:
         what = Bilingual(
-            "Findings that are open: {numbers}", "尚未了结的审计发现：{numbers}", numbers=_join(findings)
+            "Findings that are open: no. {numbers}",
+            "尚未了结的审计发现：{numbers} 号",
+            numbers=_join(findings),
         )
         yield Missing("findings", what, "coop audit findings")
 

@@ -12,7 +12,6 @@ from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.founding.programs import call
 from protocol.contracts.surplus.records import Line, Measure, Source, Terms
-from protocol.contracts.treasury import bookings
 from tests.node.year import year_chain
 from tests.node.year.year_chain import ASSET, CLERK, SHOP, TILL, YearChain, address_of
 from tests.protocol.contracts import savings_world
@@ -66,12 +65,6 @@ class TwoYears(YearChain):
         self.go_to("2027-03-01")
         self.commit_later(year_chain.vote_for(self, number) - self.now + 1)
         year_chain.pay(self, file, number)
-
-    def book(self, debit, credit, amount, year=0, is_approved=True):
-        entry = bookings.Entry(ASSET, bookings.Side(debit), bookings.Side(credit), amount, bytes(32), year)
-        booking = self.run(self.sign(CLERK, bookings.book.instruction(entry)))
-        if is_approved:
-            self.do(TILL, "treasury.approve_booking", booking)
 
     def export(self, form, report, first="", last="", **options):
         return write_books(self.store, form, first, last, report, Options(self.folder, **options)).content

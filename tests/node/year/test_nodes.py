@@ -3,7 +3,7 @@
 import shutil
 from collections import Counter
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, closing
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -14,12 +14,7 @@ import trio
 from node.clock import SystemClock
 from node.config import CONSENSUS_KEY, Config, Peer
 from node.consensus.signer import Signer
-from node.store import history
-from node.store.blocks import height_key
 from node.store.journal import walk_postings
-from node.store.packing import pack_list
-from node.store.store import Store
-from node.store.tables import JOURNAL
 from node.sync.snapshot_files import SnapshotFolder
 from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
 from node.wallet.keyring import Keyring
@@ -27,7 +22,6 @@ from node.year import list_maker, list_sender
 from node.year.list_file import ListFile, ListMissing
 from node.year.listing import compute_list
 from node.year.plan_states import find_said, list_plans
-from protocol import codec
 from protocol.contracts.surplus.records import (
     CODE_PAID,
     PLANS,
@@ -43,7 +37,16 @@ from protocol.vm.view import View
 from tests.cluster.real_cluster import own_port
 from tests.node import test_daemon
 from tests.node.test_daemon import Cluster
-from tests.node.year.year_chain import ASSET, SHOP, YearChain, address_of, confirm, vote_for, year_from
+from tests.node.year.year_chain import (
+    ASSET,
+    SHOP,
+    YearChain,
+    address_of,
+    change_purchase,
+    confirm,
+    vote_for,
+    year_from,
+)
 
 MEMBERS = range(1, 31)
 MEASURES = (
@@ -148,15 +151,6 @@ def load_summary(net: Cluster, at: int):
         return ListFile(net.configs[at].lists_path, PLAN, read_plan(net, at)[0]).load_summary()
     except ListMissing:
         return None
-
-
-def change_purchase(config: Config, height: int) -> None:
-    """Let the rows of a block say twice their amount, under a digest that fits."""
-    with closing(Store.open(config.store_path)) as store:
-        decoded = map(codec.decode_own, store.journal_rows(height))
-        rows, key = [codec.encode((*row[:5], 2 * row[5], *row[6:])) for row in decoded], height_key(height)
-        packed = pack_list([*rows, history._digest_journal(key, rows)])
-        store.environment.write(lambda txn: txn.put(JOURNAL, key, packed))
 
 
 @pytest.mark.slow

@@ -1,14 +1,20 @@
 """A co-op in a real store whose members deposit, buy, borrow and pay on a clock that the test moves."""
 
+from contextlib import closing
 from datetime import date
 from pathlib import Path
 
 from node.cli.payments import build_transaction, sign_transaction
+from node.config import Config
 from node.founding.programs import call
 from node.localnet.demo_coop import decide
 from node.localnet.demo_genesis import UTC_OFFSET_SECONDS, assemble_genesis, make_operators, operator_programs
+from node.store import history
+from node.store.blocks import height_key
 from node.store.opening import found_store
+from node.store.packing import pack_list
 from node.store.store import Store
+from node.store.tables import JOURNAL
 from node.terms.governance import VOTE
 from node.transactions.executor import Executor
 from node.transactions.own_transactions import sign_as_node
@@ -121,10 +127,13 @@ class YearChain(SmallChain):
         time_ms = compute_midnight(day_of(founded), UTC_OFFSET_SECONDS) * 1_000
         self.genesis = assemble_genesis(self.operators, time_ms, "year-1", EngineKind.RAFT, programs)
         self.genesis_hash = self.genesis.compute_hash()
-        found_store(path, self.genesis)
+        self.found(path)
         self.path, self.home, self.store = path, path.parent, Store.open(path)
         self.executor = Executor(self.store)
         self._by_key = {one.consensus_key.public_key: one.consensus_key for one in self.operators}
+
+    def found(self, path: Path) -> None:
+        found_store(path, self.genesis)
 
     @property
     def now(self) -> int:
@@ -187,15 +196,22 @@ class YearChain(SmallChain):
         return self.read(ACCOUNT, address_of(member), MEMBER_FREE, ASSET, 0).credit_balance
 
     def close_year(self, year: int, result: int) -> None:
-        """Book other income or cost for last year until it has a result, and close it."""
+        self.book_result(year, result)
+        assert self.do(CLERK, "treasury.close_year", ASSET, year) == result
+
+    def book_result(self, year: int, result: int) -> None:
+        """Book other income or cost for last year until it has a result."""
         with self.store.view() as state:
             has = sum(n if one < 5_000 else -n for one, n in list_results(View(state), ASSET, year, year))
         if result != has:
             sides = (1610, 4090) if result > has else (5020, 2110)
-            entry = bookings.Entry(ASSET, *map(bookings.Side, sides), abs(result - has), bytes(32), year)
-            booking = self.run(self.sign(CLERK, bookings.book.instruction(entry)))
+            self.book(*sides, abs(result - has), year)
+
+    def book(self, debit: int, credit: int, amount: int, year: int = 0, is_approved: bool = True) -> None:
+        entry = bookings.Entry(ASSET, bookings.Side(debit), bookings.Side(credit), amount, bytes(32), year)
+        booking = self.run(self.sign(CLERK, bookings.book.instruction(entry)))
+        if is_approved:
             self.do(TILL, "treasury.approve_booking", booking)
-        assert self.do(CLERK, "treasury.close_year", ASSET, year) == result
 
     def note(self, measure: str, year: int, points: dict[int, int]) -> None:
         noted = tuple(notes.MemberPoints(*one) for one in points.items())
@@ -210,6 +226,11 @@ def confirm(chain: SmallChain, folder: Path, number: int) -> ListFile:
     make_list(chain.store, folder, number)
     with chain.store.view() as state:
         file = ListFile(folder, number, PLANS.get(View(state), PLANS.key(number)))
+    send_confirmations(chain, file, number)
+    return file
+
+
+def send_confirmations(chain: SmallChain, file: ListFile, number: int) -> None:
     for operator in chain.operators[:2]:
         key = operator.node_key.public_key
         _send(
@@ -217,25 +238,23 @@ def confirm(chain: SmallChain, folder: Path, number: int) -> ListFile:
             operator.node_key,
             plans.confirm.instruction(address_of_key(key), key, number, file.load_summary()),
         )
-    return file
 
 
-def pay(chain: SmallChain, file: ListFile, number: int) -> None:
-    """Pay all parts of a declared plan, as a node would."""
-    summary = file.load_summary()
-    for part in range(summary.parts):
-        _send(
-            chain, chain.operators[0].node_key, paying.pay.instruction(number, *file.load_part(summary, part))
-        )
+def pay(chain: SmallChain, file: ListFile, number: int) -> list[int]:
+    """Pay all parts of a declared plan, as a node would; returns the gas of each."""
+    summary, key = file.load_summary(), chain.operators[0].node_key
+    parts = (file.load_part(summary, part) for part in range(summary.parts))
+    return [_send(chain, key, paying.pay.instruction(number, *part)) for part in parts]
 
 
-def _send(chain: SmallChain, key: SecretKey, call) -> None:
+def _send(chain: SmallChain, key: SecretKey, call) -> int:
     signed = sign_as_node(
         chain.executor.rules, key, (call,), paying.PART_GAS, chain.executor.head.time_ms // 1_000
     )
     chain.commit(signed)
     receipt = decode_receipt(chain.store.receipt(signed.id)[2])
     assert receipt.is_ok, (receipt.code, receipt.reason)
+    return receipt.gas
 
 
 def vote_for(chain: YearChain, number: int, voter: int = 1) -> int:
@@ -249,3 +268,12 @@ def vote_for(chain: YearChain, number: int, voter: int = 1) -> int:
     chain.commit_later(chain.read(PROPOSALS, proposal).ends - chain.now + 1)
     chain.commit()
     return chain.read(PROPOSALS, proposal).ready
+
+
+def change_purchase(config: Config, height: int) -> None:
+    """Let the rows of a block say twice their amount, under a digest that fits."""
+    with closing(Store.open(config.store_path)) as store:
+        decoded = map(codec.decode_own, store.journal_rows(height))
+        rows, key = [codec.encode((*row[:5], 2 * row[5], *row[6:])) for row in decoded], height_key(height)
+        packed = pack_list([*rows, history._digest_journal(key, rows)])
+        store.environment.write(lambda txn: txn.put(JOURNAL, key, packed))

@@ -9,7 +9,12 @@ from protocol.contracts.ledger.accounts import FROZEN_IN, AccountName
 from protocol.contracts.shares.methods import CODE_BUY
 from protocol.contracts.shares.records import get_holding
 from protocol.contracts.surplus import paying, plans, queries
-from protocol.contracts.surplus.allocation import check_allocation, compute_amount, list_entries
+from protocol.contracts.surplus.allocation import (
+    check_allocation,
+    compute_amount,
+    compute_steps,
+    list_entries,
+)
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.surplus.records import (
     CODE_DECLARED,
@@ -35,6 +40,7 @@ from protocol.vm.view import View
 from tests.protocol.calls import ledger, members, savings, shares, treasury
 from tests.protocol.contracts.coop_world import BOARD1
 from tests.protocol.contracts.savings_world import product
+from tests.protocol.contracts.surplus_by_fractions import compute_expected, draw_given
 from tests.protocol.contracts.surplus_samples import Example, load_cases
 from tests.protocol.contracts.surplus_world import HOURS, Sharing, free_balance
 from tests.protocol.ledger_world import COOP
@@ -79,6 +85,8 @@ def found_coop(example: Example, payout: Payout) -> Sharing:
 @cases_of("list")
 def test_the_pure_functions_give_the_list_and_the_way_of_the_money(case: dict[str, Any]) -> None:
     example, expect = Example(case["given"]), case["expect"]
+    by_fractions, refusal = compute_expected(example.given, example.plan)
+    assert (by_fractions | {"entries": expect["entries"]}, refusal) == (expect, None)
     terms, payout = example.terms, example.compute_payout()
     assert [list(to_value(row)) for row in payout.rows] == expect["rows"]
     for line, sums, expected in zip(terms.lines, payout.summary.sums, expect["lines"], strict=True):
@@ -90,6 +98,24 @@ def test_the_pure_functions_give_the_list_and_the_way_of_the_money(case: dict[st
     entries = list_entries(terms, payout.summary.sums, steps)
     found = [[str(one.debit), name_class(one.credit, one.fund), one.amount] for one in entries]
     assert sorted(found) == sorted(expect["entries"])
+
+
+@pytest.mark.slow
+def test_drawn_plans_give_what_fractions_give() -> None:
+    verdicts = set()
+    for seed in range(150):
+        example = Example(draw_given(seed))
+        (expect, refusal), payout = compute_expected(example.given, example.plan), example.compute_payout()
+        asked, verdict = (example.terms, payout.summary.sums, example.get_books()), None
+        assert [list(to_value(row)) for row in payout.rows] == expect["rows"], seed
+        check_steps(compute_steps(*asked), expect["steps"])
+        try:
+            check_allocation(*asked)
+        except CallFailed as failed:
+            verdict = SurplusError(failed.code).name
+        assert verdict == refusal, seed
+        verdicts.add(verdict)
+    assert verdicts == {None, "CAP", "CASH", "BUSINESS", "REFUND", "SURPLUS"}
 
 
 @cases_of("list")

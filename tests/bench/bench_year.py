@@ -1,9 +1,10 @@
-"""The list of a surplus plan from a year's journal, and the payment of its parts.
+"""The list of a surplus plan from a year's journal, and the payment of all its parts.
 
 ./scripts/bench year [MEMBERS]
 
-Each member has 100 journal rows: 44 deposits and 6 payments to a shop, each on both sides. The plan has four
-lines. The limits are 5 minutes and 1 GB for the list of 100,000 members, and an hour for their payment.
+Each member has 100 journal rows: 32 deposits, 12 purchases of shares and 6 payments to a shop, each on both
+sides. Members and rows are written as a store has them; plan, vote and payment are executed. The limits for
+100,000 members: 5 minutes and 1 GB for the list, an hour for the payment, 500,000 gas a part.
 """
 
 import os
@@ -11,82 +12,92 @@ import subprocess
 import sys
 import tempfile
 import time
-from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 from node.store.store import Store
-from node.year.balances import Year
+from node.year.fetched_rows import PAGE_ROWS_MAX
+from node.year.list_file import ListFile
 from node.year.list_sender import PARTS_UNDER_WAY, PAUSE_SECONDS
+from node.year.measures import list_prefixes
+from node.year.peer_journal import find_page
 from protocol import codec
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, Account, Side, account_key
-from protocol.contracts.members.records import MEMBERS, Member, MemberStatus
+from protocol.contracts.ledger.accounts import MEMBER_FREE, Side, account_key, open_account
+from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
-from protocol.contracts.surplus.records import (
-    PART_ROWS_MAX,
-    PLANS,
-    Line,
-    Measure,
-    Plan,
-    Source,
-    Terms,
-)
-from protocol.money import days_from_date
+from protocol.contracts.shares import records as shares
+from protocol.contracts.surplus.records import PLANS, Line, Measure, PlanState, Sample, Source, Terms
+from protocol.merkle.tree import StateTree
+from protocol.transition import apply_genesis
+from protocol.vm import records
 from protocol.vm.view import MemoryState, View
-from tests.node.store.chain_maker import START_MS, ChainMaker, address
-from tests.node.year.year_chain import ASSET, YearChain, confirm, pay, vote_for
+from tests.node.store.chain_maker import address
+from tests.node.year.year_chain import ASSET, SHOP, YearChain, address_of, pay, send_confirmations, vote_for
 
-YEAR = Year(days_from_date(2023, 11, 1), 0)
-ROUNDS, ROUNDS_OF_SAVING, BLOCK_MEMBERS = 50, 44, 1_000
-SHOP = address(1 << 40)
+WEEKS_OF_SAVING, WEEKS_OF_SHARES, WEEKS = 32, 44, 50
+BLOCK_MEMBERS, PAGES_TIMED = 1_000, 50
+SHOP_BALANCE = account_key(address_of(SHOP), MEMBER_FREE, ASSET)
 LINES = (
-    *(Line(f"savings {how}", Measure(Source.SAVINGS, 0, how), 20_000, tax_bp=1_500) for how in (1, 2, 3)),
-    Line("purchases", Measure(Source.PAID_TO, account=SHOP), pool=10**10),
+    Line("interest", Measure(Source.SAVINGS, 0, Sample.LOWEST_OF_MONTH), 20_000, tax_bp=1_500, cost=True),
+    Line("bonus", Measure(Source.SAVINGS, 0, Sample.DAILY), 5_000, tax_bp=1_500),
+    Line("dividend", Measure(Source.SHARES, 1, Sample.MONTH_END), 50_000, tax_bp=500, stay=True),
+    Line("refund", Measure(Source.PAID_TO, account=address_of(SHOP)), pool=10**9, kept_bp=5_000),
 )
 
 
-def make_state(members):
-    view = View(MemoryState())
-    PLANS.put(view, PLANS.key(1), Plan(Terms(ASSET, YEAR.name, LINES), YEAR.first_day, YEAR.last_day))
-    ACCOUNT.put(view, ACCOUNT.prefix + account_key(SHOP, MEMBER_FREE, ASSET), Account(0))
-    for n in range(1, members + 1):
-        MEMBERS.put(view, MEMBERS.key(n), Member(1, address(n), MemberStatus.ACTIVE, 0, 1, bytes(32)))
-        savings.ACCOUNTS.put(view, savings.ACCOUNTS.key(n), savings.Account(n, 1, *[0] * 9))
-        ACCOUNT.put(
-            view, ACCOUNT.prefix + account_key(savings.ADDRESS_OF, savings.SAVINGS, ASSET, n), Account(0)
-        )
-    return view.collect_writes()
+def list_accounts(member):
+    """Return the free balance, the savings and the share capital of a member."""
+    saved = account_key(savings.ADDRESS_OF, savings.SAVINGS, ASSET, member)
+    return account_key(address(member), MEMBER_FREE, ASSET), saved, shares.capital_key(member, ASSET)
 
 
-def list_rows(turn, numbers, members, height):
-    when = START_MS // 1_000 + turn * 6 * 86_400
-    for n in numbers:
-        free, other, sequence = (
-            account_key(address(n), MEMBER_FREE, ASSET),
-            account_key(savings.ADDRESS_OF, savings.SAVINGS, ASSET, n),
-            turn + 1,
-        )
-        if turn >= ROUNDS_OF_SAVING:
-            other, sequence = account_key(SHOP, MEMBER_FREE, ASSET), turn * members + n
-        for account, contra, side, at in (
-            (free, other, Side.DEBIT, turn + 1),
-            (other, free, Side.CREDIT, sequence),
-        ):
-            row = (when, height, 0, contra, side, 5_000 + n, 3010, b"", (5_000 + n) * (turn + 1))
-            yield account + at.to_bytes(6, "big"), codec.encode(row)
+class LargeChain(YearChain):
+    """Member 1 is founded, and votes; the others are written into the first state."""
+
+    def __init__(self, path, members):
+        self.members, self.rows = range(2, members + 2), ()
+        super().__init__(path, "2040-01-01", members=1)
+        make_commit = self.executor._commit_of
+        self.executor._commit_of = lambda *given: self._add_rows(make_commit(*given))
+
+    def found(self, path):
+        state = MemoryState()
+        state.apply(apply_genesis(self.genesis).writes)
+        view = View(state)
+        for n in self.members:
+            MEMBERS.put(view, MEMBERS.key(n), records.replace(get_member(view, 1), account=address(n)))
+            savings.ACCOUNTS.put(view, savings.ACCOUNTS.key(n), savings.Account(n, 1, *[0] * 9))
+            shares.HELD_AT.put(view, shares.HELD_AT.key(n, 1, HEIGHT_LAST), shares.Held(5_000 + n))
+            for account in list_accounts(n):
+                open_account(view, account)
+        items = state.items() | view.collect_writes()
+        Store.create(path, self.genesis, items, StateTree.build(self.genesis.tree_bits, items.items()).root)
+
+    def _add_rows(self, commit):
+        rows, self.rows = self.rows, ()
+        return replace(commit, journal=(*commit.journal, *rows))
+
+    def write_journal(self):
+        accounts = [(n, *list_accounts(n)) for n in self.members]
+        for week in range(WEEKS):
+            self.commit_later(7 * 86_400)
+            for first in range(0, len(accounts), BLOCK_MEMBERS):
+                self.rows = list(self._list_rows(week, accounts[first : first + BLOCK_MEMBERS]))
+                self.commit()
+
+    def _list_rows(self, week, accounts):
+        when, height, turn = self.now + 1, self.executor.head.height + 1, (week + 1).to_bytes(6, "big")
+        for n, free, saved, capital in accounts:
+            other, sequence = saved if week < WEEKS_OF_SAVING else capital, turn
+            if week >= WEEKS_OF_SHARES:
+                other, sequence = SHOP_BALANCE, (week * self.members.stop + n).to_bytes(6, "big")
+            rest = (5_000 + n, 3010, b"", (5_000 + n) * (week + 1))
+            yield free + turn, codec.encode((when, height, 0, other, Side.DEBIT, *rest))
+            yield other + sequence, codec.encode((when, height, 0, free, Side.CREDIT, *rest))
 
 
-def measure_list(folder, members):
-    """Write the journal as a store has it, without executing anything; the worker computes the list."""
-    maker = ChainMaker()
-    Store.create(folder / "store", maker.genesis, make_state(members), maker.first_root)
-    with closing(Store.open(folder / "store")) as store:
-        for turn in range(ROUNDS):
-            for first in range(1, members + 1, BLOCK_MEMBERS):
-                numbers = range(first, min(first + BLOCK_MEMBERS, members + 1))
-                store.commit_blocks(
-                    [maker.next(journal=list(list_rows(turn, numbers, members, maker.height + 1)))]
-                )
-    command = [sys.executable, "-m", "node.year.worker", str(folder / "store"), str(folder), "1", "0"]
+def measure_list(chain, folder, number):
+    command = [sys.executable, "-m", "node.year.worker", str(chain.path), str(folder), str(number), "0"]
     own_kb = 0
     with subprocess.Popen(command) as worker:
         while not (ended := os.wait4(worker.pid, os.WNOHANG))[0]:
@@ -94,38 +105,54 @@ def measure_list(folder, members):
             own_kb = max(own_kb, int(status[0]) if status else 0)
             time.sleep(0.05)
     assert ended[1] == 0
-    (made,) = folder.glob("*.list")
-    seconds = ended[2].ru_utime + ended[2].ru_stime
+    file, members = ListFile(folder, number, chain.read(PLANS, number)), len(chain.members)
     print(
-        f"list of {members:,} members, {2 * ROUNDS * members:,} journal rows: {seconds:.1f} s of CPU, "
-        f"{own_kb / 1e3:,.0f} MB beside the mapped store, a file of {made.stat().st_size / 1e6:,.1f} MB"
+        f"list of {members:,} members, {2 * WEEKS * members:,} journal rows: "
+        f"{ended[2].ru_utime + ended[2].ru_stime:.1f} s of CPU, at most {own_kb / 1e3:,.0f} MB beside the "
+        f"mapped store, a file of {file.path.stat().st_size / 1e6:,.1f} MB",
+        flush=True,
+    )
+    return file
+
+
+def measure_serving(chain):
+    """A node that began with a snapshot asks a peer for the rows; this times the peer, on the first pages."""
+    prefix = start = list_prefixes(LINES[0].points, ASSET)[0]
+    began, pages = time.process_time(), 0
+    while start and pages < PAGES_TIMED:
+        start, pages = find_page(chain.store, prefix, start, chain.executor.head.height)[1], pages + 1
+    seconds, rows = (time.process_time() - began) / pages, WEEKS * len(chain.members)
+    print(
+        f"serving {rows:,} rows to a peer: {seconds * rows / PAGE_ROWS_MAX:,.1f} s of CPU, by {pages} pages"
     )
 
 
-def measure_payment(folder, members):
-    """Pay real parts with tax and kept shares, and scale to the parts of so many members."""
-    chain = YearChain(folder / "chain", "2040-01-01", PART_ROWS_MAX)
-    chain.go_to("2041-01-02")
-    chain.close_year(2040, 10**9)
-    chain.note("hours", 2040, dict.fromkeys(range(1, PART_ROWS_MAX + 1), 1))
-    line = Line("hours", Measure(Source.NOTED, name="hours"), pool=10**7, tax_bp=1_500, kept_bp=5_000)
-    number = chain.plan(Terms(ASSET, 2040, (line,) * 12))
-    file = confirm(chain, folder, number)
+def measure_payment(chain, file, number):
+    """Each part is read, signed, executed and stored in a block of its own."""
+    send_confirmations(chain, file, number)
     chain.commit_later(vote_for(chain, number) - chain.now)
     began = time.process_time()
-    pay(chain, file, number)
-    seconds, parts = (time.process_time() - began) / 12, members * len(LINES) // PART_ROWS_MAX
+    gas = pay(chain, file, number)
+    seconds = time.process_time() - began
+    assert chain.read(PLANS, number).state == PlanState.PAID
     print(
-        f"a part: {seconds * 1e3:.0f} ms of CPU a node; {parts:,} parts: {parts * seconds:,.0f} s, and "
-        f"{parts * PAUSE_SECONDS / PARTS_UNDER_WAY:,.0f} s at the least when one node sends them all"
+        f"payment of {len(gas):,} parts: {seconds:,.1f} s of CPU a node, at most {max(gas):,} gas a part; "
+        f"a node that sends them all pauses for {len(gas) * PAUSE_SECONDS / PARTS_UNDER_WAY:,.0f} s"
     )
-    chain.store.close()
 
 
 def main(members=10_000):
-    with tempfile.TemporaryDirectory() as folder:
-        measure_list(Path(folder), members)
-        measure_payment(Path(folder), members)
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        chain = LargeChain(folder / "store", members)
+        chain.write_journal()
+        chain.go_to("2041-01-02")
+        chain.close_year(2040, 10**13)
+        number = chain.plan(Terms(ASSET, 2040, LINES))
+        print(f"built in {time.process_time():.0f} s of CPU", flush=True)
+        measure_serving(chain)
+        measure_payment(chain, measure_list(chain, folder, number), number)
+        chain.store.close()
 
 
 if __name__ == "__main__":

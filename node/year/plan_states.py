@@ -6,11 +6,13 @@ from typing import Any, Final, NamedTuple
 from protocol import codec
 from protocol.chain.validators import Validator
 from protocol.contracts.stored import load_program
+from protocol.contracts.surplus.allocation import check_allocation
 from protocol.contracts.surplus.notes import find_changed
-from protocol.contracts.surplus.plans import compute_digest, declare
+from protocol.contracts.surplus.plans import compute_digest, declare, read_books
 from protocol.contracts.surplus.records import CONFIRMATIONS, DECLARATIONS, PLANS, Plan, PlanState
 from protocol.contracts.treasury.years import find_newest_closed
 from protocol.contracts.voting import records as voting
+from protocol.errors import CallFailed
 from protocol.vm.view import View
 
 _UNDECIDED: Final = (
@@ -53,6 +55,16 @@ def find_said(view: View, number: int, plan: Plan, validators: Sequence[Validato
                 validator.operator
             )
     return Said(sorted(said.alike), sorted(said.differing))
+
+
+def find_refusal(view: View, plan: Plan) -> int:
+    """Return the code of the rule that a confirmed plan breaks as the books stand now; 0: none."""
+    try:
+        if plan.state == PlanState.CONFIRMED and plan.summary is not None:
+            check_allocation(plan.terms, plan.summary.sums, read_books(view, plan.terms))
+    except CallFailed as failed:
+        return failed.code
+    return 0
 
 
 def find_votes(view: View) -> dict[int, int]:

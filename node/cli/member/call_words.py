@@ -41,6 +41,7 @@ from protocol.vm.contract import Contract, EventType, Method
 from protocol.vm.declare import DeclaredMethod
 from protocol.vm.events import DeclaredEvent
 from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text, bare
+from protocol.vm.program import TAG_RESULT
 
 PROGRAM_DEPTH_MAX: Final = 2
 """Programs inside of programs that are put into words; a deeper one is shown as bytes."""
@@ -300,6 +301,8 @@ class _Record:
     def _show(self, field: Field) -> str:
         kind, key = bare(field.kind), camel(field.name)
         match kind, value := self.values[key]:
+            case _, _Piped([tag, int(step)]) if tag == TAG_RESULT and not is_chinese():
+                return f"the result of call {step + 1}"
             case _, _Piped(reference):
                 return say("{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference)
             case Many(kind=inner), list():

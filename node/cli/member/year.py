@@ -5,10 +5,11 @@ from typing import Any, Final
 
 from cyclopts import App
 
+from node.catalog import by_code
 from node.cli.member.actions import act, act_and_show
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import Actor, ask, open_actor
-from node.cli.terminal import Exit, Failure
+from node.cli.terminal import Exit, Failure, failure_of_entry
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_PROPOSED, NOTHING_SIGNED
 from node.typed_input import fold_name, read_number
@@ -26,6 +27,9 @@ year_app = App(name="year", help="Your part of the year's surplus, the vote on i
 
 _PLACES: Final = {"balance": Where.FREE_BALANCE, "savings": Where.SAVINGS, "shares": Where.SHARES}
 _DECIMALS: Final = 9
+_PLAN_AGAIN: Final = Bilingual(
+    "let the board plan again: coopd year plan", "请理事会重新制定方案：coopd year plan"
+)
 
 
 @year_app.default
@@ -71,6 +75,9 @@ def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None
     found = ask(actor.client, "surplus_plan", plan=plan)
     if found["state"] != PlanState.CONFIRMED or found["isOutdated"]:
         raise _not_proposed(found)
+    if refusal := actor.client.call("surplus_getPart", address=actor.account, plan=plan)["refusal"]:
+        said = failure_of_entry(by_code(refusal), session.terminal.language, {})
+        raise Failure(NOTHING_PROPOSED, said.what, _PLAN_AGAIN, said.label)
     calls: tuple[tuple[Value, ...], ...] = (plans.declare.instruction(plan, 0),)
     if any(int(sums["kept"]) for sums in found["summary"]["sums"]):
         kept = _make_kept_class(actor.client.call("shares_classes")["value"], found, kept_days)
@@ -91,8 +98,7 @@ def _not_proposed(plan: dict[str, Any]) -> Failure:
         )
     if plan["isOutdated"]:
         why = Bilingual("points that it counts were noted anew since.", "方案所依据的数量后来又有改动。")
-        do = Bilingual("let the board plan again: coopd year plan", "请理事会重新制定方案：coopd year plan")
-        return Failure(NOTHING_PROPOSED, why, do, "E2415 surplus.outdated")
+        return Failure(NOTHING_PROPOSED, why, _PLAN_AGAIN, "E2415 surplus.outdated")
     why = Bilingual("too few operators have confirmed its list.", "确认清单的运营方还不够。")
     return Failure(
         NOTHING_PROPOSED,

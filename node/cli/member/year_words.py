@@ -3,6 +3,7 @@
 from functools import partial
 from typing import Any
 
+from node.cli.member.call_words import say_code
 from node.cli.member.member_session import say, session
 from node.cli.member.submit import Actor
 from node.cli.member.year_check import Checked
@@ -33,7 +34,7 @@ def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     amounts = [(line.name, compute_amount(line, of_line)) for line, of_line in zip(lines, sums, strict=True)]
     told = (
         _say_state(actor, part, checked),
-        _say_outcome(part, checked, partial(money, currency=asset.symbol)),
+        not part["refusal"] and _say_outcome(part, checked, partial(money, currency=asset.symbol)),
         *[f"  {line}" for line in line_up(cells, right=(2, 4)).splitlines()],
         session.terminal.translate(tell_steps(steps, amounts, money)),
         *_say_checks(part, checked),
@@ -64,6 +65,12 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
         year=plan.terms.year,
         plan=part["plan"],
     )
+    if part["refusal"]:
+        return heading + say(
+            "as the books stand, it cannot be paid. {why}",
+            "按现在的账目无法发放。{why}",
+            why=say_code(part["refusal"]),
+        )
     if proposal is None:
         return heading + say("no vote on it is under way.", "目前没有在表决。")
     vote = actor.client.call("gov_get", proposal=proposal)

@@ -7,6 +7,7 @@ from typing import Any
 
 from node.accounting.checklist import Missing, list_missing
 from node.accounting.source import Options, Source, open_source
+from node.catalog import by_code, fill
 from node.cli.session import say, session
 from node.cli.terminal import Failure
 from node.config import Config
@@ -16,6 +17,7 @@ from node.messages.message import Bilingual
 from node.messages.vocabulary import choose_vocabulary
 from node.rpc.amounts import format_amount
 from node.store.store import Store
+from node.year.plan_states import find_refusal, find_votes
 from protocol.contracts.ledger.books import sum_leading
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.surplus.notes import find_changed
@@ -35,6 +37,8 @@ class Standing:
     Args:
         result: with which it was closed, or as it stands.
         plan: number and record of the declared plan, else of the newest one that can be declared.
+        proposal: the undecided vote on that plan.
+        refusal: code of the rule that it breaks as the books stand; 0: none.
     """
 
     asset: int
@@ -46,6 +50,8 @@ class Standing:
     result: int
     missing: list[Missing]
     plan: tuple[int, Plan] | None
+    proposal: int | None
+    refusal: int
     money: Callable[[int], str]
 
     def to_json(self) -> dict[str, Any]:
@@ -105,6 +111,20 @@ class Standing:
         if self.plan is None:
             return say("Next: coopd year try plan.toml", "下一步：coopd year try plan.toml")
         number, plan = self.plan
+        if self.refusal:
+            return say(
+                "Plan {n} can no longer be paid. {why} Next: coopd year try plan.toml",
+                "{n} 号方案已无法发放。{why}下一步：coopd year try plan.toml",
+                n=number,
+                why=fill(by_code(self.refusal), session.terminal.language, {}).what,
+            )
+        if self.proposal is not None and plan.state == PlanState.CONFIRMED:
+            return say(
+                "Members decide on plan {n}: coop vote show {proposal}",
+                "{n} 号方案已交社员表决：coop vote show {proposal}",
+                n=number,
+                proposal=self.proposal,
+            )
         words = {
             PlanState.PLANNED: (
                 "The nodes compute the list of plan {n}.",
@@ -152,6 +172,7 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
         answer = query_year(context, source.asset, year)
         results, asset = list_results(view, source.asset, year, year), place.asset(source.asset)
         is_closed, result = answer.closed_with is not None, sum_leading(results, 4) - sum_leading(results, 5)
+        plan = _find_plan(view, source.asset, year)
         return Standing(
             source.asset,
             year,
@@ -161,7 +182,9 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
             is_closed,
             result if answer.closed_with is None else answer.closed_with,
             list_missing(source.books, source.asset, year) if not is_closed and year < years.running else [],
-            _find_plan(view, source.asset, year),
+            plan,
+            find_votes(view).get(plan[0]) if plan else None,
+            find_refusal(view, plan[1]) if plan else 0,
             lambda minor: format_amount(minor, asset.decimals, asset.symbol),
         )
 

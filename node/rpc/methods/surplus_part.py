@@ -13,7 +13,7 @@ from node.rpc.methods.param_types import AddressParam, Params
 from node.rpc.service import Call
 from node.rpc.values import choice_json, from_hex, read_address, record_json, to_hex
 from node.year.list_file import ListFile, ListMissing
-from node.year.plan_states import find_said, find_votes, list_plans
+from node.year.plan_states import find_refusal, find_said, find_votes, list_plans
 from protocol.contracts.members.records import find_by_account, find_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
@@ -87,8 +87,9 @@ class PartForm(Form):
     """What a plan gives an account.
 
     `steps` is the way of the year's result. `alike` and `differing` name operators by the list that they
-    computed. `proposal` is the vote that would declare it. `waits` is there to be claimed. `members` are the
-    account's numbers as a member, `savings` its open savings accounts.
+    computed. `proposal` is the vote that would declare it, `refusal` the code with which that would fail today,
+    or 0. `waits` is there to be claimed. `members` are the account's numbers as a member, `savings` its open
+    savings accounts.
     """
 
     height: int
@@ -102,6 +103,7 @@ class PartForm(Form):
     alike: list[str]
     differing: list[str]
     proposal: int | None
+    refusal: int
     destination: dict[str, Any]
     waits: str
     members: list[int]
@@ -140,6 +142,7 @@ async def get_part(call: Call, params: PartParams) -> PartForm | None:
             record_json(steps, hrp),
             *find_said(view, number, plan, call.store.epoch_at(call.height + 1).validators),
             votes.get(number),
+            find_refusal(view, plan),
             record_json(chosen or surplus.Destination(), hrp),
             str(sum(claim.amount for _, claim in claims)),
             members,

@@ -87,9 +87,9 @@ class PartForm(Form):
     """What a plan gives an account.
 
     `steps` is the way of the year's result. `alike` and `differing` name operators by the list that they
-    computed. `proposal` is the vote that would declare it, `refusal` the code with which that would fail today,
-    or 0. `waits` is there to be claimed. `members` are the account's numbers as a member, `savings` its open
-    savings accounts.
+    computed. `proposal` is the vote that would declare it, `refusal` the code with which that would fail
+    today, or 0. `waits` is there to be claimed. `members` are the account's numbers as a member, `savings`
+    its open savings accounts.
     """
 
     height: int

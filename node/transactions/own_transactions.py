@@ -1,5 +1,6 @@
 """Sign the transactions that a node sends by itself, from the account of its node key."""
 
+import secrets
 from typing import Final
 
 from protocol.admission import ChainRules
@@ -14,6 +15,7 @@ from protocol.chain.transaction import (
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey
+from protocol.params import SEQUENCE_BITS
 from protocol.types import Gas, Seconds
 
 EXPIRY_SECONDS: Final = 120
@@ -25,6 +27,7 @@ def sign_as_node(
 ) -> SignedTransaction:
     """Sign calls at a time, Unix seconds."""
     actors, until = (address_of_key(node_key.public_key),), Seconds(now + EXPIRY_SECONDS)
-    tx = Transaction(rules.chain_name, actors, 0, UNORDERED, now, until, Gas(gas), 0, ((), calls))
+    sequence = secrets.randbits(SEQUENCE_BITS)  # Two with one nonce cannot stand in one block.
+    tx = Transaction(rules.chain_name, actors, 0, UNORDERED, sequence, until, Gas(gas), 0, ((), calls))
     signature = make_signature(node_key, compute_tx_id(tx.encode(), rules.genesis_hash))
     return assemble(tx, rules.genesis_hash, (signature,))

@@ -14,7 +14,7 @@ from collections.abc import Iterable
 from typing import Final
 
 from protocol import crypto
-from protocol.chain.transaction import SignedTransaction
+from protocol.chain.transaction import UNORDERED, SignedTransaction
 from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
 from protocol.types import Address, BlockId, Hash32
@@ -61,6 +61,16 @@ def check_order(parent_id: BlockId, transactions: Iterable[SignedTransaction]) -
         if following_nonce <= nonce:
             raise Rejected(Code.INVALID_BLOCK, "order of transactions: nonces of a sender ascend")
         nonce = following_nonce
+
+
+def is_unordered_twin(first: SignedTransaction, second: SignedTransaction) -> bool:
+    """Return whether two have one unordered nonce: both may run, but not in one block."""
+    one, other = first.tx, second.tx
+    return (
+        one.sequence == other.sequence
+        and one.lane == other.lane == UNORDERED
+        and one.nonce_holder == other.nonce_holder
+    )
 
 
 def _place_of(parent_id: BlockId, sender: Address) -> Hash32:

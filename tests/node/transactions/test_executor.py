@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from node.cli.payments import sign_transaction
 from node.errors import OperationError
+from node.localnet.demo_genesis import demo_key
 from node.transactions import executor as executor_module
 from node.transactions.executor import CACHED_PROPOSALS_MAX, Executor
 from protocol import crypto
@@ -39,6 +41,16 @@ def refuse(chain: SmallChain, block: Block) -> int:
         chain.executor.check(block)
     assert chain.executor.prepared(block.id) is None
     return caught.value.code
+
+
+def test_two_unordered_payments_with_one_nonce_go_into_two_valid_blocks(chain: SmallChain) -> None:
+    twins = [replace(chain.pay("ada", "bo", amount).tx, sequence=7) for amount in (1, 2)]
+    first, second = (sign_transaction(chain.genesis, tx, demo_key("ada")) for tx in twins)
+    block = chain.build(first, second)
+    chain.executor.forget_proposals()
+    chain.executor.check(block)
+    assert chain.commit(first, second).transactions == (first,)
+    assert chain.commit(second).transactions == (second,)
 
 
 def test_a_right_block_is_prepared_and_gives_what_its_builder_got(chain: SmallChain) -> None:

@@ -13,6 +13,7 @@ from node.transactions.executor import Executor
 from node.transactions.intake import Intake
 from node.transactions.own_transactions import sign_as_node
 from node.typed_input import BadInput, digest_file
+from node.wakeup import Wakeup
 from protocol.chain.transaction import SignedTransaction
 from protocol.contracts import documents
 from protocol.contracts.policies import address_of_key
@@ -28,12 +29,17 @@ CALL_GAS: Final = 5_000
 """Above what one call takes with its signature."""
 
 
-async def record_days(home: Path, executor: Executor, intake: Intake, clock: Clock, key: SecretKey) -> None:
-    """Look now and then whether a day is over and not on record; for ever."""
-    log = get_logger("readers")
+async def record_days(
+    home: Path, executor: Executor, intake: Intake, clock: Clock, key: SecretKey, new_block: Wakeup
+) -> None:
+    """Look now and then, after a block, whether a day is over and not on record; for ever."""
+    log, next_look = get_logger("readers"), 0
     while True:
-        await trio.sleep(PAUSE_SECONDS)
+        await new_block.expect().wait()
         now = executor.compute_now(clock.wall_ms())
+        if now < next_look:
+            continue
+        next_look = now + PAUSE_SECONDS
         try:
             signed = await trio.to_thread.run_sync(make_record, ReadLog(home), executor, key, now)
         except (OSError, BadInput) as failure:

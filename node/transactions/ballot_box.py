@@ -7,6 +7,7 @@ that followed its asker alone would be his.
 *Source*: docs/year/secret-ballots.md.
 """
 
+import math
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
@@ -21,6 +22,7 @@ from node.transactions.executor import Executor
 from node.transactions.handed_ballots import HandedBallot, check_handed, decode_ballot
 from node.transactions.intake import Intake
 from node.transactions.own_transactions import sign_as_node
+from node.wakeup import Wakeup
 from protocol.chain.transaction import SignedTransaction
 from protocol.contracts import auth
 from protocol.contracts.policies import address_of_key
@@ -36,7 +38,7 @@ HOUR_SECONDS: Final = 3_600
 LAST_CALL_SECONDS: Final = 600
 """So long before the end of a vote, ballots wait for no hour any more."""
 RETRY_SECONDS: Final = 20
-_LOOK_SECONDS: Final = 0.5
+"""A part of the hour, so a box that looks so often looks at the full hour."""
 _CALL_GAS: Final = 5_000
 _BALLOT_GAS: Final = 1_500
 """Above what a ballot takes beside its signatures."""
@@ -47,7 +49,7 @@ class BallotBox:
 
     def __init__(self, folder: Path, store: Store, executor: Executor, node_key: SecretKey) -> None:
         self._folder, self._store, self._executor, self._node_key = folder, store, executor, node_key
-        self._log = get_logger("ballots")
+        self._log, self._news = get_logger("ballots"), Wakeup()
         self._held: dict[int, dict[bytes, s.SecretBallot]] = {}
         self._released: dict[int, list[bytes]] = {}
         """Tokens that go now, the greatest first."""
@@ -85,7 +87,15 @@ class BallotBox:
             write_whole(self._file_of(handed.proposal, token), raw)
         except OSError as failure:
             raise Rejected(Code.FULL, str(failure.strerror)) from None
+        if not self._held:  # An empty box has slept through the hours; this one is no new hour.
+            self._hour = now // HOUR_SECONDS
         self._hold(handed)
+        self._news.wake()
+
+    def note_block(self) -> None:
+        """Look at the ballots again, if there are any: a block may have counted them, or ended their vote."""
+        if self._held:
+            self._news.wake()
 
     def make_transaction(self, now: int) -> SignedTransaction | None:
         """Sign the next ballots whose time has come; None while there are none, or some are under way."""
@@ -140,14 +150,16 @@ class BallotBox:
         return self._folder / f"{number}-{token.hex()}"
 
     async def run(self, intake: Intake, clock: Clock) -> None:
-        """Cast ballots when their time has come; for ever."""
+        """Cast ballots when their time has come; for ever. An empty box sleeps until it gets one."""
         while True:
-            await trio.sleep(_LOOK_SECONDS)
-            signed = self.make_transaction(self._executor.compute_now(clock.wall_ms()))
+            news, now = self._news.expect(), self._executor.compute_now(clock.wall_ms())
+            signed = self.make_transaction(now)
             if signed is not None:
                 (outcome,) = await intake.submit([signed.raw])
                 if outcome.refusal is not None:
                     self._log.warning("ballots.not_sent", why=str(outcome.refusal))
+            with trio.move_on_after(RETRY_SECONDS - now % RETRY_SECONDS if self._held else math.inf):
+                await news.wait()
 
 
 def _is_counted(view: View, number: int, token: bytes) -> bool:

@@ -15,16 +15,18 @@ from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed import read_choice
 from node.cli.member.statement_proof import check_record_proof
 from node.cli.member.submit import Actor, open_actor
+from node.cli.member.value_words import name_of
 from node.cli.member.vote_words import CHOICES
 from node.cli.rows import decode_row
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, failure_of_entry, failure_of_rejection
 from node.files import wipe, write_new
-from node.messages.message import Bilingual
+from node.messages.message import Bilingual, join_messages
 from node.rpc.values import to_hex
 from node.typed_input import read_json_file
 from node.wallet.ballot_tokens import BlindedBallot, ClerkKey
 from protocol import codec
+from protocol.addresses import parse_address
 from protocol.contracts.voting import elections, secret_ballots
 from protocol.contracts.voting.counting import go_on
 from protocol.contracts.voting.errors import VotingError
@@ -105,8 +107,9 @@ def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -
         raise Failure(
             Bilingual("Your ballot cannot be handed in yet.", "这张票还不能投。"),
             Bilingual(
-                "{n} of {of} clerks have signed.",
-                "{of} 位监票人中已有 {n} 位签名。",
+                "{n} of {of} clerks have signed; tokens wait for {who}.",
+                "{of} 位监票人中已有 {n} 位签名，还在等 {who}。",
+                who=join_messages(_list_awaited(actor.client, proposal)),
                 n=len(signed),
                 of=len(moduli),
             ),
@@ -129,6 +132,13 @@ def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -
             n=proposal,
         )
     session.terminal.show({"node": client.url, "isHandedIn": not dry_run}, said)
+
+
+def _list_awaited(client: RpcClient, proposal: int) -> Iterator[str]:
+    """Name the clerks for whom tokens wait: one who stays silent stops the vote, but not unseen."""
+    for place, clerk in enumerate(_ask_poll(client, proposal)["clerks"]):
+        if client.call("voting_unsigned", proposal=proposal, clerk=place)["value"]:
+            yield name_of(parse_address(clerk["account"])[1])
 
 
 def _open_stranger() -> RpcClient:

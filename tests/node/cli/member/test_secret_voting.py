@@ -3,14 +3,17 @@
 import random
 from collections.abc import Iterator
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+import trio
+from trio.testing import MockClock
 
 from node.cli.member.member_home import Connection
 from node.localnet import demo_coop
 from node.localnet.demo_genesis import demo_address, demo_key
 from node.terms.governance import BALLOT
-from node.transactions.ballot_box import CROWD, HOUR_SECONDS, LAST_CALL_SECONDS, BallotBox
+from node.transactions.ballot_box import CROWD, HOUR_SECONDS, LAST_CALL_SECONDS, RETRY_SECONDS, BallotBox
 from node.transactions.handed_ballots import CLOSING_SECONDS
 from node.wallet.ballot_tokens import BlindedBallot
 from protocol import codec
@@ -86,7 +89,7 @@ def test_an_election_from_the_clerks_keys_to_the_count(village: Village) -> None
         village.ok(f"-y --as {line}")
     assert "voting.voted" in village("--as ada -y vote secret 1 bo").text
     assert "Tokens signed: 3" in village.ok("--as eve -y vote clerk 1")
-    assert "1 of 2 clerks" in village("--as ada vote secret 1").text
+    assert "1 of 2 clerks have signed; tokens wait for fay" in village("--as ada vote secret 1").text
     assert "wait for your signature" in village.ok("--as fay due")
     village.ok("--as fay -y vote clerk 1")
     assert "hand it in before" in village.ok("--as ada due") and "could note" in village.ok(
@@ -154,6 +157,40 @@ def test_nothing_on_a_node_joins_a_ballot_to_its_asker(
     assert not any(one.hex()[:16] in logged for one in secrets) and not list(Path("ballots").iterdir())
     counted = village.json("--as ada vote count 1")
     assert (counted["yes"], counted["no"], counted["isSound"]) == (voters * 4 // 5, voters // 5, True)
+
+
+def test_an_empty_box_sleeps_and_its_first_ballot_waits_for_the_full_hour(village: Village) -> None:
+    village.ok(RECALL), village.ok("--as eve -y vote clerk 1")
+    village.advance(3 * DAY)
+    for line in ("ada -y vote secret 1 yes", "eve -y vote clerk 1", "ada vote secret 1"):
+        village.ok(f"--as {line}")
+    village.advance(seconds_left(village) - DAY // 2)
+    chain, (file,) = village.chain, Path("ballots").iterdir()
+    box = BallotBox(Path("empty"), chain.store, chain.executor, chain.operators[0].node_key)
+    hour = (chain.executor.head.time_ms // 1_000 // HOUR_SECONDS + 1) * HOUR_SECONDS
+    looks, sent = [], []
+
+    def read_clock() -> int:
+        looks.append(trio.current_time())
+        return int(hour + looks[-1]) * 1_000
+
+    async def submit(raws: list[bytes]) -> list[SimpleNamespace]:
+        sent.append(trio.current_time())
+        return [SimpleNamespace(refusal=None)]
+
+    async def live() -> None:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(box.run, SimpleNamespace(submit=submit), SimpleNamespace(wall_ms=read_clock))
+            await trio.sleep(2 * HOUR_SECONDS - 107)
+            box.note_block()
+            await trio.sleep(1)
+            assert looks == [0]
+            box.add(file.read_bytes(), hour + int(trio.current_time()))
+            await trio.sleep(107 + RETRY_SECONDS)
+            nursery.cancel_scope.cancel()
+
+    trio.run(live, clock=MockClock(autojump_threshold=0))
+    assert sent == [2 * HOUR_SECONDS, 2 * HOUR_SECONDS + RETRY_SECONDS]
 
 
 def test_bytes_that_are_no_ballot_are_refused(village: Village) -> None:

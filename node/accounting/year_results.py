@@ -8,12 +8,12 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from node.accounting.budget import load_planned_income
 from node.accounting.source import Source, refuse
 from node.exports.class_names import name_class
 from node.exports.postings import format_day
 from node.exports.report_table import Cell, Figure, Table, make_columns
 from node.messages.message import Bilingual
+from node.oversight.budget import load_budget, read_planned_income
 from node.oversight.day_balances import find_month_end
 from protocol.contracts.ledger.accounts import account_key, compute_balance
 from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, COST, FUNDS, LINES, SURPLUS, Line
@@ -51,7 +51,7 @@ def tabulate_results(source: Source) -> Table:
     now = _sum_results(source, first - 1, last)
     before = _sum_results(source, _year_before(first - 1), _year_before(last))
     lines = _list_lines(source, year)
-    planned = load_planned_income(source, year)
+    planned = _load_planned_income(source, year)
     if lines:
         planned[COST] = sum(line.amount for line in lines.values())
     rows: list[tuple[Cell, ...]] = []
@@ -105,6 +105,13 @@ def tabulate_balance_sheet(source: Source) -> Table:
             sum(before[one] for one in classes) + old_more,
         )
     return Table(say("Balance sheet", "资产负债表"), _BESIDE_LAST_YEAR, rows)
+
+
+def _load_planned_income(source: Source, year: int) -> dict[int, int]:
+    view, asset, options = source.books.view, source.asset, source.options
+    budget = load_budget(view, options.home, asset, year, options.budget)
+    offset = source.books.genesis.utc_offset_seconds
+    return read_planned_income(view, budget, asset, year, offset).amounts if budget else {}
 
 
 def _load_sheet(source: Source, day: int) -> tuple[Counter[int], int]:

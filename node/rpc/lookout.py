@@ -5,10 +5,14 @@ from collections.abc import Callable
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import partial
+from pathlib import Path
 from typing import Final, TypeVar
 
+from node.errors import OperationError
+from node.log import get_logger
 from node.oversight.annual.figures import Figures, Stated, read_figures
 from node.oversight.annual.from_books import make_basis, state_year_ends
+from node.oversight.budget import BudgetFile, load_budget, read_planned_income
 from node.oversight.day_balances import Books
 from node.oversight.watcher import Watch, Watcher
 from node.store.store import Store
@@ -32,8 +36,8 @@ class Look:
 class Lookout:
     """Read the books for one caller after the other."""
 
-    def __init__(self, store: Store) -> None:
-        self._store, self._is_closed = store, False
+    def __init__(self, store: Store, home: Path) -> None:
+        self._store, self._home, self._is_closed = store, home, False
         self._thread = ThreadPoolExecutor(1, "lookout")
         self._watchers: dict[int, Watcher] = {}
         self._year_ends: dict[tuple[int, int], tuple[Stated, Stated]] = {}
@@ -84,8 +88,20 @@ class Lookout:
         if (asset, year) not in self._year_ends:
             today = self._find_watcher(asset).loans.catch_up(books)
             self._year_ends[asset, year] = state_year_ends(books, asset, year, today)
-        basis = make_basis(books, asset, year, self._year_ends[asset, year])
+        basis = make_basis(
+            books, asset, year, self._year_ends[asset, year], self._load_budget(books, asset, year)
+        )
         return read_figures(books.state.get, basis, books.genesis, books.time), books.state.height
+
+    def _load_budget(self, books: Books, asset: int, year: int) -> BudgetFile | None:
+        """A file that cannot be used keeps no member from the rest of the report."""
+        try:
+            if budget := load_budget(books.view, self._home, asset, year, None):
+                read_planned_income(books.view, budget, asset, year, books.genesis.utc_offset_seconds)
+        except OperationError as failure:
+            get_logger("gateway").warning("report.budget_unused", why=str(failure.why))
+            return None
+        return budget
 
     def _look(self, books: Books, day: int | None = None) -> Look:
         if day is None and self._newest is not None and self._newest.height == books.state.height:

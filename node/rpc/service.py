@@ -119,7 +119,7 @@ class Service:
         self.read_log = ReadLog(home)
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = WaitingRoom()
-        self.lookout = Lookout(store)
+        self.lookout = Lookout(store, home)
         self.relay = Relay()
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0

@@ -14,22 +14,25 @@ if TYPE_CHECKING:
     from node.oversight.day_balances import Books
 
 
-def report(year: str, /, *, out: Path, currency: str = "") -> None:
+def report(year: str, /, *, out: Path, currency: str = "", budget: Path | None = None) -> None:
     """Write the annual report as a page to print, in the language of --lang, and its proofs beside it.
 
     Args:
         year: A business year that has ended, such as 2026.
         out: File to write, such as report.html; the proofs go into report.proofs.
         currency: Its symbol; the first of the co-op without it.
+        budget: File with the planned income; without it budget-YEAR.toml of the data folder, if it is there.
     """
-    write_annual_report(load(session.home), read_number(year, 1970, 9_999), out, currency)
+    write_annual_report(load(session.home), read_number(year, 1970, 9_999), out, currency, budget)
 
 
-def write_annual_report(config: Config, year: int, out: Path, currency: str) -> None:
+def write_annual_report(
+    config: Config, year: int, out: Path, currency: str, budget: Path | None = None
+) -> None:
     """Write both files from the database of a stopped or running node.
 
     Raises:
-        OperationError: report.no_year, export.disk; a name that cannot be used; those of the store.
+        OperationError: report.no_year, export.disk; a name that cannot be used; those of store and budget.
     """
     import msgspec
 
@@ -46,7 +49,7 @@ def write_annual_report(config: Config, year: int, out: Path, currency: str) -> 
     try:
         with store.view() as state:
             books = Books(store, state)
-            proofs = _make_proofs(config, books, _find_asset(books, currency), year)
+            proofs = _make_proofs(config, books, _find_asset(books, currency), year, budget)
             header = store.header(state.height)
     finally:
         store.close()
@@ -78,17 +81,18 @@ def write_annual_report(config: Config, year: int, out: Path, currency: str) -> 
     )
 
 
-def _make_proofs(config: Config, books: "Books", asset: int, year: int) -> "Proofs":
+def _make_proofs(config: Config, books: "Books", asset: int, year: int, budget: Path | None) -> "Proofs":
     from msgspec.structs import astuple
 
     from node.oversight.annual.from_books import make_basis, prove_records, state_year_ends
     from node.oversight.annual.proofs import Proofs
+    from node.oversight.budget import load_budget
     from node.oversight.portfolio import CurrentLoans
     from node.rpc.methods.epochs import seal_form
     from node.rpc.values import to_hex
 
     stated = state_year_ends(books, asset, year, CurrentLoans(asset).catch_up(books))
-    basis = make_basis(books, asset, year, stated)
+    basis = make_basis(books, asset, year, stated, load_budget(books.view, config.home, asset, year, budget))
     with books.store.sound() as chain:
         header = chain.header(books.state.height)
         assert header is not None, "a year has ended, so there is a block"

@@ -12,6 +12,7 @@ from msgspec import Meta, Struct
 
 from node.errors import OperationError
 from node.messages.message import Bilingual
+from node.oversight.budget import BudgetFile, PlannedIncome, read_planned_income
 from protocol.chain.genesis import Genesis
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.audit import records as audit
@@ -58,6 +59,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
         classes: that are in use beside the `CHART`.
         of_members: findings that members raised. Their records name them, so they are only counted.
         has_few_savers: then their interest has no row of its own.
+        budget: the file with the planned income.
     """
 
     asset: _Number
@@ -67,6 +69,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     of_members: tuple[_Number, ...]
     of_members_overdue: _Count
     has_few_savers: bool
+    budget: BudgetFile | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,6 +122,7 @@ class Figures:
     years: tuple[Year, Year | None]
     decisions: list[tuple[voting.Proposal, voting.CastWeights]]
     findings: dict[int, audit.Finding]
+    planned_income: PlannedIncome | None
 
 
 class _Lookups:
@@ -155,7 +159,7 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
     """Read the figures from the state after a block of some time.
 
     Raises:
-        OperationError: report.no_year; report.unbalanced: a class was left out.
+        OperationError: report.no_year; report.unbalanced: a class was left out; those of the budget.
     """
     founded, today = [
         compute_day(one, genesis.utc_offset_seconds) for one in (genesis.time_ms // 1_000, time)
@@ -179,6 +183,9 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
         (_read_year(view, basis, basis.year, basis.stated[0]), before),
         _list_decisions(view, days),
         _list_findings(view, basis, days),
+        read_planned_income(view, basis.budget, basis.asset, basis.year, genesis.utc_offset_seconds)
+        if basis.budget
+        else None,
     )
 
 

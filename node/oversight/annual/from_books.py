@@ -2,6 +2,7 @@
 
 from node.oversight.annual.figures import CHART, Basis, Stated, check_year, read_figures
 from node.oversight.annual.proofs import ProvenRecord
+from node.oversight.budget import BudgetFile
 from node.oversight.day_balances import Books, NoJournal
 from node.oversight.portfolio import PastLoans, Portfolio
 from node.oversight.survey import count_members
@@ -50,7 +51,9 @@ def _state_day(books: Books, loans: PastLoans, day: int) -> Stated:
     return Stated(height, sum(debt.principal for debt in late))
 
 
-def make_basis(books: Books, asset: int, year: int, stated: tuple[Stated, Stated]) -> Basis:
+def make_basis(
+    books: Books, asset: int, year: int, stated: tuple[Stated, Stated], budget: BudgetFile | None
+) -> Basis:
     """Return what a report needs beside the records."""
     view, of_members, overdue = books.view, [], 0
     for key, finding in FINDINGS.scan(view):
@@ -59,7 +62,9 @@ def make_basis(books: Books, asset: int, year: int, stated: tuple[Stated, Stated
             of_members.append(FINDINGS.parts(key)[0])
             overdue += finding.is_overdue(books.time)
     classes = tuple(one for one in list_classes(view, asset) if one not in CHART)
-    return Basis(asset, year, classes, stated, tuple(of_members), overdue, _has_few_savers(view, asset))
+    return Basis(
+        asset, year, classes, stated, tuple(of_members), overdue, _has_few_savers(view, asset), budget
+    )
 
 
 def _has_few_savers(view: View, asset: int) -> bool:

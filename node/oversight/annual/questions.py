@@ -5,7 +5,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from node.exports.model import write_amount
 from node.exports.postings import format_day
-from node.messages.message import Bilingual, verbatim
+from node.messages.message import Bilingual, join_messages, verbatim
 from node.messages.percent import PPM, write_percent
 from node.oversight.annual.figures import Figures, Sharing, Year
 from node.oversight.indicators import Ratio
@@ -26,6 +26,8 @@ _INCOME: Final = (
     (Bilingual("Penalties for paying late", "罚息收入"), (4030,)),
     (Bilingual("Lost loans that came back", "收回已核销的贷款"), (4040,)),
 )
+_OTHER_INCOME: Final = Bilingual("Other income", "其他收入")
+_ALL_INCOME: Final = Bilingual("All income", "收入合计")
 _COSTS: Final = (
     (Bilingual("Interest to savers and lenders", "付出的利息"), (5010,)),
     (Bilingual("Running the co-op", "日常开支"), (5020,)),
@@ -137,6 +139,10 @@ def _sum_closing(year: Year, *digits: int) -> int:
     return sum(balance for one, balance in year.closing.items() if one // 1_000 in digits)
 
 
+def _select_results(year: Year, digit: int) -> dict[int, int] | None:
+    return year.results and {one: amount for one, amount in year.results.items() if one // 1_000 == digit}
+
+
 def _list_lines(sharing: Sharing | None) -> list[tuple[surplus.Line, surplus.Sums]]:
     summary = sharing and sharing.plan.summary
     return list(zip(sharing.plan.terms.lines, summary.sums, strict=True)) if sharing and summary else []
@@ -174,27 +180,23 @@ class _Report:
         is_any = any(year and value(year) for year in self._figures.years)
         return [self._row(label, value, style=style)] if is_any else []
 
+    def _by_year(self, amounts: Callable[[Year], dict[int, int] | None]) -> list[dict[int, int] | None]:
+        return [year and amounts(year) for year in self._figures.years]
+
     def _rows_by_class(
         self,
         named: Sequence[tuple[Bilingual, tuple[int, ...]]],
-        amounts: Callable[[Year], dict[int, int] | None],
+        columns: Sequence[dict[int, int] | None],
         other: Bilingual,
         total: Bilingual,
     ) -> Iterator[Row]:
         """Yield the rows that have a name, one for all other classes, and their total."""
-        known = {one for _, classes in named for one in classes}
-
-        def add_up(counts: Callable[[int], bool]) -> _Value:
-            def value(year: Year) -> int | None:
-                found = amounts(year)
-                return None if found is None else sum(amount for one, amount in found.items() if counts(one))
-
-            return value
-
-        for label, classes in named:
-            yield from self._row_if_any(label, add_up(classes.__contains__))
-        yield from self._row_if_any(other, add_up(lambda one: one not in known))
-        yield self._row(total, add_up(lambda _: True), style="total")
+        every = {one for column in columns for one in column or ()}
+        unnamed = every - {one for _, classes in named for one in classes}
+        for label, classes in (*named, (other, unnamed), (total, every)):
+            sums = [None if one is None else sum(one.get(n, 0) for n in classes) for one in columns]
+            if any(sums) or label is total:
+                yield Row(label, tuple(map(self._write, sums)), style="total" if label is total else "")
 
     def _write_day(self, time: int) -> str:
         return format_day(compute_day(time, self._figures.genesis.utc_offset_seconds))
@@ -224,24 +226,13 @@ class _Report:
 
     def tell_earned(self) -> Section:
         """Income and cost."""
-
-        def of_kind(digit: int) -> Callable[[Year], dict[int, int] | None]:
-            return lambda year: (
-                None
-                if year.results is None
-                else {one: amount for one, amount in year.results.items() if one // 1_000 == digit}
-            )
-
         rows = [
             *self._rows_by_class(
-                _INCOME,
-                of_kind(4),
-                Bilingual("Other income", "其他收入"),
-                Bilingual("All income", "收入合计"),
+                _INCOME, self._by_year(lambda year: _select_results(year, 4)), _OTHER_INCOME, _ALL_INCOME
             ),
             *self._rows_by_class(
                 _COSTS_WITH_FEW_SAVERS if self._figures.basis.has_few_savers else _COSTS,
-                of_kind(5),
+                self._by_year(lambda year: _select_results(year, 5)),
                 Bilingual("Other costs", "其他支出"),
                 Bilingual("All costs", "支出合计"),
             ),
@@ -325,7 +316,9 @@ class _Report:
         """The assets."""
         rows = self._rows_by_class(
             _ASSETS,
-            lambda year: {one: balance for one, balance in year.closing.items() if one // 1_000 == 1},
+            self._by_year(
+                lambda year: {one: balance for one, balance in year.closing.items() if one // 1_000 == 1}
+            ),
             Bilingual("Other things", "其他资产"),
             Bilingual("We own in all", "资产合计"),
         )
@@ -334,10 +327,12 @@ class _Report:
     def tell_owed(self) -> Section:
         """Debts, and what is left when they are paid."""
 
-        def credited(*digits: int) -> Callable[[Year], dict[int, int]]:
-            return lambda year: {
-                one: -balance for one, balance in year.closing.items() if one // 1_000 in digits
-            }
+        def credited(*digits: int) -> list[dict[int, int] | None]:
+            return self._by_year(
+                lambda year: {
+                    one: -balance for one, balance in year.closing.items() if one // 1_000 in digits
+                }
+            )
 
         def cover(year: Year) -> str | None:
             bp = Ratio(_sum_closing(year, 1), -_sum_closing(year, 2)).bp
@@ -390,13 +385,38 @@ class _Report:
         return Section(title, self._years, rows, few if any(FEWER in row.cells for row in rows) else "")
 
     def tell_budget(self) -> Section:
-        """The lines of the budget."""
-        title, (year, before) = (
-            Bilingual("What did we plan, and what came?", "预算多少，用了多少？"),
-            self._figures.years,
+        """Planned income, and the lines of the budget."""
+        title, planned = (
+            Bilingual("What did we plan, and what came?", "计划多少，实际多少？"),
+            self._figures.planned_income,
         )
-        if not year.budget:
+        rows, texts = [], list[str]()
+        if planned:
+            rows += self._list_planned_income(planned.amounts)
+            day = format_day(planned.day)
+            texts.append(
+                Bilingual("Planned income was put on record on {day}.", "计划收入于 {day} 登记。", day=day)
+            )
+        if self._year.budget:
+            rows += self._list_budget_lines()
+            texts.append(
+                Bilingual(
+                    "Spending counts for the year of its budget. "
+                    "What was given back no longer counts as planned.",
+                    "支出计入所属预算的年度。已收回的额度不计入预算。",
+                )
+            )
+        if not rows:
             return Section(title, (), [], Bilingual("The year had no budget.", "本年没有预算。"))
+        heads = (Bilingual("planned", "计划"), Bilingual("actual", "实际"), self._years[1])
+        return Section(title, heads, rows, join_messages(texts, " ", ""))
+
+    def _list_planned_income(self, planned: dict[int, int]) -> Iterator[Row]:
+        columns = [planned, *self._by_year(lambda year: _select_results(year, 4))]
+        return self._rows_by_class(_INCOME, columns, _OTHER_INCOME, _ALL_INCOME)
+
+    def _list_budget_lines(self) -> list[Row]:
+        year, before = self._figures.years
         earlier = before.budget if before else {}
         spent_earlier = [name for name, (_, spent) in earlier.items() if spent]
         rows = [
@@ -406,16 +426,7 @@ class _Report:
         planned, spent = map(sum, zip(*year.budget.values(), strict=True))
         spent_before = sum(spent for _, spent in earlier.values()) if earlier else None
         totals = tuple(map(self._write, (planned, spent, spent_before)))
-        text = Bilingual(
-            "Spending counts for the year of its budget. What was given back no longer counts as planned.",
-            "支出计入所属预算的年度。已收回的额度不计入预算。",
-        )
-        heads = (
-            Bilingual("planned", "预算"),
-            Bilingual("spent", "已用"),
-            Bilingual("spent {year}", "{year} 已用", year=year.number - 1),
-        )
-        return Section(title, heads, [*rows, Row(Bilingual("In all", "合计"), totals, style="total")], text)
+        return [*rows, Row(Bilingual("All spending by budget", "预算支出合计"), totals, style="total")]
 
     def tell_decisions(self) -> Section:
         """The votes that ended in the year."""

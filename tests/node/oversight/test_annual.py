@@ -22,6 +22,7 @@ from node.localnet import demo_coop, demo_genesis
 from node.localnet.demo_genesis import demo_address
 from node.oversight.annual import proofs as files
 from node.oversight.annual.proofs import Proofs
+from node.oversight.budget import BUDGET_BYTES_MAX
 from node.oversight.watcher import Watcher
 from node.typed_input import BadInput
 from protocol.chain.validators import EngineKind
@@ -30,7 +31,7 @@ from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.treasury.years import list_results
 from protocol.errors import Rejected
 from protocol.vm.contract import compute_contract_address
-from tests.node.oversight.village_report import TITLE, make_reported_village
+from tests.node.oversight.village_report import BUDGET, TITLE, make_reported_village
 from tests.node.oversight.village_years import Village
 from tests.node.rpc.conftest import open_gateway
 from tests.node.small_chain import SmallChain
@@ -50,13 +51,13 @@ def village(tmp_path_factory):
 def write(village, tmp_path, monkeypatch, capsys):
     """Write a report as a treasurer does, for a member who has the founding document and no network."""
 
-    def run(language="en", year=2026, chain=village):
+    def run(language="en", year=2026, chain=village, budget=None):
         home = MemberHome(tmp_path / "member")
         home.pin(Connection("http://127.0.0.1:1"), chain.genesis, replace=True)
         monkeypatch.setattr(member, "home", home)
         monkeypatch.setattr(member, "terminal", Terminal())
         monkeypatch.setattr(operator, "terminal", Terminal(language=language))
-        write_annual_report(chain.config, year, tmp_path / "report.html", "")
+        write_annual_report(chain.config, year, tmp_path / "report.html", "", budget)
         capsys.readouterr()
         return tmp_path / "report.html"
 
@@ -173,6 +174,36 @@ def test_proofs_that_were_changed_or_are_of_other_books_are_refused(write, tmp_p
     member.home.pin(Connection("http://127.0.0.1:1"), other.genesis, replace=True)
     with pytest.raises(Rejected, match="another chain"):
         verify_report(report)
+
+
+def test_planned_income_stands_beside_what_came_and_is_proven(village, write, tmp_path):
+    came, budget = read_rows(write())["Interest on loans"], tmp_path / "budget.toml"
+    budget.write_bytes(BUDGET)
+    report = write(budget=budget)
+    rows = read_rows(report)
+    assert rows["Interest on loans"] == ["9,000.00", *came] and rows["All income"][0] == "9,250.00"
+    assert rows["Other income"] == ["250.00", "0.00", "0.00"] and "on 2026-03-03" in report.read_text()
+    verify_report(report)
+    humbler = BUDGET.replace(b"9,000", b"1,000")
+    report.write_text(report.read_text().replace("9,000.00", "1,000.00").replace("9,250.00", "1,250.00"))
+    change_proofs(
+        report,
+        lambda one: replace(one, basis=replace(one.basis, budget=replace(one.basis.budget, content=humbler))),
+    )
+    with pytest.raises(OperationError, match="not a file that was put on record"):
+        verify_report(report)
+    for size, words in ((BUDGET_BYTES_MAX, "put on record"), (BUDGET_BYTES_MAX + 1, "more than")):
+        budget.write_bytes(BUDGET.ljust(size))
+        with pytest.raises(OperationError, match=words):
+            write(budget=budget)
+
+
+def test_a_gateway_shows_the_planned_income_of_its_folder_if_that_is_on_record(village):
+    file = village.gateway.service.home / "budget-2026.toml"
+    for content in (BUDGET, BUDGET + b"#"):
+        file.write_bytes(content)
+        assert ("9,250.00" in str(village.gateway.call("report_get")["report"])) == (content == BUDGET)
+    file.unlink()
 
 
 def test_the_proofs_name_no_member(write):

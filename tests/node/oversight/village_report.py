@@ -3,19 +3,21 @@
 from node.cli.payments import build_transaction, sign_transaction
 from node.localnet.demo_coop import NAMES, SUPERVISOR, YUAN
 from node.localnet.demo_genesis import demo_address
+from protocol.contracts import documents
 from protocol.contracts.audit.records import NO_TEXT, FindingState, ReaderKind, Scope, Weight
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.surplus import plans
 from protocol.contracts.surplus.records import FundShare, Line, Measure, Reserve, Rules, Sample, Source, Terms
 from protocol.contracts.surplus.rows import compute_payout
 from protocol.contracts.voting.records import Vote
-from protocol.crypto import public_key_of
+from protocol.crypto import public_key_of, sha256
 from tests.node.oversight.village_years import PAPER, Village, day_of, live_two_years, noon_of
 from tests.protocol.calls import audit, surplus, treasury
 
 SHARES = Measure(Source.SHARES, 1, Sample.MONTH_END)
 DIVIDEND = Line("Dividend on shares", SHARES, rate_ppm=20_000, tax_bp=500)
 BONUS = Line("Bonus on savings", Measure(Source.SAVINGS, 0, Sample.MONTH_END), pool=1_000 * YUAN, cost=True)
+BUDGET = b'year = 2026\n[income]\n4010 = "9,000.00"\n4090 = "250.00"\n'
 TITLE = 'A roof for the <b>store</b> & "shed"'
 
 
@@ -56,6 +58,7 @@ def make_reported_village(path):
     village = Village(path, "2025-01-06", plans.set_rules.instruction(1, Rules((Reserve(0, 2_000),))))
 
     def plan_and_spend():
+        village.do("eve", documents.register.instruction(demo_address("eve"), sha256(BUDGET), "budget", 0))
         for name, planned, spent in (("office", 150, 95), ("seeds", 100, 80)):
             line = village.do("dan", treasury.allot(1, name, planned * YUAN, 2026, False, "", False))
             village.spend(line, spent)

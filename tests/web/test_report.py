@@ -9,7 +9,7 @@ from node.cli.operator.year_report import write_annual_report
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from tests.cluster.real_cluster import coopd, wait_until
-from tests.node.oversight.village_report import make_reported_village
+from tests.node.oversight.village_report import BUDGET, make_reported_village
 from tests.web.looking import look_at, need_axe, taste
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -21,6 +21,7 @@ def test_it_prints_on_one_sheet_and_begins_with_what_members_got(phone, tmp_path
     village, tab = make_reported_village(tmp_path / "store"), phone()
     config = village.copy_home(tmp_path / "node")
     village.store.close()
+    (config.home / "budget-2026.toml").write_bytes(BUDGET)
     for language, got in (("en", "Members got"), ("zh", "分给社员")):
         monkeypatch.setattr(session, "terminal", Terminal(language=language))
         write_annual_report(config, 2026, tmp_path / f"{language}.html", "")

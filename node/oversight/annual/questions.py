@@ -31,7 +31,7 @@ _ALL_INCOME: Final = Bilingual("All income", "收入合计")
 _COSTS: Final = (
     (Bilingual("Interest to savers and lenders", "付出的利息"), (5010,)),
     (Bilingual("Running the co-op", "日常开支"), (5020,)),
-    (Bilingual("Set aside for bad loans", "提取贷款损失准备"), (5030,)),
+    (Bilingual("Newly set aside for bad loans", "本年提取的贷款损失准备"), (5030,)),
 )
 _COSTS_WITH_FEW_SAVERS: Final = (
     (Bilingual("Interest, and running the co-op", "付出的利息和日常开支"), (5010, 5020)),
@@ -41,7 +41,7 @@ _ASSETS: Final = (
     (Bilingual("At the bank and in the tills", "银行存款和库存现金"), (1010, 1020)),
     (Bilingual("Lent to members", "社员贷款"), (1110,)),
     (Bilingual("Interest still to come in", "还没收到的利息"), (1120, 1130)),
-    (Bilingual("Set aside for bad loans", "贷款损失准备"), (1190,)),
+    (Bilingual("Less: set aside for bad loans", "减：贷款损失准备"), (1190,)),
     (Bilingual("Investments", "对外投资"), (1410,)),
     (Bilingual("Buildings and equipment", "房屋和设备"), (1510,)),
 )
@@ -122,10 +122,10 @@ def list_sections(figures: Figures) -> list[Section]:
         report.tell_in_short(),
         report.tell_earned(),
         report.tell_shared(),
+        report.tell_budget(),
         report.tell_owned(),
         report.tell_owed(),
         report.tell_late(),
-        report.tell_budget(),
         report.tell_decisions(),
         report.tell_findings(),
     ]
@@ -205,6 +205,8 @@ class _Report:
         """Four numbers."""
         to_members = -sum(self._year.closing.get(one, 0) for one in _OWED_TO_MEMBERS)
         owed = Bilingual("{sum} of it to members", "其中社员的钱 {sum}", sum=self._write(to_members))
+        if to_members and to_members == -_sum_closing(self._year, 2):
+            owed = Bilingual("all of it is members' money", "全部是社员的钱")
         undecided = Bilingual("not decided yet", "还没有表决")
         got = Bilingual("together, before tax", "合计，含税") if self._year.sharing else undecided
         earned = (
@@ -279,7 +281,7 @@ class _Report:
         return [
             self._row(Bilingual("The surplus", "本年盈余"), lambda year: year.result),
             *self._row_if_any(
-                Bilingual("Costs that went to members", "已列入支出、分给社员的部分"),
+                Bilingual("Members' part among the costs", "已列入支出、分给社员的部分"),
                 sum_lines(lambda line, sums: sums.gross * line.cost),
             ),
             *self._row_if_any(
@@ -420,7 +422,10 @@ class _Report:
         earlier = before.budget if before else {}
         spent_earlier = [name for name, (_, spent) in earlier.items() if spent]
         rows = [
-            Row(name, tuple(map(self._write, (*amounts, earlier.get(name, (0, None))[1]))))
+            Row(
+                Bilingual("Spent on {name}", "支出：{name}", name=name),
+                tuple(map(self._write, (*amounts, earlier.get(name, (0, None))[1]))),
+            )
             for name, amounts in (dict.fromkeys(spent_earlier, (None, None)) | year.budget).items()
         ]
         planned, spent = map(sum, zip(*year.budget.values(), strict=True))
@@ -459,7 +464,7 @@ class _Report:
         )
         title = Bilingual("What did auditors find, and what was done?", "审计发现了什么，处理得怎样？")
         where = Bilingual(
-            "Ask the supervisors for the words of a finding.", "问题的具体内容，请向监事会查询。"
+            "The supervisors can tell you what a finding says.", "问题的具体内容，请向监事会查询。"
         )
         return Section(title, ("",), rows, where if self._figures.findings else none)
 

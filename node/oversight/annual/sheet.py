@@ -125,7 +125,7 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
         for letter, section in zip("ABCDEFGHI", list_sections(figures), strict=True)
     ]
     period = say(
-        "From {first} to {last}. What we own and owe is that of the last day. Amounts are in {currency}.",
+        "From {first} to {last}. What we own and owe is as of the last day. Amounts are in {currency}.",
         "{first}至{last}。资产和负债是最后一天的数。金额单位：{currency}。",
         first=_write_day(figures.first_day, say),
         last=_write_day(figures.last_day, say),
@@ -158,14 +158,14 @@ def _list_notes(figures: Figures, height: int, say: Say) -> list[str]:
             height=height,
         ),
         say(
-            "{sign} Rests on the word of who made this report: it comes from members' own records, which "
-            "auditors can see.",
+            "{sign} Not proven: it comes from members' own records, which only auditors can check.",
             "{sign} 这些数字来自社员个人的记录，不附证明，以编制人所报为准；审计员可以查核。",
             sign=STATED,
         ),
         say(
-            "Anybody can check all other numbers, with the report's two files: coop verify report",
-            "其余数字，任何人都可以用报告文件和证明文件核对：coop verify report",
+            "Anybody can check all other numbers with the report's two files; a wrong one is named by its "
+            "mark, such as B1: coop verify report",
+            "其余数字，任何人都可以用报告文件和证明文件核对，不符的按编号（如 B1）指出：coop verify report",
         ),
     ]
 

@@ -81,7 +81,11 @@ def test_it_says_what_happened_and_its_rows_add_up(village, write):
     rows = read_rows(report)
     assert rows["Dividend on shares"] == ["1,000.00", "1,000.00"]  # 2 % of 50 x 1,000.00
     assert rows["Bonus on savings"] == ["999.99", "0.00"] and rows["of it tax, kept back"][0] == "50.00"
-    assert rows["Running the co-op"] == ["355.00", "180.00"] and rows["seeds"] == ["100.00", "80.00", "0.00"]
+    assert rows["Running the co-op"] == ["355.00", "180.00"] and rows["Spent on seeds"] == [
+        "100.00",
+        "80.00",
+        "0.00",
+    ]
     assert rows["of it over 30 days late\xa0†"] == ["5,500.00", "2,500.00"]
     assert rows["Finding 1, minor"] == ["closed"] and rows["Finding 2, major"] == ["overdue"]
     assert rows["A roof for the &lt;b&gt;store&lt;/b&gt; &amp; &quot;shed&quot;"] == ["0", "10"]
@@ -95,7 +99,9 @@ def test_it_says_what_happened_and_its_rows_add_up(village, write):
         assert of["We own in all"] == of["We owe in all"] + of["Ours, if all debts were paid"]
         assert of["All income"] - of["All costs"] == of["The surplus"]
         shared = of["Members got in all"] + of["Into the reserve and funds"] + of["Stays for later years"]
-        brought = of["The surplus"] + of["Costs that went to members"] + of["From earlier years and funds"]
+        brought = (
+            of["The surplus"] + of["Members&#x27; part among the costs"] + of["From earlier years and funds"]
+        )
         assert brought == of["To share out"] == shared
         with village.books() as books:
             assert of["Interest on loans"] * 100 == dict(list_results(books.view, 1, year, year))[4010]
@@ -108,7 +114,7 @@ def test_it_verifies_without_a_network_also_as_an_editor_saved_it(write, capsys,
     report.write_bytes(report.read_text().replace("\n", "\r\n").encode("utf-8-sig"))
     verify_report(report)
     said = capsys.readouterr().out
-    assert "The report of 2026 is what the books say" in said and "marked †: A4, F2, F3, I3, I4" in said
+    assert "The report of 2026 is what the books say" in said and "marked †: A4, G2, G3, I3, I4" in said
 
 
 def test_each_number_with_one_digit_changed_is_named(village, write):

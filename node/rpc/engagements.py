@@ -240,15 +240,21 @@ def _list_members(call: Call, method: Method[Call], need: Need, result: Any) -> 
         return tuple(sorted(filter(None, [find_by_account(view, one) for one in whose])))
 
 
+def _name_scope(scope: int) -> str:
+    """Write a scope as it is typed."""
+    return ",".join(name.lower() for name, bit in vars(Scope).items() if name.isupper() and scope & bit)
+
+
 def _refuse(method: str, need: Need, holding: tuple[int, Terms]) -> RpcFailure:
     number, terms = holding
     first, last = _write_days(terms)
+    days = "" if need.days in (None, _ALWAYS) else f" ({' - '.join(sorted(set(need.days or ())))})"
     return RpcFailure(
         "reader.outside",
         method=method,
-        asked=need.scope,
+        asked=_name_scope(need.scope) + days,
         number=number,
-        scope=terms.scope,
+        scope=_name_scope(terms.scope),
         first=first,
         last=last,
     )

@@ -5,7 +5,6 @@ Everything is a call of the contracts `lending` and `security`; what they ask an
 
 import datetime
 from collections.abc import Iterator
-from contextlib import suppress
 from pathlib import Path
 from typing import Any, Literal
 
@@ -17,7 +16,7 @@ from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.arguments import NoMember, Words, find_method
 from node.cli.member.cash import place_order
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import ask, ask_all, open_actor, open_words
+from node.cli.member.submit import ask, ask_all, ask_unhidden, open_actor, open_words
 from node.cli.member.value_words import show_day
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure, in_language
@@ -443,11 +442,7 @@ def risk(currency: str = "", /) -> None:
     """
     client, words = _open()
     asset = words.find_asset(currency)
-    found = client.call("loan_getRisk", asset=asset.number)
-    if "hidden" in found:
-        with suppress(Failure):  # Holders of an office see all; who has no key here, what is public.
-            client.sign_in()
-            found = client.call("loan_getRisk", asset=asset.number)
+    found = ask_unhidden(client, "loan_getRisk", asset=asset.number)
     session.terminal.show(found, "\n".join(told.show_risk(found, _money(words, asset.number))))
 
 

@@ -10,12 +10,13 @@ from node.cli.member.call_words import say_method, say_purpose
 from node.cli.member.member_session import known_contracts, say, session
 from node.cli.member.module_arguments import ArgumentReader
 from node.cli.member.module_pages import write_rows
-from node.cli.member.submit import open_actor, open_words
+from node.cli.member.submit import ask_unhidden, open_actor, open_words
 from node.cli.member.value_words import show_field, show_value
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NAME_ONE
 from node.modules.schema import name_rows, name_values
+from node.privacy import FEWER
 from node.rpc.values import camel, kind_json, kind_value
 from protocol.codec import Value
 from protocol.plugin.v2 import Module
@@ -100,8 +101,11 @@ def query_contract(
     }
     if at is not None:
         params["at"] = at
-    answer = client.call(f"{contract}_{camel(found.name)}", **params)
+    answer = ask_unhidden(client, f"{contract}_{camel(found.name)}", **params)
     asset = known.get("asset")
+    if "hidden" in answer:
+        why = Bilingual("What is of {few} members is left out.", "涉及{few}社员的数字没有显示。", few=FEWER)
+        session.terminal.note(session.terminal.translate(why))
     session.terminal.show(answer, lambda: "\n".join(show_answer(found.result, answer["value"], words, asset)))
 
 

@@ -19,7 +19,7 @@ from node.cli.member.statement_proof import (
     fetch_statement,
     open_pages,
 )
-from node.cli.member.submit import ask, open_words
+from node.cli.member.submit import open_words
 from node.cli.member.value_words import name_of
 from node.cli.payments import find_asset
 from node.cli.terminal import Exit, Failure
@@ -35,7 +35,6 @@ from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
 from protocol.contracts.ledger.accounts import MEMBER_FREE, AccountName, Side, account_key
-from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX, MEMO_BYTES_MAX
 from protocol.types import TxId
@@ -51,6 +50,7 @@ def show_statement(
     from_day: str = "",
     to_day: str = "",
     savings: int | None = None,
+    of: str = "",
 ) -> None:
     """Show what was posted to your balance, newest first, with the balance after it.
 
@@ -61,10 +61,10 @@ def show_statement(
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
         savings: Number of a savings account, in place of your balance.
+        of: For auditors: contact or address of another member; name days of your engagement.
     """
     limit = read_number(min(limit, PAGE_ROWS), 1, PAGE_ROWS, "--limit")
-    account, place = _open_account(currency, savings)
-    days = read_days(from_day, to_day, place.day(place.time))
+    account, place, days = _open_account(currency, savings, from_day, to_day, of)
     if verify:
         _show_proven(*_prove(account, place, days))
         return
@@ -121,8 +121,7 @@ def export_statement(
         from node.exports.xlsx_form import write_account
 
         write = write_account
-    account, place = _open_account(currency, savings)
-    _, export, place = _prove(account, place, read_days(from_day, to_day, place.day(place.time)))
+    _, export, place = _prove(*_open_account(currency, savings, from_day, to_day))
     try:
         text = write(export, place)
     except Rejected as rejected:
@@ -144,49 +143,51 @@ def export_statement(
     )
 
 
-def _open_account(currency: str, savings: int | None) -> tuple[bytes, Place]:
-    """Return the account that was asked for, with its asset and the time as the node tells them."""
+def _open_account(
+    currency: str, savings: int | None, from_day: str, to_day: str, of: str = ""
+) -> tuple[bytes, Place, Days]:
+    """Return the account and the days that were asked for, with asset and time as the node tells them."""
     client, chain = session.client(), session.home.chain()
-    genesis, words = chain.genesis, open_words(client, chain.genesis)
-    if savings is None:
-        asset = find_asset(client, straighten(currency) or None)
-        account = account_key(session.me().address, MEMBER_FREE, asset.number)
-    else:
-        from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS, TERM_DEPOSIT
-
-        kept = ask(client, "savings_account", account=read_number(savings, 1, (1 << 32) - 1))
-        product = ask(client, "savings_product", product=kept["product"])
-        asset = words.asset(product["asset"])
-        account = account_key(
-            ADDRESS_OF,
-            TERM_DEPOSIT if product["kind"] == ProductKind.FOR_A_TERM else SAVINGS,
-            asset.number,
-            savings,
-        )
-    assets = {asset.number: Asset(asset.symbol, asset.decimals)}
-    return account, Place(
+    genesis, now = chain.genesis, open_words(client, chain.genesis).now
+    place = Place(
         genesis.name,
         chain.hrp,
         genesis.utc_offset_seconds,
-        assets,
+        {},
         0,
-        words.now,
+        now,
         genesis.compute_hash(),
         say,
         cache(name_of),
     )
+    days = read_days(from_day, to_day, place.day(now))
+    if savings is None:
+        asset = find_asset(client, straighten(currency) or None)
+        owner = session.home.find_address(of) if of else session.me().address
+        account = account_key(owner, MEMBER_FREE, asset.number)
+    else:
+        from protocol.contracts.savings.records import ADDRESS_OF
+
+        # Its record is of today, which an auditor's days may not include; its statement is of his days.
+        number = read_number(savings, 1, (1 << 32) - 1)
+        told = client.call("savings_getStatement", account=number, first=_BEHIND_ALL_ROWS, **_name_ends(days))
+        asset = find_asset(client, told["currency"])
+        account = account_key(ADDRESS_OF, int(told["account"].split("/")[1]), asset.number, number)
+    return account, replace(place, assets={asset.number: Asset(asset.symbol, asset.decimals)}), days
+
+
+def _name_ends(days: Days) -> dict[str, str]:
+    ends = {"fromDay": days.first, "toDay": days.last}
+    return {end: format_day(day) for end, day in ends.items() if day is not None}
 
 
 def _fetch_newest(account: bytes, place: Place, days: Days, limit: int) -> tuple[list[Posting], int]:
     """Return the newest postings of some days on the node's word, and how many it has before them."""
     ask_page = open_pages(session.client(), account, place.hrp)
-    ends = {"fromDay": days.first, "toDay": days.last}
-    stretch = ask_page(
-        first=_BEHIND_ALL_ROWS, **{end: format_day(day) for end, day in ends.items() if day is not None}
-    )
+    stretch = ask_page(first=_BEHIND_ALL_ROWS, **_name_ends(days))
     oldest, last = stretch["firstRow"], stretch["lastRow"]
     first = max(oldest, last - limit + 1)
-    rows = ask_page(first=first, limit=last - first + 1)["rows"] if first <= last else []
+    rows = ask_page(first=first, limit=last - first + 1, **_name_ends(days))["rows"] if first <= last else []
     postings = [
         replace(
             decode_posting(account, row["sequence"], read_hex(row["raw"], JOURNAL_ROW_BYTES_MAX)),

@@ -5,6 +5,7 @@ it is signed, so a refusal costs nothing; what is shown afterwards is what the p
 """
 
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -277,6 +278,16 @@ def say_fee(terms: GasTerms, gas_limit: int, words: Words) -> None:
             gas=gas_limit - terms.free,
         )
         session.terminal.note(said)
+
+
+def ask_unhidden(client: RpcClient, method: str, **params: Any) -> Any:
+    """Call a method; where totals of few members are hidden, once more as who acts: an officer sees them."""
+    answer = client.call(method, **params)
+    if "hidden" in answer:
+        with suppress(Failure):  # Who has no key here sees what is public.
+            client.sign_in()
+            return client.call(method, **params)
+    return answer
 
 
 def ask(client: RpcClient, method: str, **params: Any) -> Any:

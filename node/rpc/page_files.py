@@ -22,7 +22,7 @@ MEDIA_TYPES: Final = {
     ".webmanifest": "application/manifest+json",
 }
 _BOOKS: Final = "books/"
-_FETCHED_LATER: Final = ("modules/",)
+_FETCHED_LATER: Final = ("modules/", "secret/", "screens/report.js")
 
 
 class Page(NamedTuple):

@@ -15,7 +15,7 @@ export const candidateName = ({ member }) => t('memberNumber', { n: member });
 const send = ({ proposal, title }, method, values, names) =>
   act([[method, { proposal, ...values }]], { names: { proposal: () => title, ...names } });
 
-const choices = (cast, chosen) =>
+export const choices = (cast, chosen) =>
   h(
     'div.ballot',
     Object.keys(CHOICES).map((name) =>
@@ -77,12 +77,10 @@ function sealed(one, { isSealed }) {
   ];
 }
 
-function ranking(one, candidates) {
+/** `cast` gets the candidates in their order, and that in words. */
+export function ranking(candidates, cast) {
   const order = draft.ranking ?? [];
-  const names = {
-    ranking: (all) =>
-      all.map((number) => candidateName(candidates.find((who) => who.candidate === number))).join(' › '),
-  };
+  const said = order.map((number) => candidateName(candidates.find((who) => who.candidate === number))).join(' › ');
   const toggle = (who) => {
     const place = order.indexOf(who.candidate) + 1;
     const next = place ? order.filter((other) => other !== who.candidate) : [...order, who.candidate];
@@ -93,7 +91,7 @@ function ranking(one, candidates) {
   return card(
     t('rank'),
     candidates.filter((who) => !who.hasLeft).map(toggle),
-    order.length > 0 && signButton(t('continue'), () => send(one, 'voting.rank', { ranking: order }, names)),
+    order.length > 0 && signButton(t('continue'), () => cast(order, said)),
   );
 }
 
@@ -117,7 +115,15 @@ function spreading(one, options) {
   );
 }
 
-export function ballot({ one, mine, may, election, candidates, options }) {
+/** The steps of a secret ballot are fetched when one is opened. */
+export async function loadSecret({ one, may, candidates }) {
+  if (!one.isSecret || !may?.mayVote) return null;
+  const part = await import('./secret/ballot.js');
+  if (!part) throw new Refused('away');
+  return part.load(one, candidates);
+}
+
+export function ballot({ one, mine, may, election, candidates, options, secret }) {
   const { state, policy } = one;
   const simply = (text, method) => signButton(text, () => send(one, method), 'second');
   if (state === 'draft') return !one.signers.includes(me.member) && simply(t('sponsor'), 'voting.sponsor');
@@ -126,11 +132,13 @@ export function ballot({ one, mine, may, election, candidates, options }) {
   if (me.coop.time < one.starts)
     return election && !candidates.some((who) => who.member === me.member) && simply(t('stand'), 'voting.stand');
   if (!may.mayVote) return hint(t('mayNotVote'));
+  if (secret) return secret();
   if (policy.sealed) return sealed(one, mine);
   const voted = (mine.choice || mine.hasPaper) && h('p.tick', t('voted'));
   if (voted && !policy.replace) return voted;
   const paper = {
-    election: () => ranking(one, candidates),
+    election: () =>
+      ranking(candidates, (order, said) => send(one, 'voting.rank', { ranking: order }, { ranking: () => said })),
     priorities: () => spreading(one, options),
     program: () => choices((name) => send(one, 'voting.vote', { choice: CHOICES[name] }), mine.choice),
   };

@@ -34,6 +34,12 @@ const WORDS = {
 
 export const pick = (english, chinese) => (me.lang === 'zh' ? chinese : english);
 
-export const word = (key, gaps = {}) => pick(...WORDS[key]).replace(/\{(\w+)\}/g, (_, name) => gaps[name]);
+/** Make the function that says a word of a table, with its gaps filled. */
+export const speak =
+  (words) =>
+  (key, gaps = {}) =>
+    pick(...words[key]).replace(/\{(\w+)\}/g, (_, name) => gaps[name]);
+
+export const word = speak(WORDS);
 
 export const capital = (text) => text.slice(0, 1).toUpperCase() + text.slice(1);

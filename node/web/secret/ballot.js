@@ -1,0 +1,116 @@
+// A secret ballot: choose and ask for the clerks' signatures, hand it in, find it among the counted ones.
+// Who reads what this device keeps of a ballot knows the vote.
+import { act } from '../act.js';
+import { choices, ranking } from '../ballots.js';
+import { CHOICES, METHODS } from '../calls.js';
+import { encode, hex, number, random, unhex } from '../codec.js';
+import { button, closeSheet, openSheet, signButton } from '../controls.js';
+import { h, reload } from '../dom.js';
+import { keep, me } from '../me.js';
+import { hint } from '../parts.js';
+import { Refused, ask } from '../rpc.js';
+import { DAY, date, t } from '../words.js';
+import { KEY_BYTES, SALT_BYTES, blind, encodeMessage, keyBytes, unblind } from './blind_rsa.js';
+import { word } from './words.js';
+
+const MARKS_MAX = 32;
+const TOKENS_END_SECONDS = DAY;
+METHODS['voting.ask_token'] = [22, 26, 'account proposal blinded'];
+
+function refuse(key, gaps) {
+  const [message, why, fix] = word(key, gaps).split('\n');
+  return new Refused(`secret.${key}`, { message, data: { why, fix } });
+}
+
+/** Each try is kept: one without an answer may yet be the one that counts. */
+const listTries = (proposal) => me.secretBallots?.[proposal] ?? [];
+const keepTries = (proposal, tries) => keep({ secretBallots: { ...me.secretBallots, [proposal]: tries } });
+
+/** For each clerk the modulus, the number that is to be signed, and the factor that hides it. */
+function expand(proposal, clerks, { token, marks, secrets }) {
+  const message = encode(['secret ballot', unhex(me.coop.genesisHash), proposal, unhex(token), marks]);
+  return Promise.all(
+    secrets.map(async ({ salt, factor }, at) => {
+      const modulus = BigInt(clerks[at].modulus);
+      return [modulus, await encodeMessage(modulus, message, unhex(salt)), BigInt(factor) % modulus];
+    }),
+  );
+}
+
+async function askToken({ proposal, title }, clerks, marks, choice) {
+  if (marks.length > MARKS_MAX) throw refuse('tooMany', { n: MARKS_MAX });
+  // With twice the bytes of the modulus, the rest of a factor is even.
+  const secrets = clerks.map(() => ({ salt: hex(random(SALT_BYTES)), factor: hex(random(2 * KEY_BYTES)) }));
+  const drawn = { token: hex(random(32)), marks, secrets };
+  const blinded = (await expand(proposal, clerks, drawn)).map((one) => blind(...one));
+  if (blinded.includes(null)) throw refuse('badKey');
+  keep({}); // another tab may have tried since
+  keepTries(proposal, [...listTries(proposal), drawn]);
+  return act([['voting.ask_token', { proposal, blinded: blinded.map(keyBytes) }]], {
+    say: () => word('effect', { title }),
+    more: () => [h('p.effect', choice), hint(word('final'))],
+  });
+}
+
+async function handIn(proposal, clerks, signed) {
+  for (const kept of listTries(proposal)) {
+    const numbers = await expand(proposal, clerks, kept);
+    const signatures = numbers.map((one, at) => unblind(...one, number(unhex(signed[at]))));
+    if (signatures.length < clerks.length || signatures.includes(null)) continue;
+    const ballot = hex(encode([proposal, [unhex(kept.token), kept.marks, signatures.map(keyBytes)]]));
+    await ask({ taken: ['gov_castSecret', { ballot }] }, null); // as a stranger
+    keepTries(proposal, [{ ...kept, isHandedIn: true }]);
+    return reload();
+  }
+  throw refuse('elsewhere');
+}
+
+/** All ballots are read: asking for one would tell the node whose it is. */
+async function findOwn(proposal) {
+  const [{ token, marks }] = listTries(proposal);
+  let [page, isCounted] = [[], false];
+  do {
+    ({ page } = await ask({ page: ['voting_secretBallots', { proposal, after: page.at(-1)?.token ?? null }] }, null));
+    isCounted ||= page.some((one) => one.token === token && String(one.marks) === String(marks));
+  } while (page.length);
+  openSheet(word('find'), () => [h('p', word(isCounted ? 'counted' : 'notCounted')), button(t('ok'), closeSheet)]);
+}
+
+function paper(one, candidates, clerks) {
+  const until = one.ends - TOKENS_END_SECONDS;
+  if (me.coop.time >= until) return hint(word('tooLate'));
+  if (!clerks.length) return hint(word('noClerks'));
+  return [
+    one.kind === 'election'
+      ? ranking(candidates, (order, said) => askToken(one, clerks, order, said))
+      : choices((name) => askToken(one, clerks, [CHOICES[name]], t(name))),
+    hint(word('twoSteps', { until: date(until, 'hour') })),
+  ];
+}
+
+function view(one, candidates, clerks, signed) {
+  const { proposal, ends } = one;
+  const [kept] = listTries(proposal);
+  const until = date(ends, 'hour');
+  const send = (text, kind) => signButton(text, () => handIn(proposal, clerks, signed), kind);
+  if (kept?.isHandedIn)
+    return [
+      h('p.tick', word('handedIn')),
+      signButton(word('find'), () => findOwn(proposal), 'second'),
+      send(word('again'), 'quiet'),
+    ];
+  if (!signed) return paper(one, candidates, clerks);
+  if (!kept) return hint(word('elsewhere').replaceAll('\n', ' '));
+  if (signed.length < clerks.length) return h('p', word('waits', { n: signed.length, all: clerks.length, until }));
+  return [h('p', word('signed', { until })), send(word('handIn')), hint(word('seen'))];
+}
+
+/** Ask how a secret vote stands for this member; returns the view of it. */
+export async function load(one, candidates) {
+  const { proposal } = one;
+  const { poll, signed } = await ask({
+    poll: ['voting_poll', { proposal }],
+    signed: ['voting_token', { proposal, member: me.member }],
+  });
+  return () => view(one, candidates, poll.clerks, signed);
+}

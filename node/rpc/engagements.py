@@ -248,7 +248,7 @@ def _name_scope(scope: int) -> str:
 def _refuse(method: str, need: Need, holding: tuple[int, Terms]) -> RpcFailure:
     number, terms = holding
     first, last = _write_days(terms)
-    days = "" if need.days in (None, _ALWAYS) else f" ({' - '.join(sorted(set(need.days or ())))})"
+    days = f" ({' - '.join(sorted(set(need.days)))})" if need.days and need.days != _ALWAYS else ""
     return RpcFailure(
         "reader.outside",
         method=method,

@@ -181,7 +181,7 @@ class _Report:
         return [self._row(label, value, style=style)] if is_any else []
 
     def _by_year(self, amounts: Callable[[Year], dict[int, int] | None]) -> list[dict[int, int] | None]:
-        return [year and amounts(year) for year in self._figures.years]
+        return [amounts(year) if year else None for year in self._figures.years]
 
     def _rows_by_class(
         self,
@@ -392,7 +392,7 @@ class _Report:
             Bilingual("What did we plan, and what came?", "计划多少，实际多少？"),
             self._figures.planned_income,
         )
-        rows, texts = [], list[str]()
+        rows, texts = list[Row](), list[str]()
         if planned:
             rows += self._list_planned_income(planned.amounts)
             day = format_day(planned.day)

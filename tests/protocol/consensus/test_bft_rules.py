@@ -6,7 +6,7 @@ import pytest
 
 from protocol.chain.certificate import Vote
 from protocol.chain.evidence import EvidenceKind
-from protocol.consensus.bft_rounds import VIEWS_AHEAD_MAX
+from protocol.consensus.bft_rounds import VIEWS_AHEAD_MAX, VIEWS_BEHIND_MAX
 from protocol.consensus.bft_state import BftState
 from protocol.consensus.effects import Broadcast, Effect
 from protocol.consensus.inputs import WorkWaiting
@@ -130,6 +130,15 @@ def test_b5_votes_too_far_ahead_are_dropped(ahead: int, is_kept: bool) -> None:
     play = Play()
     play.say(0, [1], PREVOTE, ahead, None)
     assert (ahead in play.nodes[0].bft._heard.rounds._rounds) is is_kept
+
+
+@pytest.mark.parametrize(("behind", "is_kept"), [(VIEWS_BEHIND_MAX, True), (VIEWS_BEHIND_MAX + 1, False)])
+def test_b5_rounds_too_far_behind_are_forgotten(behind: int, is_kept: bool) -> None:
+    play = Play()
+    play.say(0, [1], PREVOTE, 0, None)
+    rounds = play.nodes[0].bft._heard.rounds
+    rounds.keep_near(View(behind))
+    assert (0 in rounds._rounds) is is_kept
 
 
 def test_b5_one_vote_of_each_validator_round_and_kind() -> None:

@@ -35,7 +35,7 @@ def test_an_example_goes_from_the_closing_to_the_slip(case: dict, language: str,
     given, expect = case["given"], case["expect"]
     members, year = sorted({row[0] for row in expect["rows"]}), given["year"]["name"]
     (plan := tmp_path / "plan.toml").write_text(write_plan(given))
-    with hand_over(live(tmp_path / "store", given, members[-1]), members, language) as operators:
+    with hand_over(live(tmp_path / "store", given, members[-1] + 1), members, language) as operators:
         assert f"{write_money(given['result'])} CNY" in operators.as_board(f"year close {year}")
         operators.settle()
         left = write_money(expect["steps"]["left"])

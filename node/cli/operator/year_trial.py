@@ -15,7 +15,7 @@ from node.config import Config
 from node.exports.memo_text import show_line
 from node.messages.columns import line_up
 from node.messages.message import Bilingual
-from node.messages.percent import PPM, write_percent
+from node.messages.percent import BP, PPM, write_percent
 from node.messages.vocabulary import choose_vocabulary
 from node.oversight.payout_effect import Crossed, list_crossed
 from node.rpc.amounts import format_amount
@@ -141,8 +141,8 @@ def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None 
 
 
 def _say_bound(rule: str, value: int | str | bytes | None, money: Money) -> str:
-    if isinstance(value, int) and rule.endswith("_ppm"):
-        return write_percent(value, PPM, decimals=0)
+    if isinstance(value, int) and rule.endswith(("_ppm", "_bp")):
+        return write_percent(value, PPM if rule.endswith("_ppm") else BP, decimals=0)
     plain = "-" if value is None else "0x" + value.hex() if isinstance(value, bytes) else str(value)
     return say_bound(rule, value, money) or plain
 

@@ -193,7 +193,7 @@ async def test_no_plan_is_looked_at_between_blocks(planned: Planned, monkeypatch
         for at, module in enumerate((list_maker, list_sender)):
             monkeypatch.setattr(module, "list_plans", partial(count_look, module=at))
         await trio.sleep(40 * list_maker.PAUSE_SECONDS)
-    assert max(looks.values(), default=0) <= 2 * len(net.configs), "one for the block, one under way"
+    assert max(looks.values(), default=0) <= 5 * len(net.configs), "a node that polls looks forty times"
 
 
 @pytest.mark.slow

@@ -82,9 +82,9 @@ def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
     word = state.kind.words.get(state.value, "") if state and isinstance(state.kind, Named) else ""  # type: ignore[arg-type]
     coming = speaker.fill(speaker.pick(module.words.next.get(word, ("", ""))), row)
     lines = [speaker.show(number, row) + (say(": ", "：") + speaker.state(word) if word else "")]
-    lines += list_lines(
-        speaker, flatten(row), (key, kind.title, kind.state, *([kind.next] if coming else []))
-    )
+    lines.insert(0, speaker.pick(module.words.warning))
+    told = (key, kind.title, kind.state, *kind.hidden, *([kind.next] if coming else []))
+    lines += list_lines(speaker, flatten(row), told)
     for own in mine:
         lines += [
             say("Yours:", "您的部分："),

@@ -140,10 +140,12 @@ function page(book, { kind, one, parts, mandates, next, offers }) {
   const scope = flatten(scopeOf(kind.one.fields, one));
   const key = kind.one.fields[0].name;
   const yours = [...parts.map((own) => facts(...listFacts(book, flatten(own), scope, [key]))), ...mandates.map(mandate)];
+  const told = [key, kind.title, kind.state, next && kind.next, ...kind.hidden];
   return [
     h(
       'div.head',
       h('a.more', { href: `#module/${book.module.name}` }, `‹ ${book.module.title}`),
+      kind.warning && hint(kind.warning),
       h('h1', titleOf(book, kind, one)),
       hint(
         [capital(word('numbered', { label: kind.label, n: numberOf(kind, one) })), stateOf(book, kind, scope)]
@@ -157,7 +159,7 @@ function page(book, { kind, one, parts, mandates, next, offers }) {
         yours.length > 0 && card(word('yours'), yours),
         actions(book, offers),
       ],
-      card(null, facts(...listFacts(book, scope, {}, [key, kind.title, kind.state, next && kind.next]))),
+      card(null, facts(...listFacts(book, scope, {}, told))),
     ),
   ];
 }

@@ -156,6 +156,7 @@ class Object:
         actions: for each state, the methods that may make sense in it.
         title: the field by which people know it. `state`, `asset` and `next`, the time at which the chain
             acts on it again or 0, are fields too; empty: it has none.
+        hidden: fields that only programs need; the page leaves them out.
     """
 
     name: str
@@ -167,6 +168,7 @@ class Object:
     state: str = "state"
     asset: str = "asset"
     next: str = "next"
+    hidden: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -29,6 +29,7 @@ class Words:
         queries: by query, the Chinese of its docstring.
         names: by object, argument, field or parameter, its Chinese name.
         states: by the word of a `Choice`, its Chinese.
+        warning: what the page of an object says ahead of its name.
     """
 
     title: Sentence
@@ -39,6 +40,7 @@ class Words:
     queries: Mapping[str, str] = field(default_factory=dict)
     names: Mapping[str, str] = field(default_factory=dict)
     states: Mapping[str, str] = field(default_factory=dict)
+    warning: Sentence = ("", "")
 
 
 class Movement(IntEnum):

@@ -16,7 +16,7 @@ from protocol.money import SECONDS_PER_DAY
 from protocol.plugin.v2 import Module, Money, Number
 from protocol.types import Address
 from protocol.vm.contract import EventType, Method, Query
-from protocol.vm.kinds import AMOUNT, BALANCE, POSITIVE, Data, Fields, Integer, Kind, Many, Named
+from protocol.vm.kinds import AMOUNT, BALANCE, POSITIVE, Data, Fields, Integer, Kind, Many, Named, Text
 
 AMOUNTS: Final = (AMOUNT.name, POSITIVE.name, BALANCE.name)
 PERCENT_DIGITS: Final = {"basis points": 2, "ppm": 4}
@@ -145,6 +145,8 @@ class Speaker(Wording):
                 return self._show_number(kind, value, scope)
             case Data(name="address"), bytes():
                 return self.books.name_person(Address(value))
+            case Text(name="unit"), str():
+                return show_line(value)
             case _, bytes():
                 return "0x" + value.hex()
         return say('"{text}"', "“{text}”", text=show_line(str(value)))

@@ -76,7 +76,7 @@ export function show(book, field, value, scope) {
     case 'address':
       return who(value);
     case 'text':
-      return word('quoted', { text: value });
+      return field.name === 'unit' ? value : word('quoted', { text: value });
     default:
       return String(value);
   }

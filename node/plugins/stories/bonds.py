@@ -21,7 +21,7 @@ def check(coop: Coop) -> None:
         expect((bond.units, bond.holders), (sum(one.units for one in holdings.values()), len(holdings)))
         expect(bond.owed, sum(due.amount for key, due in dues.items() if key[1] > bond.funded))
         funded = sum(due.amount for key, due in dues.items() if key[1] <= bond.funded)
-        expect(bond.held, funded if bond.issued else bond.units * bond.terms.nominal)
+        expect(bond.held, funded + bond.ahead if bond.issued else bond.units * bond.terms.nominal)
         expect(bond.state == State.LATE, bond.owed > 0)
         for key, offer in coop.records(OFFERS, number).items():
             expect(offer.units <= holdings[key].units, True)
@@ -100,8 +100,24 @@ def bo_sells(coop: Coop) -> None:
     with coop.refuses(Error.TAKER):
         coop.call(bo, bonds.send, bo, ROOF, coop.stranger("zed"), 1)
     expect(coop.call(bo, bonds.send, bo, ROOF, cy, 65), 5)
-    expect([one.record.units for one in coop.ask(bonds.query_offers, ROOF, None)], [5])
+    expect(coop.record(OFFERS, ROOF, bo).units, 5)
     expect((coop.gained(bo), coop.gained(cy)), (-697_000, -303_000))
+
+
+@story
+def paid_ahead(coop: Coop) -> None:
+    """The dairy gives no mandate and pays each time ahead, so it is never late."""
+    issuer, ana = dairy(coop), coop.member("ana")
+    coop.call(coop.officer, bonds.approve, propose(coop, make_terms(coop), mandate=False))
+    two_take_all_units(coop)
+    for amount in (40_911, 41_589 + 3_000_000):
+        with coop.refuses(Error.NOT_OWED):
+            coop.call(ana, bonds.fund, ana, ROOF)
+        expect(coop.call(issuer, bonds.fund, issuer, ROOF), amount)
+        with coop.refuses(Error.NOT_OWED):
+            coop.call(issuer, bonds.fund, issuer, ROOF)
+        coop.wait(days=183)
+    expect((coop.gained(ana), coop.record(BONDS, ROOF).state), (55_000, State.REPAID))
 
 
 @story
@@ -175,6 +191,7 @@ STORIES: Final = (
     Story("An issuer is late.", the_roof_opens, two_take_all_units, a_coupon_is_missed_and_made_good),
     Story("Units change hands.", the_roof_opens, two_take_all_units, bo_sells),
     Story("The whole village lends.", a_thousand_hold_units),
+    paid_ahead,
     too_few,
     the_coop_borrows,
     wrong_terms,

@@ -64,6 +64,8 @@ def two_buy(coop: Coop) -> None:
         mint(coop, name, notes)
     with coop.refuses(Error.WAITING):
         mint(coop, "ana", 1)
+    with coop.refuses(Error.SOLD_OUT):
+        mint(coop, "di", 205)
     with coop.refuses(Error.REPORTER):
         mint(coop, REPORTERS[0], 1)
     set_price(coop, 1_000)
@@ -112,13 +114,7 @@ def nobody_reports(coop: Coop) -> None:
 
 
 def too_many(coop: Coop) -> None:
-    """At most 100 orders wait for a value, and a co-op has at most 20 kinds of notes."""
-    people = coop.members(*[f"driver {n}" for n in range(tracker.ORDERS_MAX)])
-    coop.block(*[coop.sign(who, tracker.mint.instruction(who, FUEL, 1, 2_000)) for who in people])
-    with coop.refuses(Error.ORDERS):
-        mint(coop, "ana", 1)
-    set_price(coop, 1_000)
-    expect([coop.gained(who) for who in people], [-1_010 for _ in people])
+    """A co-op has at most 20 kinds of notes, each in the currency of its fund."""
     with coop.refuses(Error.OTHER_ASSET):
         coop.vote(tracker.open_, replace(TERMS, asset=coop.currency("EUR")), 1)
     coop.decide(*[tracker.open_.instruction(TERMS, 1) for _ in range(tracker.TRACKERS_MAX - 1)])

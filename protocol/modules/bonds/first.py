@@ -10,15 +10,17 @@ from typing import Annotated, Final, TypeAlias
 from protocol.modules.bonds.words import WORDS, Error, Why
 
 from protocol.plugin.v2 import (  # isort: skip
-    BOARD, CHAIN, MEMBERS, OWN, PPM, SECONDS_PER_DAY, VOTE, Address, After, AssetId, Choice, ContractId, Ctx,
-    Day, EventRecord, Hash, Inline, Integer, JobId, Lookup, Mandate, MemberKind, Money, Number, Object, Owner,
-    Page, Purse, QueryCtx, Rate, Record, Role, Rounding, Signed, Table, Time, Title, Uint8, Uint16, Uint32,
-    add_months, address_key, event, method, module, mul_div, query, replace, require, split, uint_key,
+    BOARD, CHAIN, MEMBERS, OWN, PPM, SECONDS_PER_DAY, VOTE, Address, After, AssetId, AtMost, Choice,
+    ContractId, Ctx, Day, EventRecord, Hash, Inline, Integer, JobId, Lookup, Mandate, MemberKind, Money,
+    Number, Object, Owner, Page, Purse, QueryCtx, Rate, Record, Role, Rounding, Signed, Table, Time, Title,
+    Uint8, Uint16, Uint32, add_months, address_key, event, method, module, mul_div, query, replace, require,
+    split, uint_key,
 )  # fmt: skip
 
 ID: Final = ContractId(1_042)
 HOLDERS_MAX: Final = 1_000
 OF_AN_ISSUER_MAX: Final = 20
+ASKED_MAX: Final = 10**6
 TOTAL_MAX: Final = 10**16
 """Minor units of one issue, so that 30 years of interest are still an amount."""
 YEARS_MAX: Final = 30
@@ -28,13 +30,14 @@ RETRY_DAYS: Final = 30
 """For so long a missed payment is tried by the mandate each day; later with each coupon."""
 ROUNDS: Final = 12 * YEARS_MAX + 3
 PAGE: Final = 50
+OFFERS_SHOWN: Final = 10
 
 BondId: TypeAlias = Annotated[int, Number("bond")]
 Sum: TypeAlias = Annotated[int, Money(of="asset")]
 InBond: TypeAlias = Annotated[int, Money(of="bond")]
 Price: TypeAlias = Annotated[int, Money(of="bond", low=1, high=10**12), "of one unit"]
 Units: TypeAlias = Annotated[int, Integer("units", 0, 10**9)]
-SomeUnits: TypeAlias = Annotated[int, Integer("units", 1, 10**6)]
+SomeUnits: TypeAlias = Annotated[int, Integer("units", 1, ASKED_MAX)]
 
 
 class State(Choice):
@@ -49,7 +52,7 @@ class State(Choice):
 
 
 class Reason(Choice):
-    """Why something is due."""
+    """Why something is due; the numbers are those of `Why`."""
 
     BACK: Final = 1
     PROCEEDS: Final = 2
@@ -90,6 +93,7 @@ class Bond(Record):
     owed: Annotated[Sum, "for the other rounds"] = 0
     late_since: Day = 0
     held: Sum = 0
+    ahead: Annotated[Sum, "that the issuer has paid in for his next payment"] = 0
     allowed: Annotated[Sum, "interest that the vote still covers"] = 0
     mandate: Mandate = 0
     job: JobId = 0
@@ -127,12 +131,12 @@ KEY: Final = uint_key("bond", 32)
 MEMBER: Final = address_key("member")
 NEWEST: Final = Lookup(2, "newest", newest=True)
 BY_ISSUER: Final = Lookup(3, "by_issuer", ("issuer",), where=lambda bond: bond.state < State.REPAID)
-BY_HOLDER: Final = Lookup(5, "by_holder", ("member",), newest=True)
+CHEAPEST: Final = Lookup(5, "cheapest", ("bond", "price"))
 DUE_TO: Final = Lookup(7, "due_to", ("member", "bond"))
 BONDS: Final = Table(ID, 1, "bond", (KEY,), Bond, lookups=(NEWEST, BY_ISSUER), purses=(Purse(),))
-HOLDINGS: Final = Table(ID, 4, "holding", (KEY, MEMBER), Holding, lookups=(BY_HOLDER,))
+HOLDINGS: Final = Table(ID, 4, "holding", (KEY, MEMBER), Holding)
 DUES: Final = Table(ID, 6, "due", (KEY, uint_key("round", 16), MEMBER), Due, lookups=(DUE_TO,))
-OFFERS: Final = Table(ID, 8, "offer", (KEY, MEMBER), Offer)
+OFFERS: Final = Table(ID, 8, "offer", (KEY, MEMBER), Offer, lookups=(CHEAPEST,))
 
 
 @event(ID, 1)
@@ -225,18 +229,19 @@ def approve(ctx: Ctx, bond: BondId) -> bool:
 
 
 @method(ID, 4, Owner("member"), gas=200)
-def ask(ctx: Ctx, member: Address, bond: BondId, units: SomeUnits) -> Units:
-    """Ask for units and pay for them; returns how many all have asked for."""
+def ask(ctx: Ctx, member: Address, bond: BondId, units: SomeUnits) -> bool:
+    """Ask for units and pay for them; what is not allotted comes back."""
     ctx.need_member(member)
     known = _need(ctx, bond, State.OPEN)
     require(ctx.time < known.terms.closes, Error.STATE)
     require(member != known.issuer, Error.OWN_BOND)
     mine = _units(ctx, bond, member) + units
-    require(mine <= known.terms.most, Error.UNITS, known.terms.most, mine)
+    require(mine <= ASKED_MAX, Error.UNITS, ASKED_MAX, mine)
     cost = units * known.terms.nominal
     ctx.collect(member, known.terms.asset, cost, bond, Why.ASKED)
     known = _hold(ctx, bond, known, member, mine)
-    return ctx.save(BONDS, bond, replace(known, units=known.units + units, held=known.held + cost)).units
+    ctx.save(BONDS, bond, replace(known, units=known.units + units, held=known.held + cost))
+    return True
 
 
 @method(ID, 5, CHAIN, gas=20_000, pause=0)
@@ -268,10 +273,9 @@ def issue(ctx: Ctx, bond: BondId) -> Units:
 def coupon(ctx: Ctx, bond: BondId) -> InBond:
     """Write what each holder is due for the period that ends today, and collect it; returns the sum."""
     known = ctx.need(BONDS, Error.NO_BOND, bond)
-    end, holders = _period_end(known), _list_holders(ctx, bond)
-    total = _interest(known.terms, known.units, max(end - known.paid_until, 0))
+    total, holders = _next_coupon(known), _list_holders(ctx, bond)
     shares = split(total, tuple([one.units for _, one in holders]))
-    _write_round(ctx, bond, replace(known, paid_until=end), holders, shares, Reason.COUPON)
+    _write_round(ctx, bond, replace(known, paid_until=_period_end(known)), holders, shares, Reason.COUPON)
     return total
 
 
@@ -309,8 +313,11 @@ def _write_round(
 
 
 def _collect(ctx: Ctx, bond: int, known: Bond) -> Bond:
-    """Collect all that is owed by the mandate, or note that the issuer is late."""
-    if not known.owed or ctx.try_collect(known.mandate, known.terms.asset, known.owed, bond, Why.FUNDED):
+    """Take all that is owed from what was paid ahead, or by the mandate, or note that the issuer is late."""
+    if known.owed <= known.ahead:
+        rest = replace(known, held=known.held - known.owed, ahead=known.ahead - known.owed)
+        return _note_funded(ctx, bond, rest)
+    if ctx.try_collect(known.mandate, known.terms.asset, known.owed, bond, Why.FUNDED):
         return _note_funded(ctx, bond, known)
     return _turn(ctx, bond, replace(known, late_since=known.late_since or ctx.day), State.LATE)
 
@@ -322,12 +329,17 @@ def _note_funded(ctx: Ctx, bond: int, known: Bond) -> Bond:
 
 @method(ID, 8, Owner("payer"), gas=300, pause=0)
 def fund(ctx: Ctx, payer: Address, bond: BondId) -> InBond:
-    """Pay all that the issuer owes, as the issuer or for him; returns it."""
-    known = _need(ctx, bond, State.LATE)
-    ctx.collect(payer, known.terms.asset, known.owed, bond, Why.FUNDED)
-    ctx.cancel(known.job)
-    ctx.save(BONDS, bond, replace(_note_funded(ctx, bond, known), job=ctx.at(ctx.time, pay, bond, None)))
-    return known.owed
+    """Pay all that the issuer owes, also for him; or, as the issuer, the next payment ahead. Returns it."""
+    known = _need(ctx, bond, State.ISSUED, State.LATE)
+    amount = known.owed or _next_payment(known) - known.ahead
+    require(known.owed > 0 or (amount > 0 and payer == known.issuer), Error.NOT_OWED)
+    ctx.collect(payer, known.terms.asset, amount, bond, Why.FUNDED)
+    if known.owed:
+        ctx.cancel(known.job)
+        ctx.save(BONDS, bond, replace(_note_funded(ctx, bond, known), job=ctx.at(ctx.time, pay, bond, None)))
+    else:
+        ctx.change(BONDS, bond, held=known.held + amount, ahead=known.ahead + amount)
+    return amount
 
 
 @method(ID, 9, CHAIN, gas=2_000, pause=0)
@@ -346,7 +358,7 @@ def _pay_out(ctx: Ctx, bond: int, known: Bond, after: DueKey | None) -> int:
     ]
     count = 0
     for (_, number, member), due in page[:PAID_A_RUN]:
-        if ctx.try_pay(member, known.terms.asset, due.amount, bond, _movement(due)):
+        if ctx.try_pay(member, known.terms.asset, due.amount, bond, Why(due.reason)):
             known, count = _note_paid(ctx, bond, known, DueKey(number, member), due), count + 1
     step = ctx.midnight(_step_day(known)) if known.units else 0
     tomorrow = ctx.midnight(ctx.day + 1)
@@ -372,7 +384,7 @@ def claim(ctx: Ctx, bond: BondId, member: Address) -> InBond:
     dues = [one for one in ctx.found(DUES, DUE_TO, member, bond, limit=PAGE) if one[0][1] <= known.funded]
     require(len(dues) > 0, Error.NOTHING_DUE)
     for (_, number, _), due in dues:
-        ctx.pay(member, known.terms.asset, due.amount, bond, _movement(due))
+        ctx.pay(member, known.terms.asset, due.amount, bond, Why(due.reason))
         known = _note_paid(ctx, bond, known, DueKey(number, member), due)
     return before.held - ctx.save(BONDS, bond, known).held
 
@@ -383,8 +395,14 @@ def _note_paid(ctx: Ctx, bond: int, known: Bond, key: DueKey, due: Due) -> Bond:
     return replace(known, held=known.held - due.amount)
 
 
-def _movement(due: Due) -> Why:
-    return (Why.BACK, Why.PROCEEDS, Why.COUPON, Why.PRINCIPAL)[due.reason - Reason.BACK]
+def _next_coupon(known: Bond) -> int:
+    return _interest(known.terms, known.units, max(_period_end(known) - known.paid_until, 0))
+
+
+def _next_payment(known: Bond) -> int:
+    """Return the next coupon; with the last one, the principal too."""
+    is_last = _period_end(known) == known.terms.matures
+    return _next_coupon(known) + (known.units * known.terms.nominal if is_last else 0) if known.issued else 0
 
 
 def _period_end(known: Bond) -> int:
@@ -429,13 +447,13 @@ def offer(ctx: Ctx, member: Address, bond: BondId, units: Units, price: Price) -
 @method(ID, 13, Owner("member"), gas=300)
 def buy(ctx: Ctx, member: Address, bond: BondId, seller: Address, units: SomeUnits, price: Price) -> InBond:
     """Buy units that are offered; returns what they cost."""
-    offered, asset = ctx.need(OFFERS, Error.NO_OFFER, bond, seller), _need(ctx, bond).terms.asset
-    require(price == offered.price, Error.PRICE, offered.price, price, asset=asset)
+    known, offered = _need(ctx, bond), ctx.need(OFFERS, Error.NO_OFFER, bond, seller)
+    require(price == offered.price, Error.PRICE, offered.price, price, asset=known.terms.asset)
     require(units <= offered.units, Error.UNITS, offered.units, units)
     _offer(ctx, bond, seller, Offer(offered.units - units, price))
     _move(ctx, bond, seller, member, units)
-    ctx.collect(member, asset, units * price, bond, Why.TRADE)
-    ctx.pay(seller, asset, units * price, bond, Why.TRADE)
+    ctx.collect(member, known.terms.asset, units * price, bond, Why.TRADE)
+    ctx.pay(seller, known.terms.asset, units * price, bond, Why.TRADE)
     return units * price
 
 
@@ -491,12 +509,22 @@ def _list_holders(ctx: Ctx, bond: int) -> list[tuple[Address, Holding]]:
 # --- queries
 
 
+class OfferAnswer(Record):
+    """An offer with its seller."""
+
+    seller: Address
+    record: Inline[Offer]
+
+
 class BondAnswer(Record):
     """A bond with its number."""
 
     bond: BondId
     record: Inline[Bond]
     issuer_owes: Annotated[Sum, "in all his bonds in this currency, without coupons to come"]
+    free_reserves: Annotated[Sum, "of the co-op, when it is the issuer"]
+    next_payment: Sum
+    offers: Annotated[tuple[OfferAnswer, ...], AtMost(OFFERS_SHOWN), "the cheapest ones"]
 
 
 class HoldingAnswer(Record):
@@ -505,24 +533,21 @@ class HoldingAnswer(Record):
     bond: BondId
     units: Units
     due: Annotated[InBond, "and not paid"]
-
-
-class OfferAnswer(Record):
-    """An offer with its seller."""
-
-    seller: Address
-    record: Inline[Offer]
+    offer: Offer | None
 
 
 def _answer(ctx: QueryCtx, bond: int, known: Bond) -> BondAnswer:
     others = [one for _, one in ctx.found(BONDS, BY_ISSUER, known.issuer, limit=OF_AN_ISSUER_MAX)]
     running = [one for one in others if one.issued and one.terms.asset == known.terms.asset]
-    return BondAnswer(bond, known, sum([one.units * one.terms.nominal + one.owed for one in running]))
+    owes = sum([one.units * one.terms.nominal + one.owed for one in running])
+    reserves = ctx.free_reserves(known.terms.asset) if known.by_coop else 0
+    offers = [OfferAnswer(key[1], one) for key, one in ctx.found(OFFERS, CHEAPEST, bond, limit=OFFERS_SHOWN)]
+    return BondAnswer(bond, known, owes, reserves, _next_payment(known), tuple(offers))
 
 
 @query(ID, reads=MEMBERS)
 def query_bond(ctx: QueryCtx, bond: BondId) -> BondAnswer | None:
-    """Return a bond, with what its issuer owes in all his bonds."""
+    """Return a bond, with what its issuer owes in all his bonds, and the cheapest offers."""
     known = ctx.get(BONDS, bond)
     return None if known is None else _answer(ctx, bond, known)
 
@@ -538,31 +563,18 @@ def query_holding(ctx: QueryCtx, bond: BondId, member: Address) -> HoldingAnswer
     """Return the units of a member in a bond, and what is due to him and not paid."""
     due = sum([one.amount for _, one in ctx.found(DUES, DUE_TO, member, bond, limit=ROUNDS)])
     units = _units(ctx, bond, member)
-    return HoldingAnswer(bond, units, due) if units or due else None
-
-
-@query(ID, reads=OWN("member"), pages=PAGE)
-def query_holdings(ctx: QueryCtx, member: Address, after: After[BondId]) -> Page[HoldingAnswer]:
-    """List the bonds of which a member holds units, the newest first."""
-    page = ctx.found(HOLDINGS, BY_HOLDER, member, after=None if after is None else (after, member))
-    found = [query_holding(ctx, bond, member) for (bond, _), _ in page]
-    return tuple([one for one in found if one is not None])
-
-
-@query(ID, reads=MEMBERS, pages=PAGE)
-def query_offers(ctx: QueryCtx, bond: BondId, after: After[Address]) -> Page[OfferAnswer]:
-    """List the offers of units of a bond."""
-    return tuple([OfferAnswer(seller, one) for (_, seller), one in ctx.list(OFFERS, bond, after=after)])
+    return HoldingAnswer(bond, units, due, ctx.get(OFFERS, bond, member)) if units or due else None
 
 
 ACTIONS: Final = (
     (State.PROPOSED, (approve,)),
     (State.OPEN, (ask,)),
-    (State.ISSUED, (buy, offer, send, claim)),
+    (State.ISSUED, (buy, offer, send, claim, fund)),
     (State.LATE, (fund, buy, offer, send, claim)),
     (State.REPAID, (claim,)),
     (State.FAILED, (claim,)),
 )
+HIDDEN: Final = ("places", "paid_until", "rounds", "funded", "allowed")
 
 MODULE: Final = module(
     ID,
@@ -571,10 +583,10 @@ MODULE: Final = module(
     WORDS,
     tables=(BONDS, HOLDINGS, DUES, OFFERS),
     methods=(open_, open_for_coop, approve, ask, issue, coupon, redeem, fund, pay, claim, send, offer, buy),
-    queries=(query_bond, query_bonds, query_holding, query_holdings, query_offers),
+    queries=(query_bond, query_bonds, query_holding),
     events=(Changed, Paid, Moved),
     errors=Error,
     movements=Why,
-    objects=(Object("bond", query_bond, query_bonds, query_holding, ACTIONS),),
+    objects=(Object("bond", query_bond, query_bonds, query_holding, ACTIONS, hidden=HIDDEN),),
     unsettled=((BONDS, BY_ISSUER),),
 )

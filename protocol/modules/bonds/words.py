@@ -23,7 +23,7 @@ class Error(ContractError):
         ("发行人已有 {limit} 只未了结的债券，不能再发行。", "请等其中一只还清。"))
     DOCUMENT = (104_205, Retry.CHANGE,
         ("The issue lacks the document that the law asks for.", "Give the digest of that document."),
-        ("缺少法律要求的发行文件。", "请提供发行文件的哈希值。"))
+        ("缺少法律要求的发行文件。", "请提供发行文件的校验码。"))
     SIZE = (104_206, Retry.CHANGE,
         ("The least units are above the most, or all units are above {limit:money}.", "Lower them."),
         ("最少份数高于最多份数，或者总额超过 {limit:money}。", "请调低。"))
@@ -50,8 +50,8 @@ class Error(ContractError):
         ("The holders of today's payment are being written down.", "Try again in a minute."),
         ("正在登记今天兑付的持有人。", "请一分钟后再试。"))
     NO_OFFER = (104_214, Retry.CHANGE,
-        ("This member offers no units of the bond.", "List the offers, then name a seller."),
-        ("这位社员没有出让这只债券。", "请列出转让报价后再指定卖方。"))
+        ("This member offers no units of the bond.", "Its page shows who does."),
+        ("这位社员没有出让这只债券。", "请在债券详情里查看转让报价。"))
     PRICE = (104_215, Retry.CHANGE,
         ("A unit is offered at {limit:money}, not at {actual:money}.", "Buy at that price, or leave it."),
         ("每份报价是 {limit:money}，不是 {actual:money}。", "请按报价购买，或者放弃。"))
@@ -59,18 +59,22 @@ class Error(ContractError):
         ("No money of the bond waits for this member.",
          "If the bond is late, its holders are paid as soon as the issuer pays."),
         ("这只债券没有等待这位社员领取的款项。", "债券逾期的，发行人付款后会立即付给持有人。"))
+    NOT_OWED = (104_217, Retry.LATER,
+        ("Nothing is owed on the bond, and nothing is left for you to pay ahead.",
+         "Nothing: only the issuer pays ahead, and only his next payment."),
+        ("这只债券没有欠款，也没有需要您预付的款项。", "无需操作：只有发行人可以预付，且只预付下一期。"))
     # fmt: on
 
 
 class Why(Movement):
     """Why money of a bond moves."""
 
-    ASKED = (1, "bond {number}: units asked for", "债券 {number}：认购")
-    BACK = (2, "bond {number}: given back", "债券 {number}：退还认购款")
-    PROCEEDS = (3, "bond {number}: proceeds", "债券 {number}：发行所得")
-    FUNDED = (4, "bond {number}: paid by the issuer", "债券 {number}：发行人付款")
-    COUPON = (5, "bond {number}: coupon", "债券 {number}：利息")
-    PRINCIPAL = (6, "bond {number}: repaid", "债券 {number}：还本")
+    BACK = (1, "bond {number}: given back", "债券 {number}：退还认购款")
+    PROCEEDS = (2, "bond {number}: proceeds", "债券 {number}：发行所得")
+    COUPON = (3, "bond {number}: coupon", "债券 {number}：利息")
+    PRINCIPAL = (4, "bond {number}: repaid", "债券 {number}：还本")
+    ASKED = (5, "bond {number}: units asked for", "债券 {number}：认购")
+    FUNDED = (6, "bond {number}: paid by the issuer", "债券 {number}：发行人付款")
     TRADE = (7, "bond {number}: sale of units", "债券 {number}：份额转让")
 
 
@@ -82,19 +86,26 @@ WORDS: Final = Words(
     ),
     calls={
         "open": (
-            "Propose the bond {title}: up to {most} units of {nominal} at {rate} until {matures}.",
-            "申请发行债券 {title}：最多 {most} 份，每份 {nominal}，年利率 {rate}，{matures} 到期。",
+            "Propose the bond {title}: {least} to {most} units of {nominal} at {rate} a year "
+            "until {matures}, paid every {months} months.",
+            "申请发行债券 {title}：{least} 至 {most} 份，每份 {nominal}，年利率 {rate}，"
+            "每 {months} 个月付息，{matures} 到期。",
         ),
         "open_for_coop": (
-            "Let the co-op issue {title}: up to {most} units of {nominal} at {rate} until {matures}.",
-            "由合作社发行债券 {title}：最多 {most} 份，每份 {nominal}，年利率 {rate}，{matures} 到期。",
+            "Let the co-op issue {title}: {least} to {most} units of {nominal} at {rate} a year "
+            "until {matures}, paid every {months} months.",
+            "由合作社发行债券 {title}：{least} 至 {most} 份，每份 {nominal}，年利率 {rate}，"
+            "每 {months} 个月付息，{matures} 到期。",
         ),
         "approve": ("Approve the issue of {bond}.", "批准发行 {bond}。"),
         "ask": ("Ask and pay for {units} units of {bond}.", "认购 {bond} {units} 份并付款。"),
         "issue": ("Allot the units of {bond}.", "分配 {bond} 的份额。"),
         "coupon": ("Write the coupon of {bond}.", "登记 {bond} 的本期利息。"),
         "redeem": ("Repay {bond}.", "偿还 {bond} 的本金。"),
-        "fund": ("Pay all that is owed on {bond}.", "付清 {bond} 的全部欠款。"),
+        "fund": (
+            "Pay all that is owed on {bond}, or else its next payment ahead.",
+            "付清 {bond} 的欠款；没有欠款则预付下一期。",
+        ),
         "pay": ("Pay the holders of {bond}.", "向 {bond} 的持有人付款。"),
         "claim": ("Pay {member} what waits in {bond}.", "把 {bond} 中待领的款项付给 {member}。"),
         "send": ("Give {units} units of {bond} to {to}.", "把 {bond} {units} 份转给 {to}。"),
@@ -121,26 +132,29 @@ WORDS: Final = Words(
             "Units are allotted at {next}. Below {least}, everybody has his money back.",
             "{next} 分配份额。认购不足 {least} 份则全部退款。",
         ),
-        "issued": ("Who holds units at {next} gets the next payment.", "下一次兑付给 {next} 时的持有人。"),
+        "issued": (
+            "The next payment is due at {next}, to those who hold units then.",
+            "下一期 {next} 到期，付给那时的持有人。",
+        ),
         "late": (
             "Late since {late_since}: {owed} stays due to those who held units then.",
             "自 {late_since} 起逾期：{owed} 仍欠当时的持有人。",
         ),
     },
     queries={
-        "bond": "查看一只债券，以及发行人在所有债券上的欠款。",
+        "bond": "查看一只债券，以及发行人在所有债券上的欠款和最低的转让报价。",
         "bonds": "列出债券，最新的在前。",
         "holding": "查看一位社员持有的份额和应收未收的款项。",
-        "holdings": "列出一位社员持有的债券，最新的在前。",
-        "offers": "列出一只债券的转让报价。",
     },
     names={
+        "ahead": "发行人已预付",
         "allowed": "表决批准的剩余利息",
         "bond": "债券",
         "by_coop": "合作社发行",
         "closes": "认购截止时间",
         "document": "发行文件",
         "due": "应收未收",
+        "free_reserves": "本社可动用的专项资金",
         "funded": "已付期数",
         "holders": "持有人数",
         "issued": "发行日",
@@ -151,7 +165,10 @@ WORDS: Final = Words(
         "matures": "到期日",
         "months": "付息间隔月数",
         "most": "最多份数",
+        "next_payment": "下一期应付",
         "nominal": "每份面值",
+        "offer": "我的报价",
+        "offers": "转让报价",
         "owed": "逾期欠款",
         "paid_until": "利息已计至",
         "payer": "付款人",

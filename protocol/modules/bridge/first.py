@@ -68,6 +68,7 @@ WAIT_SECONDS_MAX: Final = 7 * SECONDS_PER_DAY
 SILENCE_SECONDS_MAX: Final = 30 * SECONDS_PER_DAY
 FIRST_DAY_PARTS: Final = 10
 PAGE: Final = 50
+PAYMENTS_SHOWN: Final = 5
 
 PeerId: TypeAlias = Annotated[int, Number("peer")]
 PacketId: TypeAlias = Annotated[int, Integer("packet", 1, (1 << 32) - 1)]
@@ -171,13 +172,14 @@ NEWEST: Final = Lookup(2, "newest", newest=True)
 BY_CHAIN: Final = Lookup(3, "by_chain", ("chain",))
 TO_CHAIN: Final = Lookup(6, "to_chain", ("chain",))
 BY_MEMBER: Final = Lookup(9, "by_member", ("member",), newest=True)
+TO_PEER: Final = Lookup(11, "to_peer", ("member", "peer"), newest=True)
 PEERS: Final = Table(
     ID, 1, "peer", (PEER,), Peer, lookups=(NEWEST, BY_CHAIN), purses=(Purse(),), always=_adds_up
 )
 HEADERS: Final = Table(ID, 4, "header", (PEER, uint_key("era", 16), uint_key("height", 64)), Header)
 PACKETS: Final = Table(ID, 5, "packet", (PACKET,), Packet, lookups=(TO_CHAIN,))
 RECEIVED: Final = Table(ID, 7, "received", (data_key("chain", 32), PACKET), Received)
-PAYMENTS: Final = Table(ID, 8, "payment", (PACKET,), Payment, lookups=(BY_MEMBER,))
+PAYMENTS: Final = Table(ID, 8, "payment", (PACKET,), Payment, lookups=(BY_MEMBER, TO_PEER))
 SETTLEMENTS: Final = Table(ID, 10, "settlement", (PEER, data_key("document", 32)), Settlement)
 
 
@@ -207,6 +209,23 @@ class Delivered(EventRecord):
     peer: PeerId
     packet: PacketId
     to: Address
+    amount: Moved
+
+
+@event(ID, 4)
+class Confirmed(EventRecord):
+    """An officer has confirmed a bank transfer, which waits for a second one."""
+
+    peer: PeerId
+    amount: Moved
+
+
+@event(ID, 5)
+class Settled(EventRecord):
+    """A bank transfer is paid to who has made it."""
+
+    peer: PeerId
+    payee: Address
     amount: Moved
 
 
@@ -407,10 +426,12 @@ def settle(
     require(amount <= known.owed, Error.NOT_OWED, known.owed, amount, asset=known.asset)
     if before is None or before.first == officer or (before.payee, before.amount) != (payee, amount):
         ctx.save(SETTLEMENTS, (peer, document), Settlement(payee, amount, officer))
+        ctx.emit(Confirmed(peer, amount))
         return False
     ctx.save(SETTLEMENTS, (peer, document), replace(before, is_done=True))
     ctx.pay(payee, known.asset, amount, peer, Why.SETTLED)
     ctx.change(PEERS, peer, held=known.held - amount, owed=known.owed - amount)
+    ctx.emit(Settled(peer, payee, amount))
     return True
 
 
@@ -484,12 +505,22 @@ def query_payments(ctx: QueryCtx, member: Address, after: After[PacketId]) -> Pa
     return tuple([PaymentAnswer(packet, one) for (packet,), one in page])
 
 
+@query(ID, reads=OWN("member"))
+def query_latest(ctx: QueryCtx, peer: PeerId, member: Address) -> Page[PaymentAnswer]:
+    """List the last five payments of a member to a peer."""
+    page = ctx.found(PAYMENTS, TO_PEER, member, peer, limit=PAYMENTS_SHOWN)
+    return tuple([PaymentAnswer(packet, one) for (packet,), one in page])
+
+
 @query(ID, reads=TRUSTED, pages=PAGE)
 def query_packets(ctx: QueryCtx, chain: Chain, after: After[PacketId]) -> Page[PacketAnswer]:
     """List the packets that are on the way to a chain, the oldest first."""
     page = ctx.found(PACKETS, TO_CHAIN, chain, after=after)
     return tuple([PacketAnswer(packet, one) for (packet,), one in page])
 
+
+ACTIONS: Final = ((State.OPEN, (send, settle)), (State.FROZEN, (settle,)))
+HIDDEN: Final = ("era", "height", "held", "day", "sent_today")
 
 MODULE: Final = module(
     ID,
@@ -498,9 +529,9 @@ MODULE: Final = module(
     WORDS,
     tables=(PEERS, HEADERS, PACKETS, RECEIVED, PAYMENTS, SETTLEMENTS),
     methods=(connect, fill, release, trust, decide, update, show_restart, send, deliver, prove, settle),
-    queries=(query_peer, query_peers, query_links, query_payments, query_packets),
-    events=(Changed, Sent, Delivered),
+    queries=(query_peer, query_peers, query_links, query_payments, query_latest, query_packets),
+    events=(Changed, Sent, Delivered, Confirmed, Settled),
     errors=Error,
     movements=Why,
-    objects=(Object("peer", query_peer, query_peers, None, ((State.OPEN, (send,)),), next=""),),
+    objects=(Object("peer", query_peer, query_peers, query_latest, ACTIONS, next="", hidden=HIDDEN),),
 )

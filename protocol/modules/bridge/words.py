@@ -125,6 +125,14 @@ WORDS: Final = Words(
             "{member} 汇往 {peer} 的汇款 {packet}，{amount}：{outcome}。",
         ),
         "delivered": ("{to} got {amount} from {peer}.", "{to} 收到 {peer} 汇来的 {amount}。"),
+        "confirmed": (
+            "The transfer of {amount} to {peer} waits for a second treasurer to confirm the same.",
+            "向 {peer} 转账 {amount} 一事，还须另一位财务审批人照样确认。",
+        ),
+        "settled": (
+            "{payee} got {amount} for the transfer to {peer}.",
+            "向 {peer} 的转账已结算，{amount} 已付给经办人 {payee}。",
+        ),
     },
     next={
         "open": ("Today {room} more can be sent there.", "今天还能汇出 {room}。"),
@@ -138,6 +146,7 @@ WORDS: Final = Words(
         "peers": "列出往来合作社，最新的在前。",
         "links": "按币种列出本社对另一本账核对到了哪里。",
         "payments": "列出一位社员的汇款，最新的在前。",
+        "latest": "列出一位社员汇往一家合作社的最近五笔汇款。",
         "packets": "列出汇往另一本账的在途汇款，最早的在前。",
     },
     names={

@@ -10,7 +10,7 @@ Always: until it is settled, the pool can pay the least for every unit that is s
 from typing import Annotated, Final, TypeAlias
 
 from protocol.modules.cover.words import WORDS, Error, Why
-from protocol.modules.feeds.first import FeedId, query_feed, query_values
+from protocol.modules.feeds.first import FeedId, is_reporter, query_feed, query_values
 from protocol.plugin.v2 import (
     BOARD,
     CHAIN,
@@ -40,6 +40,7 @@ from protocol.plugin.v2 import (
     Role,
     Signed,
     Table,
+    Text,
     Time,
     Title,
     Uint8,
@@ -47,6 +48,7 @@ from protocol.plugin.v2 import (
     Uint48,
     address_key,
     event,
+    fail,
     method,
     module,
     query,
@@ -95,6 +97,7 @@ class Cover(Record):
     """Covers."""
 
     terms: Inline[Terms]
+    unit: Annotated[str, Text("unit", 24), "of the feed"]
     state: Annotated[Uint8, State] = State.SELLING
     next: Annotated[Time, "at which the season begins, or the feed is looked at"] = 0
     held: Sum = 0
@@ -148,6 +151,15 @@ class Paid(EventRecord):
     amount: InCover
 
 
+@event(ID, 4)
+class Filled(EventRecord):
+    """A pool has got more than premiums."""
+
+    cover: CoverId
+    amount: InCover
+    held: InCover
+
+
 # --- selling
 
 
@@ -157,8 +169,10 @@ def open_(ctx: Ctx, terms: Inline[Terms]) -> CoverId:
     latest = ctx.time + AHEAD_SECONDS_MAX
     require(max(terms.premium, terms.least) <= terms.benefit, Error.BENEFIT, terms.benefit, asset=terms.asset)
     require(ctx.time < terms.begins < terms.ends <= latest, Error.SEASON, latest)
-    require(ctx.ask(query_feed, terms.feed) is not None, Error.NO_FEED)
-    cover = ctx.add(COVERS, Cover(terms, next=terms.begins))
+    feed = ctx.ask(query_feed, terms.feed)
+    if feed is None:
+        fail(Error.NO_FEED)
+    cover = ctx.add(COVERS, Cover(terms, feed.terms.unit, next=terms.begins))
     ctx.open(terms.asset, cover)
     ctx.at(terms.begins, settle, cover)
     return cover
@@ -170,7 +184,7 @@ def give(ctx: Ctx, member: Address, cover: CoverId, amount: Given) -> InCover:
     ctx.need_member(member)
     known = _unsettled(ctx, cover)
     ctx.collect(member, known.terms.asset, amount, cover, Why.GIFT)
-    return ctx.change(COVERS, cover, held=known.held + amount).held
+    return _add_to_pool(ctx, cover, known, amount)
 
 
 @method(ID, 3, VOTE, gas=200)
@@ -179,6 +193,11 @@ def fill(ctx: Ctx, cover: CoverId, fund: FundId, amount: Given) -> InCover:
     known = _unsettled(ctx, cover)
     require(ctx.fund_asset(fund) == known.terms.asset, Error.OTHER_ASSET)
     ctx.from_fund(fund, known.terms.asset, amount, cover, Why.GIFT)
+    return _add_to_pool(ctx, cover, known, amount)
+
+
+def _add_to_pool(ctx: Ctx, cover: int, known: Cover, amount: int) -> int:
+    ctx.emit(Filled(cover, amount, known.held + amount))
     return ctx.change(COVERS, cover, held=known.held + amount).held
 
 
@@ -191,7 +210,7 @@ def join(
     known = ctx.need(COVERS, Error.NO_COVER, cover)
     terms, feed = known.terms, ctx.ask(query_feed, known.terms.feed)
     require(ctx.time < terms.begins, Error.BEGUN, terms.begins)
-    require(feed is not None and member not in (*feed.record.reporters, *feed.record.coming), Error.REPORTER)
+    require(feed is not None and not is_reporter(feed, member), Error.REPORTER)
     cost = terms.premium * units
     pool, needed = known.held + cost, terms.least * (known.units + units)
     require(needed <= pool, Error.SHORT, pool, needed, asset=terms.asset)
@@ -276,7 +295,7 @@ def carry(ctx: Ctx, cover: CoverId, to: CoverId) -> InCover:
     other = _unsettled(ctx, to)
     left = _take_rest(ctx, cover, other.terms.asset)
     ctx.move(other.terms.asset, left, cover, to, Why.LEFT)
-    ctx.change(COVERS, to, held=other.held + left)
+    _add_to_pool(ctx, to, other, left)
     return left
 
 
@@ -311,6 +330,7 @@ class HoldingAnswer(Record):
 
     cover: CoverId
     record: Inline[Holding]
+    amount: Annotated[InCover, "that they get, once it is settled"]
 
 
 @query(ID, reads=MEMBERS)
@@ -329,8 +349,8 @@ def query_covers(ctx: QueryCtx, after: After[CoverId]) -> Page[CoverAnswer]:
 @query(ID, reads=OWN("member"))
 def query_holding(ctx: QueryCtx, cover: CoverId, member: Address) -> HoldingAnswer | None:
     """Return the units of a member in a cover."""
-    one = ctx.get(HOLDINGS, cover, member)
-    return None if one is None else HoldingAnswer(cover, one)
+    known, one = ctx.get(COVERS, cover), ctx.get(HOLDINGS, cover, member)
+    return None if known is None or one is None else HoldingAnswer(cover, one, one.units * known.each)
 
 
 ACTIONS: Final = ((State.SELLING, (join, give)), (State.SEASON, (give,)), (State.SETTLED, (claim, carry)))
@@ -343,10 +363,10 @@ MODULE: Final = module(
     tables=(COVERS, HOLDINGS),
     methods=(open_, give, fill, join, settle, pay, claim, carry, release),
     queries=(query_cover, query_covers, query_holding),
-    events=(Bought, Settled, Paid),
+    events=(Bought, Settled, Paid, Filled),
     errors=Error,
     movements=Why,
-    objects=(Object("cover", query_cover, query_covers, query_holding, ACTIONS),),
+    objects=(Object("cover", query_cover, query_covers, query_holding, ACTIONS, hidden=("unit",)),),
     needs=("feeds",),
     layer=5,
 )

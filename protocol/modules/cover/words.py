@@ -61,6 +61,7 @@ WORDS: Final = Words(
         "Pays by the gauge, not by your field: who bought units is paid when a feed stays below a trigger.",
         "按观测数据赔付，不看自家田里的损失：数值低于约定值时，认购的社员自动得到赔款。",
     ),
+    warning=("Pays by the gauge, not by your field.", "按观测数据赔付，不看自家田里的损失。"),
     calls={
         "open": (
             "Offer {title}: a unit costs {premium} and pays {benefit} if {feed} is below {trigger}.",
@@ -76,7 +77,7 @@ WORDS: Final = Words(
         ),
         "join": (
             "Pays by the gauge, not by your field: buy {units} units of {cover}.",
-            "按观测数据赔付，不看自家田里的损失：认购 {cover} {units} 份。",
+            "认购 {cover} {units} 份；按观测数据赔付，不看自家田里的损失。",
         ),
         "settle": ("Decide what a unit of {cover} gets.", "确定 {cover} 每份的赔付金额。"),
         "pay": ("Pay the members of {cover}.", "向 {cover} 的认购人付款。"),
@@ -89,15 +90,17 @@ WORDS: Final = Words(
             "{member} bought {units} units of {cover} for {amount}.",
             "{member} 认购 {cover} {units} 份，缴 {amount}。",
         ),
+        "filled": (
+            "The pool of {cover} got {amount} and has {held}.",
+            "{cover} 的资金池增加 {amount}，现有 {held}。",
+        ),
         "settled": ("{cover} is settled: a unit gets {each}.", "{cover} 已结算：每份得 {each}。"),
         "paid": ("{cover} paid {amount} to {member}.", "{cover} 向 {member} 付款 {amount}。"),
     },
     next={
         "selling": (
-            "Pays by the gauge, not by your field. Until {begins} a unit costs {premium}; "
-            "below {trigger} it pays {least} to {benefit}.",
-            "按观测数据赔付，不看自家田里的损失。{begins} 前每份 {premium}；"
-            "低于 {trigger} 时赔 {least} 至 {benefit}。",
+            "Until {begins} a unit costs {premium}; below {trigger} {unit} it pays {least} to {benefit}.",
+            "{begins} 前每份 {premium}；低于 {trigger} {unit} 时赔 {least} 至 {benefit}。",
         ),
         "season": (
             "It is settled three days after {feed} is read after {ends}. "

@@ -214,16 +214,6 @@ def _is_jump(known: Feed, median: int) -> bool:
     return all(abs(median - one) * WHOLE_BP > one * known.terms.move_bp for one in earlier)
 
 
-class FeedAnswer(Record):
-    """A feed with its number."""
-
-    feed: FeedId
-    record: Inline[Feed]
-    state: Annotated[Uint8, State]
-    value: Annotated[Uint48 | None, "in force; none when it is stale"]
-    ends: Annotated[Time, "of the round that runs now"]
-
-
 class Reading(Record):
     """A report with its reporter."""
 
@@ -231,19 +221,60 @@ class Reading(Record):
     value: Uint48
 
 
+class FeedAnswer(Record):
+    """A feed with its number."""
+
+    feed: FeedId
+    terms: Inline[Terms]
+    reporters: Reporters
+    coming: Annotated[Reporters | None, "who report from the next round on; none: the same"]
+    state: Annotated[Uint8, State]
+    value: Annotated[Uint48 | None, "in force; none when it is stale"]
+    time: Annotated[Time, "from which the last value was in force; 0: none yet"]
+    doubtful: Annotated[Uint48 | None, "a jump that waits for the next value"]
+    round: Annotated[Uint32, "the newest one that has a report"]
+    readings: Annotated[tuple[Reading, ...], AtMost(REPORTERS_MAX), "of that round"]
+    ends: Annotated[Time, "of the round that runs now"]
+
+
+def is_reporter(feed: FeedAnswer, member: Address) -> bool:
+    """Return whether somebody reports now, or will from the next round on."""
+    return member in (*feed.reporters, *(feed.coming or ()))
+
+
 def _answer(ctx: QueryCtx, feed: int, known: Feed) -> FeedAnswer:
-    _, ends = _find_round(known, ctx.time)
+    state, value = _find_state(known, ctx.time)
+    return FeedAnswer(
+        feed,
+        known.terms,
+        known.reporters,
+        None if known.coming == known.reporters else known.coming,
+        state,
+        value,
+        0 if known.last is None else known.last.time,
+        known.doubtful,
+        known.round,
+        _list_readings(ctx, feed, known.round),
+        _find_round(known, ctx.time)[1],
+    )
+
+
+def _find_state(known: Feed, time: int) -> tuple[int, int | None]:
     if known.last is None:
-        return FeedAnswer(feed, known, State.NONE, None, ends)
-    if ctx.time - known.last.time > known.terms.age:
-        return FeedAnswer(feed, known, State.STALE, None, ends)
-    state = State.GOOD if known.doubtful is None else State.DOUBTFUL
-    return FeedAnswer(feed, known, state, known.last.value, ends)
+        return State.NONE, None
+    if time - known.last.time > known.terms.age:
+        return State.STALE, None
+    return State.GOOD if known.doubtful is None else State.DOUBTFUL, known.last.value
+
+
+def _list_readings(ctx: QueryCtx, feed: int, number: int) -> tuple[Reading, ...]:
+    found = ctx.list(REPORTS, feed, number, limit=REPORTERS_MAX)
+    return tuple([Reading(reporter, one.value) for (_, _, reporter), one in found])
 
 
 @query(ID, reads=PUBLIC)
 def query_feed(ctx: QueryCtx, feed: FeedId) -> FeedAnswer | None:
-    """Return a feed with its value, or that it is stale."""
+    """Return a feed with its value, or that it is stale, and the newest readings."""
     known = ctx.get(FEEDS, feed)
     return None if known is None else _answer(ctx, feed, known)
 
@@ -266,8 +297,7 @@ def query_reports(
 ) -> Page[Reading]:
     """List who has reported what in a round."""
     known = ctx.get(FEEDS, feed)
-    found = () if known is None else ctx.list(REPORTS, feed, round or known.round)
-    return tuple([Reading(reporter, one.value) for (_, _, reporter), one in found])
+    return () if known is None else _list_readings(ctx, feed, round or known.round)
 
 
 ACTIONS: Final = (

@@ -20,7 +20,6 @@ from protocol.plugin.v2 import (
     Address,
     After,
     AssetId,
-    AtMost,
     BlockHeight,
     Choice,
     ContractId,
@@ -170,6 +169,15 @@ class Filled(EventRecord):
     lots: Lots
 
 
+@event(ID, 4)
+class Cancelled(EventRecord):
+    """An order was taken back."""
+
+    pair: PairId
+    order: OrderId
+    lots: Lots
+
+
 # --- orders
 
 
@@ -177,7 +185,7 @@ class Filled(EventRecord):
 def open_(ctx: Ctx, terms: Inline[Terms]) -> PairId:
     """Open a market between two currencies; returns its number."""
     require(terms.base != terms.quote, Error.SAME_ASSET)
-    pair = ctx.add(PAIRS, Pair(terms, ctx.time))
+    pair = ctx.add(PAIRS, Pair(terms, ctx.time - ctx.time % 60))  # People read and type whole minutes.
     ctx.open(terms.base, pair)
     ctx.open(terms.quote, pair)
     return pair
@@ -191,7 +199,7 @@ def place(
     side: OrderSide,
     limit: Price,
     lots: Annotated[int, Integer("lots", 1, 1_000_000)],
-    until: Time,
+    until: Annotated[Time | None, "none: for the next auction alone"],
 ) -> OrderId:
     """Place an order for all auctions up to a time, and pay in what it needs; returns its number."""
     ctx.need_member(member)
@@ -200,6 +208,7 @@ def place(
         [one for _, one in ctx.found(ORDERS, BY_MEMBER, member)],
     )
     first, latest = known.next or _find_auction(known, ctx.time), ctx.time + STANDING_SECONDS_MAX
+    until = first if until is None else until
     require(first <= until <= latest, Error.UNTIL, first, latest)
     require(len(own) < MEMBER_ORDERS_MAX, Error.MEMBER_ORDERS, MEMBER_ORDERS_MAX)
     require(known.orders < PAIR_ORDERS_MAX, Error.PAIR_ORDERS, PAIR_ORDERS_MAX)
@@ -246,6 +255,7 @@ def cancel(ctx: Ctx, member: Address, order: OrderId) -> Lots:
     require(ctx.time < known.next - CLOSED_SECONDS, Error.CLOSED, known.next)
     known = _pay_order(ctx, replace(known, orders=known.orders - 1), order, _withdraw(known.terms, one))
     ctx.save(PAIRS, one.pair, known)
+    ctx.emit(Cancelled(one.pair, order, one.lots))
     return one.lots
 
 
@@ -377,14 +387,12 @@ class OrderAnswer(Record):
     """An order with its number."""
 
     order: OrderId
-    record: Inline[Order]
-
-
-class OwnOrders(Record):
-    """The orders of a member in a pair."""
-
-    pair: PairId
-    own: Annotated[tuple[OrderAnswer, ...], AtMost(MEMBER_ORDERS_MAX)]
+    side: OrderSide
+    limit: Price
+    lots: Annotated[Lots, "that are still open"]
+    until: Time
+    base_due: InBase
+    quote_due: InQuote
 
 
 def _answer(pair: int, known: Pair) -> PairAnswer:
@@ -405,12 +413,10 @@ def query_pairs(ctx: QueryCtx, after: After[PairId]) -> Page[PairAnswer]:
 
 
 @query(ID, reads=OWN("member"))
-def query_orders(ctx: QueryCtx, pair: PairId, member: Address) -> OwnOrders | None:
-    """Return the orders of a member in a pair."""
-    own = [
-        OrderAnswer(order, one) for (order,), one in ctx.found(ORDERS, BY_MEMBER, member) if one.pair == pair
-    ]
-    return OwnOrders(pair, tuple(own)) if own else None
+def query_orders(ctx: QueryCtx, pair: PairId, member: Address) -> Page[OrderAnswer]:
+    """List the orders of a member in a pair."""
+    own = [(order, one) for (order,), one in ctx.found(ORDERS, BY_MEMBER, member) if one.pair == pair]
+    return tuple([OrderAnswer(n, o.side, o.limit, o.lots, o.until, o.base_due, o.quote_due) for n, o in own])
 
 
 ACTIONS: Final = ((State.EMPTY, (place,)), (State.OPEN, (place, cancel)))
@@ -423,9 +429,11 @@ MODULE: Final = module(
     tables=(PAIRS, ORDERS),
     methods=(open_, place, cancel, auction, pay, claim),
     queries=(query_pair, query_pairs, query_orders),
-    events=(Placed, Cleared, Filled),
+    events=(Placed, Cleared, Filled, Cancelled),
     errors=Error,
     movements=Why,
-    objects=(Object("pair", query_pair, query_pairs, query_orders, ACTIONS, asset="quote"),),
+    objects=(
+        Object("pair", query_pair, query_pairs, query_orders, ACTIONS, asset="quote", hidden=("opened",)),
+    ),
     layer=9,  # The highest, so that no module can ask it.
 )

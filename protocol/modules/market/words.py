@@ -56,12 +56,12 @@ WORDS: Final = Words(
     ),
     calls={
         "open": (
-            "Open the market {title}: lots of {lot} for {quote}, with an auction every {every}.",
-            "开设兑换市场 {title}：每手 {lot}，以 {quote} 计价，每 {every} 撮合一次。",
+            "Open the market {title}: {base} for {quote} in lots of {lot}, with an auction every {every}.",
+            "开设兑换市场 {title}：用 {quote} 买卖 {base}，每手 {lot}，每 {every} 撮合一次。",
         ),
         "place": (
-            "In {pair}, {side} {lots} lots at {limit} each or better, until {until}.",
-            "在 {pair} {side} {lots} 手，每手限价 {limit}，{until} 前有效。",
+            "In {pair}, {side} {lots} lots at {limit} each or better.",
+            "在 {pair} {side}，共 {lots} 手，每手限价 {limit}。",
         ),
         "cancel": ("Cancel order {order}.", "撤销挂单 {order}。"),
         "auction": ("Let the orders of {pair} meet.", "撮合 {pair} 的挂单。"),
@@ -70,6 +70,10 @@ WORDS: Final = Words(
     },
     events={
         "placed": ("Order {order} in {pair} waits for {next}.", "{pair} 的挂单 {order} 等待 {next} 撮合。"),
+        "cancelled": (
+            "Order {order} in {pair} is cancelled; open lots: {lots}.",
+            "{pair} 的挂单 {order} 已撤销，{lots} 手没有成交。",
+        ),
         "cleared": ("{pair} traded {lots} lots at {price}.", "{pair} 按每手 {price} 成交 {lots} 手。"),
         "filled": ("Order {order} in {pair} traded {lots} lots.", "{pair} 的挂单 {order} 成交 {lots} 手。"),
     },
@@ -87,7 +91,6 @@ WORDS: Final = Words(
         "base_due": "待付的买卖币种",
         "base_held": "保管的买卖币种",
         "every": "撮合间隔",
-        "height": "挂单的账页",
         "last": "上次成交价",
         "limit": "限价",
         "lot": "每手金额",
@@ -95,7 +98,6 @@ WORDS: Final = Words(
         "opened": "开设时间",
         "order": "挂单",
         "orders": "挂单笔数",
-        "own": "我的挂单",
         "pair": "兑换市场",
         "price": "成交价",
         "quote": "计价的币种",

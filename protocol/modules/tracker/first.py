@@ -9,7 +9,7 @@ Always: nobody leaves before the others with more than his part of the reserve.
 
 from typing import Annotated, Final, TypeAlias
 
-from protocol.modules.feeds.first import FeedId, Value, query_feed, query_values
+from protocol.modules.feeds.first import FeedId, is_reporter, query_feed, query_values
 from protocol.modules.feeds.first import State as FeedState
 from protocol.modules.tracker.words import WORDS, Error, Why
 from protocol.plugin.v2 import (
@@ -39,6 +39,7 @@ from protocol.plugin.v2 import (
     Purse,
     QueryCtx,
     Record,
+    Rounding,
     Signed,
     Table,
     Time,
@@ -46,11 +47,13 @@ from protocol.plugin.v2 import (
     Uint8,
     Uint16,
     Uint48,
+    Uint63,
     address_key,
     event,
     fail,
     method,
     module,
+    mul_div,
     query,
     replace,
     require,
@@ -65,7 +68,7 @@ RESERVES_PARTS: Final = 10
 """All notes in a currency are worth at most one in so many parts of the co-op's free reserves."""
 SILENCE_SECONDS: Final = 30 * SECONDS_PER_DAY
 TRACKERS_MAX: Final = 20
-ORDERS_MAX: Final = 100
+ORDERS_A_RUN: Final = 100
 PAID_A_RUN: Final = 200
 PAGE: Final = 50
 
@@ -82,6 +85,15 @@ class State(Choice):
     OPEN: Final = 1
     BURN_ONLY: Final = 2
     SETTLED: Final = 3
+
+
+class Reason(Choice):
+    """Why an order was not carried out."""
+
+    TOO_DEAR: Final = 1
+    SOLD_OUT: Final = 2
+    STALE: Final = 3
+    SETTLED: Final = 4
 
 
 class Terms(Record):
@@ -105,7 +117,7 @@ class Tracker(Record):
     state: Annotated[Uint8, State] = State.OPEN
     price: Annotated[Sum, "of a note; once it is settled, what each gets"] = 0
     sold: Uint48 = 0
-    orders: Annotated[Uint16, "that wait for a value"] = 0
+    orders: Annotated[Uint48, "that wait for a value"] = 0
     places: Annotated[Uint48, "orders that ever came"] = 0
     next: Annotated[Time, "at which the feed is looked at"] = 0
     job: JobId = 0
@@ -134,8 +146,9 @@ def _is_running(known: Tracker) -> bool:
 KEY: Final = uint_key("tracker", 32)
 NEWEST: Final = Lookup(2, "newest", newest=True)
 RUNNING: Final = Lookup(3, "running", where=_is_running)
+QUEUE: Final = Lookup(6, "queue", ("tracker", "place"))
 TRACKERS: Final = Table(ID, 1, "tracker", (KEY,), Tracker, lookups=(NEWEST, RUNNING), purses=(Purse(),))
-ORDERS: Final = Table(ID, 4, "order", (KEY, address_key("member")), Order)
+ORDERS: Final = Table(ID, 4, "order", (KEY, address_key("member")), Order, lookups=(QUEUE,))
 HOLDINGS: Final = Table(ID, 5, "holding", (KEY, address_key("member")), Holding)
 
 
@@ -165,6 +178,7 @@ class Dropped(EventRecord):
 
     tracker: TrackerId
     member: Address
+    reason: Annotated[Uint8, Reason]
 
 
 @event(ID, 4)
@@ -174,6 +188,15 @@ class Settled(EventRecord):
     tracker: TrackerId
     each: InTracker
     left: InTracker
+
+
+@event(ID, 5)
+class Ordered(EventRecord):
+    """An order waits for the next value."""
+
+    tracker: TrackerId
+    member: Address
+    next: Time
 
 
 # --- orders
@@ -187,7 +210,9 @@ def open_(ctx: Ctx, terms: Inline[Terms], reserve: Annotated[int, Money(of="asse
         fail(Error.NO_VALUE)
     require(ctx.fund_asset(terms.fund) == terms.asset, Error.OTHER_ASSET)
     require(len(ctx.found(TRACKERS, RUNNING)) < TRACKERS_MAX, Error.TRACKERS, TRACKERS_MAX)
-    tracker = ctx.add(TRACKERS, Tracker(terms, ctx.time, ctx.time - 1, reserve, reserve))
+    tracker = ctx.add(
+        TRACKERS, Tracker(terms, ctx.time, ctx.time - 1, reserve, reserve, price=feed.value or 0)
+    )
     ctx.from_fund(terms.fund, terms.asset, reserve, tracker, Why.RESERVE)
     ctx.change(TRACKERS, tracker, next=feed.ends + 1, job=ctx.at(feed.ends + 1, follow, tracker))
     return tracker
@@ -204,6 +229,8 @@ def mint(
     """Order notes at the next value; returns when the feed is looked at."""
     ctx.need_member(member)
     known = _place(ctx, member, tracker, notes, most)
+    room = _find_room(ctx, tracker, known.terms.asset)
+    require(_can_sell(known, notes, room), Error.SOLD_OUT, _count_for_sale(known, room), notes)
     ctx.collect(member, known.terms.asset, most, tracker, Why.ORDER)
     return known.next
 
@@ -221,10 +248,10 @@ def _place(ctx: Ctx, member: Address, tracker: int, notes: int, most: int) -> Tr
     feed = ctx.ask(query_feed, known.terms.feed)
     if feed is None or feed.state != FeedState.GOOD:
         fail(Error.NO_VALUE)
-    require(most == 0 or member not in (*feed.record.reporters, *feed.record.coming), Error.REPORTER)
+    require(most == 0 or not is_reporter(feed, member), Error.REPORTER)
     require(ctx.get(ORDERS, tracker, member) is None, Error.WAITING, known.next)
-    require(known.orders < ORDERS_MAX, Error.ORDERS, ORDERS_MAX)
     ctx.save(ORDERS, (tracker, member), Order(notes, most, ctx.time, known.places))
+    ctx.emit(Ordered(tracker, member, known.next))
     return ctx.change(
         TRACKERS, tracker, held=known.held + most, orders=known.orders + 1, places=known.places + 1
     )
@@ -240,56 +267,29 @@ def _holding(ctx: QueryCtx, tracker: int, member: Address) -> Holding:
     return ctx.get(HOLDINGS, tracker, member) or Holding()
 
 
-# --- following the feed
-
-
-@method(ID, 4, CHAIN, gas=2_000, pause=0)
-def follow(ctx: Ctx, tracker: TrackerId) -> Annotated[Uint8, State]:
-    """Take the next value of the feed and carry out the orders that came before it; returns the state."""
-    known = _running(ctx, tracker)
-    feed = ctx.ask(query_feed, known.terms.feed) if ctx.can_ask(query_feed) else None
-    values = () if feed is None else ctx.ask(query_values, known.terms.feed, known.seen)
-    if values:
-        known = replace(known, price=values[0].value, seen=values[0].since, heard=values[0].time)
-    if feed is None or not _covers(known, SETTLING_PERCENT) or ctx.time - known.heard > SILENCE_SECONDS:
-        return _settle(ctx, tracker, known).state
-    if values:
-        known = _carry_out(ctx, tracker, known, values[0])
-    elif feed.state == FeedState.STALE:
-        known = _drop_all(ctx, tracker, known)
-    state = State.OPEN if _covers(known, OPEN_PERCENT) else State.BURN_ONLY
-    again = ctx.time + 1 if len(values) > 1 else feed.ends + 1
-    ctx.save(TRACKERS, tracker, replace(known, state=state, next=again, job=ctx.at(again, follow, tracker)))
-    return state
-
-
 def _covers(known: Tracker, percent: int) -> bool:
     return known.reserve * 100 >= known.sold * known.price * percent
 
 
-def _carry_out(ctx: Ctx, tracker: int, known: Tracker, value: Value) -> Tracker:
-    orders = [
-        (one.place, member, one) for (_, member), one in ctx.list(ORDERS, tracker) if one.time < value.since
-    ]
-    room = _find_room(ctx, tracker, known.terms.asset) if orders else 0
-    for _, member, one in sorted(orders):
-        worth, spread = one.notes * known.price, known.terms.spread
-        cost = (worth * (WHOLE_BP + spread) + WHOLE_BP - 1) // WHOLE_BP
-        grown = replace(known, sold=known.sold + one.notes, reserve=known.reserve + cost)
-        if one.most == 0:
-            amount = worth * (WHOLE_BP - spread) // WHOLE_BP
-            known = replace(known, sold=known.sold - one.notes, reserve=known.reserve - amount)
-            known = _end_order(ctx, tracker, known, member, -one.notes, amount)
-            ctx.emit(Burned(tracker, member, one.notes, amount))
-        elif 0 < cost <= one.most and _covers(grown, SELLING_PERCENT) and grown.sold * grown.price <= room:
-            known = _end_order(ctx, tracker, grown, member, one.notes, one.most - cost)
-            ctx.emit(Minted(tracker, member, one.notes, cost))
-        else:
-            known = _drop(ctx, tracker, known, member, one)
-    return known
+def _sell(known: Tracker, notes: int) -> Tracker:
+    cost = mul_div(notes * known.price, WHOLE_BP + known.terms.spread, WHOLE_BP, Rounding.CEIL)
+    return replace(known, sold=known.sold + notes, reserve=known.reserve + cost)
 
 
-def _find_room(ctx: Ctx, tracker: int, asset: int) -> int:
+def _can_sell(known: Tracker, notes: int, room: int) -> bool:
+    return 0 < (known.sold + notes) * known.price <= room and _covers(_sell(known, notes), SELLING_PERCENT)
+
+
+def _count_for_sale(known: Tracker, room: int) -> int:
+    """Return how many more notes the reserve and the room bear at the present value."""
+    if not _is_running(known) or not known.price:
+        return 0
+    spare = known.reserve * 100 - known.sold * known.price * SELLING_PERCENT
+    each = known.price * (SELLING_PERCENT * WHOLE_BP - 100 * (WHOLE_BP + known.terms.spread))
+    return max(0, min(spare * WHOLE_BP // each, room // known.price - known.sold))
+
+
+def _find_room(ctx: QueryCtx, tracker: int, asset: int) -> int:
     """Return what the notes of one tracker may be worth beside the others in its currency."""
     others = [
         one for (key,), one in ctx.found(TRACKERS, RUNNING) if key != tracker and one.terms.asset == asset
@@ -297,30 +297,86 @@ def _find_room(ctx: Ctx, tracker: int, asset: int) -> int:
     return ctx.free_reserves(asset) // RESERVES_PARTS - sum([one.sold * one.price for one in others])
 
 
-def _drop_all(ctx: Ctx, tracker: int, known: Tracker) -> Tracker:
-    for (_, member), one in ctx.list(ORDERS, tracker):
-        known = _drop(ctx, tracker, known, member, one)
+# --- following the feed
+
+
+@method(ID, 4, CHAIN, gas=2_000, pause=0)
+def follow(ctx: Ctx, tracker: TrackerId) -> Annotated[Uint8, State]:
+    """Take the next value of the feed and carry out 100 orders that came before it; returns the state."""
+    known = _running(ctx, tracker)
+    feed = ctx.ask(query_feed, known.terms.feed) if ctx.can_ask(query_feed) else None
+    values = () if feed is None else ctx.ask(query_values, known.terms.feed, known.seen)
+    if values:
+        known = replace(known, price=values[0].value, heard=values[0].time)
+    if feed is None or not _covers(known, SETTLING_PERCENT) or ctx.time - known.heard > SILENCE_SECONDS:
+        return _settle(ctx, tracker, known).state
+    is_done = True
+    if values:
+        due = [(member, one) for member, one in _list_orders(ctx, tracker) if one.time < values[0].since]
+        known, is_done = _carry_out(ctx, tracker, known, due), len(due) < ORDERS_A_RUN
+        known = replace(known, seen=values[0].since) if is_done else known
+    elif feed.state == FeedState.STALE:
+        known = _drop_some(ctx, tracker, known, Reason.STALE)
+        is_done = not known.orders
+    state = State.OPEN if _covers(known, OPEN_PERCENT) else State.BURN_ONLY
+    again = feed.ends + 1 if is_done and len(values) <= 1 else ctx.time + 1
+    ctx.save(TRACKERS, tracker, replace(known, state=state, next=again, job=ctx.at(again, follow, tracker)))
+    return state
+
+
+def _list_orders(ctx: Ctx, tracker: int) -> list[tuple[Address, Order]]:
+    """List the orders of one run, the oldest first."""
+    return [(member, one) for (_, member), one in ctx.found(ORDERS, QUEUE, tracker, limit=ORDERS_A_RUN)]
+
+
+def _carry_out(ctx: Ctx, tracker: int, known: Tracker, orders: list[tuple[Address, Order]]) -> Tracker:
+    room = _find_room(ctx, tracker, known.terms.asset) if orders else 0
+    for member, one in orders:
+        if one.most == 0:
+            amount = one.notes * known.price * (WHOLE_BP - known.terms.spread) // WHOLE_BP
+            known = replace(known, sold=known.sold - one.notes, reserve=known.reserve - amount)
+            known = _end_order(ctx, tracker, known, member, -one.notes, amount, Why.PAID)
+            ctx.emit(Burned(tracker, member, one.notes, amount))
+        elif not _can_sell(known, one.notes, room):
+            known = _drop(ctx, tracker, known, member, one, Reason.SOLD_OUT)
+        else:
+            grown = _sell(known, one.notes)
+            cost = grown.reserve - known.reserve
+            if cost > one.most:
+                known = _drop(ctx, tracker, known, member, one, Reason.TOO_DEAR)
+            else:
+                known = _end_order(ctx, tracker, grown, member, one.notes, one.most - cost, Why.REST)
+                ctx.emit(Minted(tracker, member, one.notes, cost))
     return known
 
 
-def _drop(ctx: Ctx, tracker: int, known: Tracker, member: Address, one: Order) -> Tracker:
-    ctx.emit(Dropped(tracker, member))
-    return _end_order(ctx, tracker, known, member, 0, one.most)
+def _drop_some(ctx: Ctx, tracker: int, known: Tracker, reason: int) -> Tracker:
+    for member, one in _list_orders(ctx, tracker):
+        known = _drop(ctx, tracker, known, member, one, reason)
+    return known
 
 
-def _end_order(ctx: Ctx, tracker: int, known: Tracker, member: Address, notes: int, amount: int) -> Tracker:
+def _drop(ctx: Ctx, tracker: int, known: Tracker, member: Address, one: Order, reason: int) -> Tracker:
+    ctx.emit(Dropped(tracker, member, reason))
+    why = Why.DROPPED if _is_running(known) else Why.PAID  # Settled notes are paid with it.
+    return _end_order(ctx, tracker, known, member, 0, one.most, why)
+
+
+def _end_order(
+    ctx: Ctx, tracker: int, known: Tracker, member: Address, notes: int, amount: int, why: Why
+) -> Tracker:
     """End the order of a member, who gets so many notes and so much money."""
     ctx.delete(ORDERS, tracker, member)
     own = _holding(ctx, tracker, member)
     own = Holding(own.notes + notes, own.due + amount)
-    return _pay_member(ctx, tracker, replace(known, orders=known.orders - 1), member, own)
+    return _pay_member(ctx, tracker, replace(known, orders=known.orders - 1), member, own, why)
 
 
-def _pay_member(ctx: Ctx, tracker: int, known: Tracker, member: Address, own: Holding) -> Tracker:
+def _pay_member(ctx: Ctx, tracker: int, known: Tracker, member: Address, own: Holding, why: Why) -> Tracker:
     """Save a holding, and pay what it is due if the member can take it; settled notes become money."""
     if not _is_running(known):
         own = Holding(0, own.due + own.notes * known.price)
-    if ctx.try_pay(member, known.terms.asset, own.due, tracker, Why.PAID):
+    if ctx.try_pay(member, known.terms.asset, own.due, tracker, why):
         known, own = replace(known, held=known.held - own.due), replace(own, due=0)
     if own.notes or own.due:
         ctx.save(HOLDINGS, (tracker, member), own)
@@ -352,15 +408,15 @@ def _settle(ctx: Ctx, tracker: int, known: Tracker) -> Tracker:
 
 @method(ID, 6, CHAIN, gas=2_000, pause=0)
 def pay(ctx: Ctx, tracker: TrackerId, after: After[Address]) -> Uint16:
-    """Drop the orders of a settled tracker, or else pay its next 200 holders; returns how many were tried."""
+    """Drop 100 orders of a settled tracker, or else pay its next 200 holders; returns how many were tried."""
     known = ctx.need(TRACKERS, Error.NO_TRACKER, tracker)
     if known.orders:
-        ctx.save(TRACKERS, tracker, _drop_all(ctx, tracker, known))
+        ctx.save(TRACKERS, tracker, _drop_some(ctx, tracker, known, Reason.SETTLED))
         ctx.at(ctx.time, pay, tracker, None)
-        return known.orders
+        return min(known.orders, ORDERS_A_RUN)
     page = ctx.list(HOLDINGS, tracker, after=after, limit=PAID_A_RUN + 1)
     for (_, member), own in page[:PAID_A_RUN]:
-        known = _pay_member(ctx, tracker, known, member, own)
+        known = _pay_member(ctx, tracker, known, member, own, Why.PAID)
     ctx.save(TRACKERS, tracker, known)
     if len(page) > PAID_A_RUN:
         ctx.at(ctx.time, pay, tracker, page[PAID_A_RUN - 1][0][1])
@@ -372,7 +428,7 @@ def claim(ctx: Ctx, tracker: TrackerId, member: Address) -> InTracker:
     """Pay a member what his account could not take earlier; returns it. For anybody."""
     known = ctx.need(TRACKERS, Error.NO_TRACKER, tracker)
     paid = ctx.save(
-        TRACKERS, tracker, _pay_member(ctx, tracker, known, member, _holding(ctx, tracker, member))
+        TRACKERS, tracker, _pay_member(ctx, tracker, known, member, _holding(ctx, tracker, member), Why.PAID)
     )
     require(paid.held < known.held, Error.NOT_PAID)
     return known.held - paid.held
@@ -386,6 +442,7 @@ class TrackerAnswer(Record):
 
     tracker: TrackerId
     record: Inline[Tracker]
+    for_sale: Annotated[Uint63, "notes that can still be bought at the present value"]
 
 
 class HoldingAnswer(Record):
@@ -393,27 +450,36 @@ class HoldingAnswer(Record):
 
     tracker: TrackerId
     record: Inline[Holding]
-    order: Order | None
+    buying: Annotated[Uint48, "notes of the order that waits"]
+    most: InTracker
+    giving_back: Annotated[Uint48, "notes of the order that waits"]
+
+
+def _answer(ctx: QueryCtx, tracker: int, known: Tracker) -> TrackerAnswer:
+    room = _find_room(ctx, tracker, known.terms.asset) if _is_running(known) else 0
+    return TrackerAnswer(tracker, known, _count_for_sale(known, room))
 
 
 @query(ID, reads=MEMBERS)
 def query_tracker(ctx: QueryCtx, tracker: TrackerId) -> TrackerAnswer | None:
     """Return a tracker."""
     known = ctx.get(TRACKERS, tracker)
-    return None if known is None else TrackerAnswer(tracker, known)
+    return None if known is None else _answer(ctx, tracker, known)
 
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_trackers(ctx: QueryCtx, after: After[TrackerId]) -> Page[TrackerAnswer]:
     """List the trackers, the newest first."""
-    return tuple([TrackerAnswer(key, known) for (key,), known in ctx.found(TRACKERS, NEWEST, after=after)])
+    return tuple([_answer(ctx, key, known) for (key,), known in ctx.found(TRACKERS, NEWEST, after=after)])
 
 
 @query(ID, reads=OWN("member"))
 def query_holding(ctx: QueryCtx, tracker: TrackerId, member: Address) -> HoldingAnswer | None:
     """Return the notes of a member, and his order that waits."""
     own, order = _holding(ctx, tracker, member), ctx.get(ORDERS, tracker, member)
-    return None if own == Holding() and order is None else HoldingAnswer(tracker, own, order)
+    notes, most = (0, 0) if order is None else (order.notes, order.most)
+    found = HoldingAnswer(tracker, own, notes if most else 0, most, 0 if most else notes)
+    return found if notes or own != Holding() else None
 
 
 ACTIONS: Final = ((State.OPEN, (mint, burn)), (State.BURN_ONLY, (burn,)), (State.SETTLED, (claim,)))
@@ -426,10 +492,19 @@ MODULE: Final = module(
     tables=(TRACKERS, ORDERS, HOLDINGS),
     methods=(open_, mint, burn, follow, close, pay, claim),
     queries=(query_tracker, query_trackers, query_holding),
-    events=(Minted, Burned, Dropped, Settled),
+    events=(Minted, Burned, Dropped, Settled, Ordered),
     errors=Error,
     movements=Why,
-    objects=(Object("tracker", query_tracker, query_trackers, query_holding, ACTIONS),),
+    objects=(
+        Object(
+            "tracker",
+            query_tracker,
+            query_trackers,
+            query_holding,
+            ACTIONS,
+            hidden=("seen", "places", "held"),
+        ),
+    ),
     needs=("feeds",),
     layer=5,
 )

@@ -30,9 +30,9 @@ class Error(ContractError):
     WAITING = (104_607, Retry.LATER,
         ("You have an order that waits for a value.", "Order again once it is done, after {limit:time}."),
         ("您已有一笔申请在等待新的数值。", "请在 {limit:time} 之后、办完那一笔再申请。"))
-    ORDERS = (104_608, Retry.LATER,
-        ("{limit} orders wait for the next value, and no more can.", "Order after the next value."),
-        ("已有 {limit} 笔申请在等待，不能再增加。", "请在下一个数值之后再申请。"))
+    SOLD_OUT = (104_608, Retry.CHANGE,
+        ("The reserves of the co-op bear {limit} more notes, not {actual}.", "Buy fewer, or later."),
+        ("按本社的准备金，只能再售 {limit} 份，本次为 {actual} 份。", "请减少份数，或以后再买。"))
     NOTES = (104_609, Retry.CHANGE,
         ("You have {limit} notes, not {actual}.", "Give back no more than you have."),
         ("您有 {limit} 份，本次为 {actual} 份。", "兑回的份数请不要超过持有的份数。"))
@@ -47,7 +47,9 @@ class Why(Movement):
 
     RESERVE = (1, "notes {number}: reserve", "保值凭证 {number}：准备金")
     ORDER = (2, "notes {number}: order", "保值凭证 {number}：申请买入")
-    PAID = (3, "notes {number}: paid or given back", "保值凭证 {number}：兑付或退还")
+    PAID = (3, "notes {number}: paid out", "保值凭证 {number}：兑付")
+    REST = (4, "notes {number}: bought, rest given back", "保值凭证 {number}：已买入，退还余款")
+    DROPPED = (5, "notes {number}: not bought, given back", "保值凭证 {number}：没有买成，退还")
 
 
 WORDS: Final = Words(
@@ -58,15 +60,15 @@ WORDS: Final = Words(
     ),
     calls={
         "open": (
-            "Offer the notes {title}, which follow {feed}, with {reserve} of fund {fund}.",
-            "推出按 {feed} 计价的保值凭证 {title}，从专项资金 {fund} 拨准备金 {reserve}。",
+            "Offer the notes {title}, worth {feed} in minor units, with {reserve} of fund {fund}.",
+            "推出保值凭证 {title}，每份按 {feed} 以最小货币单位计价，从专项资金 {fund} 拨准备金 {reserve}。",
         ),
         "mint": (
-            "Buy {notes} of {tracker} at the next value, for at most {most}.",
-            "按下一个数值买入 {tracker} {notes} 份，最多付 {most}。",
+            "Buy {notes} notes of {tracker} at the next value, for at most {most} in all.",
+            "按下一个数值买入 {tracker} {notes} 份，合计最多付 {most}。",
         ),
         "burn": (
-            "Give {notes} of {tracker} back at the next value.",
+            "Give {notes} notes of {tracker} back at the next value.",
             "按下一个数值兑回 {tracker} {notes} 份。",
         ),
         "follow": ("Take the next value for {tracker}.", "按新的数值办理 {tracker}。"),
@@ -76,16 +78,20 @@ WORDS: Final = Words(
     },
     events={
         "minted": (
-            "{member} bought {notes} of {tracker} for {amount}.",
+            "{member} bought {notes} notes of {tracker} for {amount}.",
             "{member} 用 {amount} 买入 {tracker} {notes} 份。",
         ),
         "burned": (
-            "{member} gave {notes} of {tracker} back for {amount}.",
+            "{member} gave {notes} notes of {tracker} back for {amount}.",
             "{member} 兑回 {tracker} {notes} 份，得 {amount}。",
         ),
         "dropped": (
-            "The order of {member} for {tracker} was not carried out; what it paid in goes back.",
-            "{member} 对 {tracker} 的申请没有办成，已付的款项退还。",
+            "The order of {member} for {tracker} was not carried out: {reason}. What it paid in goes back.",
+            "{member} 对 {tracker} 的申请没有办成：{reason}。已付的款项退还。",
+        ),
+        "ordered": (
+            "The order of {member} for {tracker} waits for the next value, until {next} at least.",
+            "{member} 对 {tracker} 的申请等待下一个数值，最早在 {next} 办理。",
         ),
         "settled": (
             "{tracker} is settled: a note gets {each}, and the fund {left}.",
@@ -108,24 +114,32 @@ WORDS: Final = Words(
         "holding": "查看一位社员持有的凭证和等待中的申请。",
     },
     names={
+        "buying": "申请买入份数",
         "due": "待付款项",
         "each": "每份实得",
         "feed": "观测项目",
+        "for_sale": "还可买入份数",
+        "giving_back": "申请兑回份数",
         "heard": "最近数值的时间",
         "left": "结余",
         "most": "最多付款",
         "notes": "份数",
-        "order": "等待中的申请",
         "orders": "等待的申请笔数",
-        "place": "申请顺序",
         "places": "累计申请笔数",
         "price": "每份现值",
+        "reason": "原因",
         "reserve": "准备金",
         "seen": "首个读数的时间",
         "sold": "已售份数",
         "spread": "买卖价差",
-        "time": "申请时间",
         "tracker": "保值凭证",
     },
-    states={"open": "可买可兑", "burn only": "只可兑回", "settled": "已结清"},
+    states={
+        "open": "可买可兑",
+        "burn only": "只可兑回",
+        "settled": "已结清",
+        "too dear": "超过最多付款",
+        "sold out": "准备金不足",
+        "stale": "数值已过时",
+    },
 )

@@ -19,16 +19,19 @@ from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.treasury.general import GeneralClass
 from protocol.modules.bonds import first as bonds
 from protocol.modules.bonds.first import (
+    ASKED_MAX,
     BONDS,
     CLOSES_DAYS_MAX,
     HOLDERS_MAX,
     HOLDINGS,
     OF_AN_ISSUER_MAX,
+    OFFERS_SHOWN,
     TOTAL_MAX,
     YEARS_MAX,
     State,
 )
 from protocol.modules.bonds.words import Error
+from protocol.params import JOB_GAS_MAX
 from protocol.plugin.v2 import PPM, SECONDS_PER_DAY, add_months, replace
 from protocol.vm.view import View
 from tests.protocol.modules.all_modules import tell_stories
@@ -71,7 +74,7 @@ def test_worked_example_of_a_coupon(coop, given, expected):
     issue(coop, replace(terms, least=1, most=10**6, matures=record_day + 1), given["holders"])
     names = [*dict(given["holders"]), *[to for _, _, to, _ in given["transfers"]], "dairy"]
     before = {name: coop.balance(coop.member(name)) for name in names}
-    for day, giver, taker, units in sorted(given["transfers"]):
+    for day, giver, taker, units in sorted(given["transfers"], key=lambda one: one[0]):
         coop.wait(until=(record_day + day - given["record_day"]) * SECONDS_PER_DAY)
         coop.call(coop.member(giver), bonds.send, coop.member(giver), ROOF, coop.member(taker), units)
     coop.wait(until=(record_day + 1) * SECONDS_PER_DAY - 1)
@@ -117,6 +120,37 @@ def test_the_coops_bond_is_a_borrowing_and_its_coupons_are_a_cost(coop):
     assert [abs(balance) for balance in books()] == [0, 82_500]
     assert coop.record(bonds.MODULE.kept.allowances, CNY).left == 0
     assert coop.vote(adopt, bonds.ID, 0, bytes(32), 0)
+
+
+def test_a_member_may_ask_for_more_than_there_is_up_to_a_million_units(coop):
+    issue(coop, replace(make_terms(coop), nominal=1, closes=coop.in_days(11)), [("ana", ASKED_MAX)])
+    with coop.refuses(Error.UNITS):
+        ask(coop, "ana", 1)
+    ask(coop, "bo", ASKED_MAX // 2)
+    coop.wait(days=1)
+    assert [coop.gained(who) for who in coop.members("ana", "bo")] == [-200, -100]
+
+
+def test_the_page_shows_the_cheapest_offers(coop):
+    names = [f"holder {n}" for n in range(OFFERS_SHOWN + 1)]
+    issue(coop, make_terms(coop), [(name, 20) for name in names])
+    for at, who in enumerate(coop.members(*names)):
+        coop.call(who, bonds.offer, who, ROOF, 1, 100 - at)
+    assert [one.record.price for one in coop.ask(bonds.query_bond, ROOF).offers] == [*range(90, 100)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("least", [1, 3 * HOLDERS_MAX], ids=["repaid", "failed"])
+def test_a_thousand_holders_with_offers_fit_into_every_job(coop, least):
+    terms = replace(make_terms(coop), least=least, most=max(least, HOLDERS_MAX), matures=coop.day + 14)
+    coop.call(coop.officer, bonds.approve, propose(coop, terms))
+    holders = coop.members(*[f"holder {n}" for n in range(HOLDERS_MAX)])
+    coop.block(*[coop.sign(who, bonds.ask.instruction(who, ROOF, 2)) for who in holders])
+    coop.wait(days=11)
+    coop.block(*[coop.sign(who, bonds.offer.instruction(who, ROOF, 1, 1)) for who in holders])
+    coop.wait(days=4)
+    assert (coop.purses(bonds.MODULE), coop.record(BONDS, ROOF).holders) == ({}, 0)
+    assert max(receipt.gas for receipt in coop.jobs) < JOB_GAS_MAX * 3 // 4
 
 
 def test_limits(coop):

@@ -129,11 +129,22 @@ def test_a_full_book_fits_into_its_jobs(coop):
     assert max(receipt.gas for receipt in coop.jobs) < JOB_GAS_MAX * 3 // 4
 
 
+@pytest.mark.slow
+def test_500_members_fit_into_the_jobs_when_every_order_trades_in_part_and_ends(coop):
+    people = coop.members(*[f"trader {n}" for n in range(PAIR_ORDERS_MAX - 1)])
+    place(coop, "seller", Side.SELL, 1, PAIR_ORDERS_MAX)
+    orders = [market.place.instruction(who, PAIR, Side.BUY, 9, 2, coop.time + EVERY) for who in people]
+    coop.block(*map(coop.sign, people, orders))
+    coop.wait(seconds=EVERY + 4)
+    assert (coop.jobs[0].results[0], coop.purses(market.MODULE)) == (PAIR_ORDERS_MAX, {})
+    assert max(receipt.gas for receipt in coop.jobs) < JOB_GAS_MAX * 3 // 4
+
+
 def test_an_order_stands_90_days_at_most_and_then_goes_back(coop):
     with coop.refuses(Error.UNTIL):
         place(coop, "ana", Side.BUY, 1, 1, STANDING_SECONDS_MAX + 1)
     order, ana = place(coop, "ana", Side.BUY, 1, 1, STANDING_SECONDS_MAX), coop.member("ana")
-    assert [one.order for one in coop.ask(market.query_orders, PAIR, ana).own] == [order]
+    assert [one.order for one in coop.ask(market.query_orders, PAIR, ana)] == [order]
     coop.call(ana, market.cancel, ana, order)
     place(coop, "bo", Side.SELL, 1, 1, 3 * EVERY - 1)
     coop.wait(seconds=2 * EVERY - 1)

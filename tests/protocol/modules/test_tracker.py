@@ -6,15 +6,16 @@ import pytest
 
 from node.plugins.kit import Coop, Refused
 from node.plugins.stories.feeds import MAIZE, open_feed, read, report
-from node.plugins.stories.tracker import FUEL, FUND, RESERVES, TERMS, burn, mint, set_price, too_many
+from node.plugins.stories.tracker import FUEL, FUND, RESERVES, TERMS, burn, mint, set_price
 from protocol.modules.feeds import first as feeds
 from protocol.modules.tracker import first as tracker
 from protocol.modules.tracker.first import (
-    ORDERS_MAX,
+    ORDERS_A_RUN,
     PAID_A_RUN,
     TRACKERS,
-    TRACKERS_MAX,
     Burned,
+    Dropped,
+    Reason,
     Settled,
     State,
 )
@@ -61,7 +62,10 @@ def test_worked_example(coop, given, expected):
             settled = [{"each": one.each, "left": one.left} for one in list_events(coop, Settled)]
             results.append(settled[0] if settled else State.words()[coop.record(TRACKERS, FUEL).state])
         else:  # An order stands behind its value, so the feed gives that once more.
-            mint(coop, "ana", number, before) if what == "mint" else burn(coop, "ana", number)
+            try:
+                mint(coop, "ana", number, before) if what == "mint" else burn(coop, "ana", number)
+            except Refused as refused:
+                assert refused.code == Error.SOLD_OUT
             set_price(coop, was.price)
             results.append(abs(coop.balance(ana) - before) or "closed")
     coop.wait(seconds=2)
@@ -93,6 +97,7 @@ def test_nobody_pays_more_than_he_allowed(coop):
     mint(coop, "bo", 1, 1_009)
     set_price(coop, 1_000)
     assert [coop.gained(who) for who in coop.members("ana", "bo")] == [-1_010, 0]
+    assert [one.reason for one in list_events(coop, Dropped)] == [Reason.TOO_DEAR]
 
 
 def test_all_notes_are_worth_at_most_a_tenth_of_the_free_reserves(coop):
@@ -102,28 +107,56 @@ def test_all_notes_are_worth_at_most_a_tenth_of_the_free_reserves(coop):
     set_price(coop, 1_000)
     coop.call(cy, tracker.mint, cy, other, 4, 10**6)
     set_price(coop, 1_000)
-    mint(coop, "ana", 7)
+    with coop.refuses(Error.SOLD_OUT):
+        mint(coop, "ana", 7)
     mint(coop, "bo", 6)
+    mint(coop, "ana", 1)
     set_price(coop, 1_000)
     assert (count_notes(coop, "ana"), count_notes(coop, "bo")) == (0, 6)
 
 
-def test_the_most_orders_and_many_holders_fit_into_their_jobs(coop):
+def test_the_page_counts_the_notes_that_can_be_bought(coop):
+    start(coop, 100_000)
+    set_price(coop, 1_000)
+    assert coop.ask(tracker.query_tracker, FUEL).for_sale == 204
+    mint(coop, "ana", 204)
+    set_price(coop, 1_000)
+    assert (count_notes(coop, "ana"), coop.ask(tracker.query_tracker, FUEL).for_sale) == (204, 0)
+
+
+def test_no_crowd_keeps_a_holder_from_leaving_and_all_meet_one_value(coop):
     start(coop)
     set_price(coop, 1_000)
-    too_many(coop)
-    people = coop.members(*[f"holder {n}" for n in range(PAID_A_RUN + 1 - ORDERS_MAX)])
-    for some in (people[:ORDERS_MAX], people[ORDERS_MAX:]):
-        coop.block(*[coop.sign(who, tracker.mint.instruction(who, FUEL, 1, 2_000)) for who in some])
-        set_price(coop, 1_000)
+    mint(coop, "ana", 1)
+    set_price(coop, 1_000)
+    people = order_one_each(coop, PAID_A_RUN + 1)
+    burn(coop, "ana", 1)
+    set_price(coop, 1_000)
+    set_price(coop, 1_100)
+    assert ({coop.gained(who) for who in people}, coop.gained(coop.member("ana"))) == ({-1_010}, -20)
     coop.vote(tracker.close, FUEL)
     coop.wait(seconds=2)
     assert [receipt.results[0] for receipt in coop.jobs[-2:]] == [PAID_A_RUN, 1]
-    assert ({coop.gained(who) for who in people}, len(coop.purses(tracker.MODULE))) == (
-        {-10},
-        TRACKERS_MAX - 1,
-    )
+    assert ({coop.gained(who) for who in people}, coop.purses(tracker.MODULE)) == ({90}, {})
     assert max(receipt.gas for receipt in coop.jobs) < JOB_GAS_MAX * 3 // 4
+
+
+@pytest.mark.parametrize("reason", [Reason.STALE, Reason.SETTLED])
+def test_more_orders_than_one_run_takes_go_back(coop, reason):
+    start(coop)
+    set_price(coop, 1_000)
+    people = order_one_each(coop, ORDERS_A_RUN + 1)
+    if reason == Reason.SETTLED:
+        coop.vote(tracker.close, FUEL)
+    coop.wait(days=2, seconds=3)
+    assert {coop.gained(who) for who in people} == {0}
+    assert {one.reason for one in list_events(coop, Dropped)} == {reason}
+
+
+def order_one_each(coop, count):
+    people = coop.members(*[f"driver {n}" for n in range(count)])
+    coop.block(*[coop.sign(who, tracker.mint.instruction(who, FUEL, 1, 2_000)) for who in people])
+    return people
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -136,7 +169,7 @@ def test_nobody_leaves_with_more_than_his_part(coop, seed):
             try:
                 draw.choice((mint, mint, burn))(coop, name, draw.randint(1, 20))
             except Refused as refused:
-                assert refused.code == Error.NOTES
+                assert refused.code in (Error.NOTES, Error.SOLD_OUT)
         price, seen = price * draw.randint(90, 125) // 100, len(list_events(coop, Burned))
         set_price(coop, price)
         assert all(

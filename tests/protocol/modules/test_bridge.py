@@ -10,6 +10,7 @@ from protocol.chain.validators import NO_HASH
 from protocol.errors import Code
 from protocol.modules.bridge import first as bridge
 from protocol.modules.bridge.first import (
+    PAYMENTS,
     PEERS,
     RECEIVED,
     SILENCE_SECONDS_MAX,
@@ -21,6 +22,7 @@ from protocol.modules.bridge.first import (
 from protocol.modules.bridge.words import Error
 from protocol.plugin.v2 import SignedHeader
 from tests.protocol.modules.examples import check_all, examples_of
+from tests.protocol.modules.two_coops import METHODS, TwoCoops
 
 
 @pytest.fixture
@@ -82,6 +84,16 @@ def test_worked_example(coop, given, expected):
         "waiting_here": here.on_the_way,
     }
     check_all(valley, bridge.MODULE)
+
+
+def test_drawn_programs_on_two_chains_pay_there_or_back_here():
+    drawn = TwoCoops(seed=1)
+    drawn.run(150)
+    assert all(drawn.done[bridge.ID, method.id] > 0 for method in METHODS)
+    assert all(
+        {one.outcome for one in coop.records(PAYMENTS).values()} == {Outcome.DONE, Outcome.BACK}
+        for coop in drawn.coops
+    )
 
 
 def test_a_payment_that_was_paid_cannot_come_back(coop):

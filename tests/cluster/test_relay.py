@@ -2,11 +2,15 @@
 
 import multiprocessing
 import os
+import re
 import signal
+import subprocess
+import sys
 import threading
 from collections import Counter
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -17,7 +21,7 @@ from node.cli.payments import build_transaction, read_clock, send, sign_transact
 from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Failure, Terminal
 from node.config import NODE_KEY
-from node.localnet import demo_genesis
+from node.localnet import demo_genesis, faults
 from node.localnet.cluster import LocalNet
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
 from node.localnet.scenarios import PLAIN, SCENARIOS
@@ -27,24 +31,31 @@ from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth
+from protocol.contracts.assets.payments import transfer
 from protocol.contracts.members import methods as members
 from protocol.contracts.members.records import MemberKind, Rules
+from protocol.contracts.parameters import QUOTA
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.adoption import adopt
+from protocol.contracts.registry.values import set_parameter
 from protocol.contracts.treasury import funds
 from protocol.contracts.voting import ballots, policies, proposals
-from protocol.contracts.voting.records import AllowedMethod, PolicyTerms, Vote, Weight
+from protocol.contracts.voting.records import AllowedMethod, PolicyTerms, ProposalState, Vote, Weight
 from protocol.errors import Code
 from protocol.modules.bridge import first as bridge
 from protocol.modules.bridge.words import Error
 from protocol.vm.program import NO_ACTOR, acted_by
-from tests.cluster.real_cluster import assert_sound, coopd, own_port, wait_until
+from tests.cluster.real_cluster import assert_sound, coopd, own_port, wait_ready, wait_served, wait_until
+from tests.cluster.test_restart import restart_chain
+from tests.cluster.village_people import run_people
+from tests.patience import PATIENCE_SECONDS
 
 pytestmark = pytest.mark.cluster
 
 ADA, BO, CY = map(demo_address, ("ada", "bo", "cy"))
 VOTE_TYPE, PEER, FUND, PURSE = 1, 1, 1, 40_000
-PINS = ((bridge.ID, bridge.MODULE.version),)
+GAS_PRICE = 1_000
+DECIDED = (auth.set_fee, set_parameter, funds.transfer)
 QUICK = PolicyTerms(
     **dict.fromkeys(PolicyTerms.__struct_fields__, 0)
     | dict.fromkeys(("replace", "sealed", "two_readings"), False)
@@ -55,7 +66,7 @@ QUICK = PolicyTerms(
         "veto_role": "",
         "early": True,
     }
-    | {"voting": 3_600, "window": 3_600, "methods": (AllowedMethod(funds.ID, funds.transfer.id),)}
+    | {"voting": 3_600, "window": 3_600, "methods": tuple(AllowedMethod(m.contract, m.id) for m in DECIDED)}
 )
 
 
@@ -92,7 +103,8 @@ class Coop:
 
     def run(self, *calls, code=Code.OK):
         tx = build_transaction(self.genesis, ADA, calls, 100_000, read_clock(self.client, self.genesis))
-        receipt = send(self.client, sign_transaction(self.genesis, tx, demo_key("ada")), 30_000)
+        signed = sign_transaction(self.genesis, replace(tx, gas_price=GAS_PRICE), demo_key("ada"))
+        receipt = send(self.client, signed, 30_000)
         assert receipt["code"] == code, receipt
         return receipt["results"]
 
@@ -100,10 +112,16 @@ class Coop:
         self.run(auth.open_.instruction(other.relay_account), funds.contribute.instruction(ADA, FUND, PURSE))
         chain, epoch = other.genesis.compute_hash(), other.genesis.epoch.compute_hash()
         connect = bridge.connect.instruction("valley", chain, epoch, CURRENCY_NUMBER, 500_000)
-        program = codec.encode(as_program((connect, bridge.fill.instruction(PEER, FUND, PURSE)), PINS))
-        self.run(proposals.propose.instruction(ADA, VOTE_TYPE, "connect", bytes(32), program))
-        self.run(ballots.vote.instruction(ADA, 1, Vote.YES))
-        wait_until(self.peer, "the vote has run")
+        self.decide(connect, bridge.fill.instruction(PEER, FUND, PURSE))
+
+    def decide(self, *calls):
+        running = {row["contract"]: row["version"] for row in self.client.call("registry_versions")["value"]}
+        pins = tuple((number, running.get(number, 1)) for number in sorted({call[0] for call in calls}))
+        program = codec.encode(as_program(calls, pins))
+        (number,) = self.run(proposals.propose.instruction(ADA, VOTE_TYPE, "vote", bytes(32), program))
+        self.run(ballots.vote.instruction(ADA, number, Vote.YES))
+        ask = partial(self.client.call, "voting_proposal", proposal=number)
+        wait_until(lambda: ask()["value"]["state"] == ProposalState.EXECUTED, "the vote has run")
 
     def peer(self):
         return self.client.call("bridge_peer", peer=PEER)["value"]
@@ -274,3 +292,108 @@ def test_the_relay_shows_the_seals_of_new_epochs(coops):
     here.send(BO, 30_000)
     here.relay_until(valley, ["done"])
     assert here.peer()["epoch"] != first
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("coops", [1], indirect=True)
+def test_the_relay_buys_gas_and_shows_a_restart(coops, capsys, tmp_path):
+    here, valley = coops
+    here.connect(valley)
+    valley.connect(here)
+    buy_gas(here, valley, capsys)
+
+    here.send(BO, 5_000)
+    node = valley.net.node("n1")
+    faults.kill(node)
+    epoch, height = restart_chain(valley.net, node, tmp_path / "restart")
+    valley.net.restart(node)
+    wait_ready(valley.net, "n1")
+    wait_served(node, height)
+    valley.run(transfer.instruction(ADA, CY, CURRENCY_NUMBER, 1, None))  # the first block of the new epoch
+    run_round(here.net.home, valley.door.url)
+    assert f"coop bridge trust {PEER} {epoch} MOST" in capsys.readouterr().err
+    assert (here.peer()["state"], here.outcomes()[-1]) == ("frozen", "on_the_way")
+    here.send(BO, 1, Error.FROZEN)
+    here.decide(bridge.trust.instruction(PEER, bytes.fromhex(epoch[2:]), 500_000))
+    here.relay_until(valley, ["done"] * len(here.outcomes()))
+    assert valley.gained(BO) == int(here.peer()["owed"])
+
+
+def buy_gas(here, valley, capsys):
+    """The relay uses up its free gas in the valley, waits while it has no money there, and then pays."""
+    count = 16
+    valley.decide(
+        auth.set_fee.instruction(CURRENCY_NUMBER, GAS_PRICE),
+        set_parameter.instruction(QUOTA.name, QUOTA.low, 0),
+    )
+    for _ in range(count):
+        here.send(BO, 1)
+    run_round(here.net.home, valley.door.url)
+    assert f"pay money into {format_address(here.relay_account, HRP_TEST)}" in capsys.readouterr().err
+    assert {*here.outcomes()} == {"done", "on_the_way"}
+    valley.run(transfer.instruction(ADA, here.relay_account, CURRENCY_NUMBER, 1_000, None))
+    here.relay_until(valley, ["done"] * count)
+    assert 0 < valley.gained(here.relay_account) + demo_genesis.OPENING_MINOR < 1_000
+
+
+@pytest.mark.slow
+def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp_path):
+    with ExitStack() as stack:
+        here, valley = (stack.enter_context(run_people(tmp_path / name, 1)) for name in ("here", "valley"))
+        doors = {one: stack.enter_context(Door(one.net.node("n1").gateway_port)) for one in (here, valley)}
+        for one, other in ((here, valley), (valley, here)):
+            connect_by_commands(one, other, doors[other].url)
+        valley.decide("bridge fill valley running 300")
+        here.advance("16d")  # as long as that took
+        log = tmp_path / "relay.log"
+        relay = stack.enter_context(run_relay(here.net.home, doors[valley].url, log))
+
+        def wait_for(text):
+            wait_until(lambda: text in log.read_text() or relay.poll() is not None, text)
+            assert relay.poll() is None, log.read_text()
+
+        here.refused("ivo", "bridge send valley jun 300 +10d", "bridge.until")
+        with here.gaining(ivo=-30_000), valley.gaining(jun=30_000):
+            here.do("ivo", "bridge send valley jun 300 +2h", "on the way")
+            wait_for("payment 1: done")
+        valley.read("jun", "statement --limit 1", "arrived")
+
+        with here.gaining(ivo=0):
+            doors[valley].is_cut = True
+            wait_for("does not answer")
+            here.do("ivo", "bridge send valley jun 20 +2h", zh=True)
+            here.read("ivo", "bridge show valley", "on the way", "done", "300.00 CNY")
+            valley.advance("1d")
+            doors[valley].is_cut = False
+            wait_for("payment 2: given back")
+        assert log.read_text().count("the relay tries again") == 1
+        here.read("ivo", "bridge payments", "back", "done")
+
+        (slip := tmp_path / "slip.pdf").write_bytes(b"300.00 to the valley")
+        with here.gaining(till=30_000):
+            here.do("eve", f"bridge settle valley till 300 @{slip}", "waits for a second treasurer")
+            here.do("fay", f"bridge settle valley till 300 @{slip}", zh=True)
+        relay.send_signal(signal.SIGINT)
+        relay.wait(PATIENCE_SECONDS)
+        assert "Traceback" not in log.read_text()
+
+
+def connect_by_commands(people, other, url):
+    """Do what the relay says, from a co-op in which the module is off."""
+    said = coopd("relay", url, home=people.net.home, check=False).stderr
+    command = re.search(r"coop (bridge connect .*)", said)[1]
+    other.do("ren", "call auth open " + re.search(r"tcoop1\w+", said)[0])
+    people.decide("propose module on bridge")
+    people.decide(command.replace("TITLE", "valley").replace("MOST", "5000"))
+
+
+@contextmanager
+def run_relay(home, url, log):
+    with log.open("w") as out:
+        command = [sys.executable, "-m", "node", "relay", url, "--home", str(home)]
+        relay = subprocess.Popen(command, stdout=out, stderr=out, env=os.environ | {"LANG": "C.UTF-8"})
+    try:
+        yield relay
+    finally:
+        relay.kill()
+        relay.wait()

@@ -24,7 +24,7 @@ from protocol import codec
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 from protocol.chain.block import Header, decode_header
 from protocol.chain.genesis import Genesis, decode_genesis
-from protocol.chain.receipt import decode_receipt
+from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.restart import is_restart
 from protocol.chain.validators import EPOCH_BYTES_MAX, EpochRecord, read_epoch
 from protocol.codec import Value
@@ -36,6 +36,7 @@ from protocol.modules.bridge.first import PACKETS, RECEIVED
 from protocol.money import SECONDS_PER_DAY
 from protocol.params import STATE_VALUE_BYTES_MAX
 from protocol.plugin.v2 import Record, SignedHeader, Table
+from protocol.types import Gas
 
 T = TypeVar("T")
 R = TypeVar("R", bound=Record)
@@ -107,12 +108,28 @@ class Certified:
         return self.header.time_ms // 1_000
 
 
+class _OtherGateway(RpcClient):
+    """The gateway of the other co-op, which nobody here can start."""
+
+    def call(self, method: str, **params: Any) -> Any:
+        try:
+            return super().call(method, **params)
+        except Failure as failure:
+            if slug_of(failure) == "rpc.unreachable":
+                failure.do = Bilingual(
+                    "check the address or tell the other co-op; the relay tries again, and nothing is lost",
+                    "请核对地址，或告知对方合作社；中继会继续尝试，汇款不会丢失",
+                )
+            raise
+
+
 class Side:
     """One of the two chains, through a gateway whose answers are believed in form only."""
 
     def __init__(self, client: RpcClient, genesis: Genesis, key: SecretKey) -> None:
         self.client, self.genesis, self._key = client, genesis, key
         self.chain, self.actor = genesis.compute_hash(), address_of_key(key.public_key)
+        self.account = format_address(self.actor, HRP_TEST if genesis.is_dev else HRP_MAIN)
         self.records: list[EpochRecord] = [genesis.epoch]
         self.seals: list[Certified] = []
 
@@ -128,8 +145,13 @@ class Side:
                 return
 
     def list_links(self, other: "Side") -> list[_Link]:
-        """List how far this chain has followed the other one, for each currency."""
-        return _ask(self.client, _Links, "bridge_links", chain=to_hex(other.chain)).value
+        """List how far this chain has followed the other one, for each currency; none without the module."""
+        try:
+            return _ask(self.client, _Links, "bridge_links", chain=to_hex(other.chain)).value
+        except Failure as failure:
+            if slug_of(failure) != "tx.unknown_method":
+                raise
+            return []
 
     def fetch(self, table: Table[R], *key: int | bytes) -> tuple[R | None, bytes, Certified]:
         """Return a record or that there is none, its proof, and the newest header, under which it stands."""
@@ -150,8 +172,8 @@ class Side:
         record = codec.encode(self.records[decoded.epoch].to_value())
         return Certified(decoded, SignedHeader(from_hex(header), from_hex(certificate), record))
 
-    def run(self, final: Certified, *calls: Value) -> tuple[Value, ...]:
-        """Try calls that bring a header, and only then send them: a refusal costs no gas. Returns results.
+    def run(self, final: Certified, *calls: Value) -> None:
+        """Try calls that bring a header, and only then send them: a refusal costs no gas.
 
         Raises:
             Failure: they are refused, or the gateway does not answer.
@@ -159,15 +181,28 @@ class Side:
         gas = GAS + GAS_A_BYTE * len(final.signed.certificate)
         tx = build_transaction(self.genesis, self.actor, calls, gas, read_clock(self.client, self.genesis))
         fee = _ask(self.client, _FeeAnswer, "auth_fee").value  # It is charged only above what is free.
-        signed = sign_transaction(self.genesis, replace(tx, gas_price=fee.price if fee else 0), self._key)
-        self._read_results(self.client.call("tx_simulate", tx=to_hex(signed.raw)))
-        return self._read_results(send(self.client, signed))
+        tx = replace(tx, gas_price=fee.price if fee else 0)
+        try:
+            trial = self.client.call(
+                "tx_simulate", tx=to_hex(sign_transaction(self.genesis, tx, self._key).raw)
+            )
+            used = self._read_receipt(trial).gas
+            tx = replace(tx, gas_limit=Gas(min(gas, used + used // 4)))  # What is bought is the limit.
+            self._read_receipt(send(self.client, sign_transaction(self.genesis, tx, self._key)))
+        except Failure as failure:
+            if slug_of(failure) == "tx.no_quota":
+                failure.do = Bilingual(
+                    "wait until it refills, or pay money into {account}, with which the relay buys gas there",
+                    "请等免费额度恢复，或给中继在那里的账号存钱，用来购买 gas：{account}",
+                    account=self.account,
+                )
+            raise
 
-    def _read_results(self, answer: object) -> tuple[Value, ...]:
+    def _read_receipt(self, answer: object) -> Receipt:
         raw = _convert(self.client, answer, _Raw).raw
         receipt = decode_receipt(from_hex(raw))
         check_receipt({"ok": receipt.code == Code.OK, "raw": raw})
-        return receipt.results
+        return receipt
 
     def sign_in(self, host: str) -> str:
         """Return the proof by which a gateway lets the relay try its own transactions."""
@@ -190,14 +225,14 @@ class Relay:
         Raises:
             Failure: a gateway does not answer, or the two are not connected.
         """
-        client = RpcClient(self._url, None, self._terminal.language)
+        client = _OtherGateway(self._url, None, self._terminal.language)
         try:
             if self._there is None:
                 genesis = decode_genesis(from_hex(_ask(client, _Raw, "chain_getGenesis").raw))
                 self._there = Side(client, genesis, self._key)
             client.close()
             # A client signs in once, and such a proof does not last: each round has its own.
-            client = RpcClient(self._url, None, self._terminal.language, sign_in=self._there.sign_in)
+            client = _OtherGateway(self._url, None, self._terminal.language, sign_in=self._there.sign_in)
             self._there.client = client
             self._relay(self._here, self._there)
             self._warned.pop(self._url, None)
@@ -271,17 +306,18 @@ class Relay:
 def _follow(side: Side, other: Side, link: _Link) -> None:
     """Show one chain the ends of the other's epochs that it lacks, and a header when it has long had none."""
     known = [to_hex(record.compute_hash()) for record in other.records]
-    first = known.index(link.epoch) if link.epoch in known else len(known)
+    if link.state != "open" or link.epoch not in known:
+        raise _not_trusted(side, other, link)
+    first = known.index(link.epoch)
     _, _, newest = other.fetch(RECEIVED, side.chain, 0)  # No packet has this number.
     for at in range(first, len(other.seals)):
         seal = other.seals[at]
         if is_restart(seal.header, other.records[at + 1]):
             later = [*other.seals, newest][at + 1]
             side.run(seal, bridge.show_restart.instruction(link.peer, seal.signed, later.signed))
-            return
+            raise _not_trusted(side, other, link)
         side.run(seal, _update(link.peer, seal))
-    # Where the peer is frozen or its epoch unknown, the refusal tells the operator.
-    if newest.time - link.heard >= QUIET_SECONDS or link.state != "open" or link.epoch not in known:
+    if newest.time - link.heard >= QUIET_SECONDS:
         side.run(newest, _update(link.peer, newest))
 
 
@@ -309,6 +345,28 @@ def _unusable(client: RpcClient, what: str) -> Failure:
     )
 
 
+def _not_trusted(side: Side, other: Side, link: _Link) -> Failure:
+    return Failure(
+        Bilingual(
+            "{name} does not trust {other} now.",
+            "{name} 现在不信任 {other}。",
+            name=side.genesis.name,
+            other=other.genesis.name,
+        ),
+        Bilingual(
+            "it was silent for 30 days, contradicted itself or was restarted, or a vote named a wrong epoch.",
+            "对方 30 天没有消息、账目前后矛盾或由人工重新启动，也可能是表决写错了本届运营方的校验码。",
+        ),
+        Bilingual(
+            "have its officers confirm this hash, then propose: coop bridge trust {peer} {epoch} MOST",
+            "请对方负责人确认这个校验码，再提交表决：coop bridge trust {peer} {epoch} MOST",
+            peer=str(link.peer),
+            epoch=to_hex(other.records[-1].compute_hash()),
+        ),
+        "relay.not_trusted",
+    )
+
+
 def _not_connected(side: Side, other: Side) -> Failure:
     return Failure(
         Bilingual(
@@ -318,15 +376,19 @@ def _not_connected(side: Side, other: Side) -> Failure:
             other=other.genesis.name,
         ),
         Bilingual(
-            "a vote must name the chain {chain} and the epoch {epoch}.",
-            "须由表决指定账本 {chain} 和本届运营方 {epoch}。",
-            chain=to_hex(other.chain),
-            epoch=to_hex(other.records[-1].compute_hash()),
+            "a vote must name its chain and epoch. Its officers need the hashes of this side, {chain} and "
+            "{epoch}, and must open the account of this relay, {account}.",
+            "须由表决指定对方的账本和本届运营方。请把本方的校验码 {chain} 和 {epoch} 告知对方负责人，"
+            "并请对方为本中继开户：{account}。",
+            chain=to_hex(side.chain),
+            epoch=to_hex(side.records[-1].compute_hash()),
+            account=other.account,
         ),
         Bilingual(
-            "have both confirmed by its officers, then propose bridge connect; this relay acts as {account}",
-            "请对方负责人确认这两个校验码，再提议 bridge connect；本中继的账号是 {account}",
-            account=format_address(other.actor, HRP_TEST if other.genesis.is_dev else HRP_MAIN),
+            "compare with the hashes that they tell you, then: coop bridge connect TITLE {chain} {epoch} MOST",
+            "请与对方告知的校验码核对，再提交表决：coop bridge connect TITLE {chain} {epoch} MOST",
+            chain=to_hex(other.chain),
+            epoch=to_hex(other.records[-1].compute_hash()),
         ),
         NOT_CONNECTED,
     )

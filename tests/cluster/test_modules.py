@@ -62,6 +62,11 @@ def a_dry_season(people):
         people.advance("5d")
     people.read("ivo", "cover show maize", "settled", "180.00 CNY")
     people.read("ivo", "statement --limit 1", "cover 1: paid out")
+    people.refused("ivo", "cover claim maize", "cover.nothing_due")
+    people.do("dan", "cover open beans 10 100 40 rain 40 +300d +330d")
+    people.do("dan", "cover carry maize beans", '"beans" got 0.00 CNY')
+    people.read("ada", "cover release maize running --dry-run", '"running"')
+    people.read("ada", "feeds appoint rain mei,oya,qiu --dry-run", "qiu")
 
 
 def a_price_doubles(people):
@@ -70,11 +75,13 @@ def a_price_doubles(people):
     report(people, "diesel", 800, 800, 800)
     people.advance("1d")
     people.read("ivo", "tracker show fuel", "A note is worth 8.00 CNY", "for sale  51")
+    people.read("ada", "tracker close fuel --dry-run", 'Settle tracker 1 "fuel"')
     people.refused("ivo", "tracker mint fuel 52 500", "tracker.sold_out")
     with people.gaining(ivo=-24_240, jun=-16_160):
         people.do("ivo", "tracker mint fuel 30 250", "waits for the next value")
         people.do("jun", "tracker mint fuel 20 170", zh=True)
         people.read("jun", "tracker show fuel", "buying  20")
+        people.advance("1m")  # Orders meet the value whose reports come in a later second.
         report(people, "diesel", 800, 800, 800)
         people.advance("1d")
     # 604.00 stand behind 50 notes. Ivo asks first, and gets for a note what Jun gets.
@@ -87,6 +94,7 @@ def a_price_doubles(people):
         report(people, "diesel", 1_600, 1_600, 1_600)
         people.advance("1d")
     people.read("jun", "tracker show fuel", "settled", "12.08 CNY")
+    people.refused("jun", "tracker claim fuel", "tracker.not_paid")
 
 
 def an_auction(people):
@@ -101,6 +109,7 @@ def an_auction(people):
         people.advance("1d")
         page = people.read("kai", "market show hours", "20.00 CNY", "coop market cancel ORDER")
         people.do("kai", "market cancel " + re.search(r"order +(\d+)", page)[1], "is cancelled")
+    people.refused("kai", "market claim 4", "market.no_order")
     people.read("ivo", "me", "3 HRS")
     people.read("ivo", "market", '"hours"')
 
@@ -140,6 +149,7 @@ def test_five_years_of_coupons_one_of_them_missed_and_made_good(people, tmp_path
     with people.gaining(ada=0, kai=102_000):
         people.advance("2048-01-12")
     people.read("ada", "bonds show roof", "Late since", "415.89 CNY", "30,415.89 CNY")
+    people.refused("ada", "bonds claim roof", "bonds.nothing_due")
     people.refused("nia", f"bonds open second 1 1 1 1% 6 +9d +99d @{paper}", "bonds.issuer_late")
     people.do("ada", "bonds send roof cy 200", zh=True)
     people.advance("2048-03-01")
@@ -154,4 +164,4 @@ def test_five_years_of_coupons_one_of_them_missed_and_made_good(people, tmp_path
         people.advance("2052-01-11")
     people.read("cy", "bonds", "repaid")
     assert people.read("cy", "statement --limit 20").count("bond 1: coupon") == 9
-    people.read("dan", "treasury report")
+    people.do("dan", "treasury report", "The books balance.")

@@ -344,7 +344,8 @@ def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp
         for one, other in ((here, valley), (valley, here)):
             connect_by_commands(one, other, doors[other].url)
         valley.decide("bridge fill valley running 300")
-        here.advance("16d")  # as long as that took
+        for one in (here, valley):
+            one.advance("2047-01-15")
         log = tmp_path / "relay.log"
         relay = stack.enter_context(run_relay(here.net.home, doors[valley].url, log))
 
@@ -363,13 +364,17 @@ def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp
             wait_for("does not answer")
             here.do("ivo", "bridge send valley jun 20 +2h", zh=True)
             here.read("ivo", "bridge show valley", "on the way", "done", "300.00 CNY")
+            assert "settle" not in here.do("ivo", "bridge show valley")
             valley.advance("1d")
             doors[valley].is_cut = False
             wait_for("payment 2: given back")
         assert log.read_text().count("the relay tries again") == 1
         here.read("ivo", "bridge payments", "back", "done")
+        for command in ("release valley running 1", "decide 2 --is-paid", f"trust valley 0x{'1' * 64} 9"):
+            here.read("ada", f"bridge {command} --dry-run", "You propose")
 
         (slip := tmp_path / "slip.pdf").write_bytes(b"300.00 to the valley")
+        here.read("eve", "bridge show valley", "coop bridge settle 1")
         with here.gaining(till=30_000):
             here.do("eve", f"bridge settle valley till 300 @{slip}", "waits for a second treasurer")
             here.do("fay", f"bridge settle valley till 300 @{slip}", zh=True)

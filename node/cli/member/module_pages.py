@@ -15,6 +15,7 @@ from node.modules.schema import (
     find_own_argument,
     find_subject,
     flatten,
+    is_for_anybody,
     is_for_signers,
     is_optional,
     leave_out,
@@ -27,7 +28,7 @@ from protocol.codec import Value
 from protocol.errors import Code
 from protocol.plugin.v2 import ContractError, Module, Object, Retry
 from protocol.vm.contract import Method
-from protocol.vm.kinds import Field, Integer, Named
+from protocol.vm.kinds import Data, Field, Integer, Kind, Named
 from protocol.vm.program import literal
 
 
@@ -134,16 +135,20 @@ def _may_do(
     """Try a method. Where values are still to be typed, the least ones stand in, and only `NEVER` counts."""
     known = {find_own_argument(module, method): actor.address, find_subject(method, kind.name): number}
     open_fields = [field for field in method.arguments if field.name not in known]
-    values = [
-        known.get(f.name, f.kind.low if isinstance(f.kind, Integer) else leave_out(f.kind))
-        for f in method.arguments
-    ]
+    values = [known.get(field.name, _make_least(field.kind, method)) for field in method.arguments]
     if not all(field.kind.holds(value) for field, value in zip(method.arguments, values, strict=True)):
         return True
     trial = simulate_calls(actor, ((module.id, method.id, 0, tuple(map(literal, values))),), terms)
     codes = [error.code for error in module.errors if error.code == trial["code"]]
     is_never = any(isinstance(code, ContractError) and code.retry is Retry.NEVER for code in codes)
     return trial["ok"] or (bool(open_fields) and not is_never and trial["code"] != Code.ROLE)
+
+
+def _make_least(kind: Kind, method: Method) -> Value:
+    """Return a stand-in; for an address or a digest only where the trial is to find the caller's office."""
+    if isinstance(kind, Integer):
+        return kind.low
+    return bytes(kind.low) if isinstance(kind, Data) and not is_for_anybody(method) else leave_out(kind)
 
 
 def _write_command(module: Module, method: Method, kind: Object, number: Value) -> str:

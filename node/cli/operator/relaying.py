@@ -385,7 +385,7 @@ def _not_connected(side: Side, other: Side) -> Failure:
             account=other.account,
         ),
         Bilingual(
-            "compare with the hashes that they tell you, then: coop bridge connect TITLE {chain} {epoch} MOST",
+            "compare with the hashes that they give, then: coop bridge connect TITLE {chain} {epoch} MOST",
             "请与对方告知的校验码核对，再提交表决：coop bridge connect TITLE {chain} {epoch} MOST",
             chain=to_hex(other.chain),
             epoch=to_hex(other.records[-1].compute_hash()),

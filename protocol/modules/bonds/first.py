@@ -52,7 +52,7 @@ class State(Choice):
 
 
 class Reason(Choice):
-    """Why something is due; the numbers are those of `Why`."""
+    """Why something is due."""
 
     BACK: Final = 1
     PROCEEDS: Final = 2
@@ -358,7 +358,7 @@ def _pay_out(ctx: Ctx, bond: int, known: Bond, after: DueKey | None) -> int:
     ]
     count = 0
     for (_, number, member), due in page[:PAID_A_RUN]:
-        if ctx.try_pay(member, known.terms.asset, due.amount, bond, Why(due.reason)):
+        if ctx.try_pay(member, known.terms.asset, due.amount, bond, _movement(due)):
             known, count = _note_paid(ctx, bond, known, DueKey(number, member), due), count + 1
     step = ctx.midnight(_step_day(known)) if known.units else 0
     tomorrow = ctx.midnight(ctx.day + 1)
@@ -384,7 +384,7 @@ def claim(ctx: Ctx, bond: BondId, member: Address) -> InBond:
     dues = [one for one in ctx.found(DUES, DUE_TO, member, bond, limit=PAGE) if one[0][1] <= known.funded]
     require(len(dues) > 0, Error.NOTHING_DUE)
     for (_, number, _), due in dues:
-        ctx.pay(member, known.terms.asset, due.amount, bond, Why(due.reason))
+        ctx.pay(member, known.terms.asset, due.amount, bond, _movement(due))
         known = _note_paid(ctx, bond, known, DueKey(number, member), due)
     return before.held - ctx.save(BONDS, bond, known).held
 
@@ -393,6 +393,10 @@ def _note_paid(ctx: Ctx, bond: int, known: Bond, key: DueKey, due: Due) -> Bond:
     ctx.delete(DUES, bond, key.round, key.member)
     ctx.emit(Paid(bond, key.member, due))
     return replace(known, held=known.held - due.amount)
+
+
+def _movement(due: Due) -> Why:
+    return (Why.BACK, Why.PROCEEDS, Why.COUPON, Why.PRINCIPAL)[due.reason - Reason.BACK]
 
 
 def _next_coupon(known: Bond) -> int:

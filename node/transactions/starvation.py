@@ -152,19 +152,22 @@ def list_left_out(
 
 
 class Room:
-    """What is left in a block by the limits that hold for everybody."""
+    """What is left in a block by the limits that hold for everybody; it takes each nonce once."""
 
-    __slots__ = ("_gas", "_size_bytes", "_txs")
+    __slots__ = ("_gas", "_nonces", "_size_bytes", "_txs")
 
     def __init__(self, block: Block) -> None:
         transactions = block.transactions
         self._txs = BLOCK_TXS_MAX - len(transactions)
         self._size_bytes = BODY_BYTES_MAX - sum([len(t.raw) for t in transactions])
         self._gas = BLOCK_GAS_MAX - sum([t.tx.gas_limit for t in transactions])
+        self._nonces = {(t.tx.nonce_holder, t.tx.lane, t.tx.sequence) for t in transactions}
 
     def fits(self, signed: SignedTransaction) -> bool:
         """Return whether one more transaction fits."""
-        return self._txs > 0 and len(signed.raw) <= self._size_bytes and signed.tx.gas_limit <= self._gas
+        tx = signed.tx
+        has_space = self._txs > 0 and len(signed.raw) <= self._size_bytes and tx.gas_limit <= self._gas
+        return has_space and (tx.nonce_holder, tx.lane, tx.sequence) not in self._nonces
 
 
 def payer_of(signed: SignedTransaction) -> Address:

@@ -190,6 +190,14 @@ def test_what_is_in_it_or_cannot_run_or_does_not_fit_is_not_left_out() -> None:
     assert left(block_of(pay(2, gas=BLOCK_GAS_MAX))) == []
 
 
+def test_a_block_has_no_room_for_a_nonce_that_it_holds() -> None:
+    """Else two that are due with one nonce would make every valid block unwelcome."""
+    with_twin, with_next = block_of(pay(1, gas=7_001)), block_of(pay(1, number=1))
+    assert list_left_out(with_twin, [VICTIM], lambda _: True) == []
+    assert list_left_out(with_next, [VICTIM], lambda _: True) == [VICTIM]
+    assert passed_over(Suspicion(), with_twin, 2 * STARVE_BLOCKS) == []
+
+
 # --- the wire
 
 

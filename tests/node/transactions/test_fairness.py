@@ -115,6 +115,18 @@ async def test_a_bft_block_that_leaves_out_what_is_due_is_not_voted_for(tmp_path
         assert is_refused.is_set() and len(net.roots()) == 1
 
 
+@pytest.mark.parametrize(("engine", "count"), [(EngineKind.RAFT, 3), (EngineKind.BFT, 4)])
+async def test_payments_with_one_nonce_stop_no_chain(tmp_path, monkeypatch, engine, count):
+    monkeypatch.setattr("node.transactions.starvation.STARVE_SECONDS", 0)
+    async with cluster(tmp_path, validators_count=count, engine=engine) as net:
+        await net.until(lambda: all(n.executor.head.height >= 1 for n in net.nodes.values()))
+        calls = [assets.transfer(address_of(ADA), address_of(BO), ASSET, n, memo=None) for n in range(1, 21)]
+        twins = [net.sign(ADA, call, sequence=1) for call in calls]
+        await net.nodes[1].intake.submit([signed.raw for signed in twins])
+        await net.committed(*[signed.id for signed in twins])
+        assert len(net.roots()) == 1
+
+
 async def test_what_nobody_signed_is_not_heard(tmp_path: Path) -> None:
     async with cluster(tmp_path) as net:
         await net.until(lambda: all(n.executor.head.height >= 1 for n in net.nodes.values()))

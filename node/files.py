@@ -94,7 +94,7 @@ def find_file_system(path: Path) -> str:
 
 def _draft_of(path: Path, data: bytes) -> Path:
     """Write content under a name that no other process draws."""
-    draft = path.with_name(f".{path.name}.{os.urandom(8).hex()}")
+    draft = path.parent / f".{path.name}.{os.urandom(8).hex()}"
     try:
         write_part(draft, data)
     except OSError:

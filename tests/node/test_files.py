@@ -73,3 +73,13 @@ def test_a_folder_that_is_not_there_cannot_be_synced(tmp_path: Path) -> None:
 
 def test_the_kernel_names_the_file_system() -> None:
     assert find_file_system(Path("/proc")) == "proc"
+
+
+@pytest.mark.parametrize("write", [write_whole, write_new])
+def test_an_empty_name_is_refused_like_any_folder(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, write
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    with pytest.raises(OSError):
+        write(Path(), b"rows")
+    assert not list(tmp_path.iterdir())

@@ -24,7 +24,7 @@ WAIT = 6 * HOUR
 class TwoCoops:
     """`tried` and `done` count calls as those of a `History` do."""
 
-    def __init__(self, seed):
+    def __init__(self, seed: int) -> None:
         self.draw, self.tried, self.done = random.Random(seed), Counter(), Counter()
         here = Coop(bridge.MODULE)
         self.coops = (here, connect(here, purse=0, most=10**7))
@@ -33,7 +33,7 @@ class TwoCoops:
         for coop in self.coops:
             coop.appoint(coop.members("ana", "bo")[1], TREASURER)
 
-    def run(self, calls):
+    def run(self, calls: int) -> None:
         for _ in range(calls):
             here, there = self.draw.sample(self.coops, 2)
             (method,) = self.draw.choices(METHODS, WEIGHTS)

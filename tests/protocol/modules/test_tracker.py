@@ -6,13 +6,14 @@ import pytest
 
 from node.plugins.kit import Coop, Refused
 from node.plugins.stories.feeds import MAIZE, open_feed, read, report
-from node.plugins.stories.tracker import FUEL, FUND, RESERVES, TERMS, burn, mint, set_price
+from node.plugins.stories.tracker import FUEL, FUND, RESERVES, TERMS, burn, mint, set_price, too_many
 from protocol.modules.feeds import first as feeds
 from protocol.modules.tracker import first as tracker
 from protocol.modules.tracker.first import (
     ORDERS_A_RUN,
     PAID_A_RUN,
     TRACKERS,
+    TRACKERS_MAX,
     Burned,
     Dropped,
     Reason,
@@ -151,6 +152,12 @@ def test_more_orders_than_one_run_takes_go_back(coop, reason):
     coop.wait(days=2, seconds=3)
     assert {coop.gained(who) for who in people} == {0}
     assert {one.reason for one in list_events(coop, Dropped)} == {reason}
+
+
+def test_a_co_op_has_so_many_kinds_of_notes_and_no_more(coop):
+    start(coop)
+    too_many(coop)
+    assert (len(coop.records(TRACKERS)), coop.refusals[Error.TRACKERS]) == (TRACKERS_MAX, 1)
 
 
 def order_one_each(coop, count):

@@ -73,7 +73,7 @@ def read_planned_income(
         raise _wrong(
             file, Bilingual("only `year` and [income] belong here", "这里只能有 year 和 [income]"), key
         )
-    if file.table.get("year") != year:
+    if str(file.table.get("year")) != str(year):
         raise _wrong(file, Bilingual("write year = {year}", "应写 year = {year}", year=year), "year")
     if not isinstance(income, dict):
         raise _wrong(file, Bilingual("[income] is missing", "缺少 [income] 一节"), "income")

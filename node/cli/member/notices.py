@@ -1,7 +1,5 @@
 """`coop notify`: give a notifier your address, take it back, and see what it holds."""
 
-import csv
-import io
 import time
 from pathlib import Path
 from time import sleep
@@ -16,7 +14,7 @@ from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import show_line
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SENTENCE, SENTENCE_ABOUT
-from node.typed_input import BadInput, read_number, read_text_file, straighten
+from node.typed_input import BadInput, fold_name, read_file, read_number, straighten
 from node.wallet.notice_request import (
     CONTACTS_MAX,
     Channel,
@@ -33,7 +31,8 @@ from protocol.types import PublicKey
 
 ANSWER_POLLS: Final = 120
 POLL_SECONDS: Final = 0.5
-_COLUMNS: Final = ("member", "channel", "address", "language")
+_COLUMNS: Final = {"member": "社员号", "channel": "方式", "address": "地址", "language": "语言"}
+_NEEDED: Final = ("member", "channel", "address")
 
 notify_app = App(name="notify", help="Letters by mail or phone when something is due.")
 
@@ -102,33 +101,52 @@ def hand_over(file: Path, /) -> None:
 
 
 def _read_contacts(file: Path) -> dict[int, Contact]:
-    text = read_text_file(file)
-    delimiter = max(",;\t", key=text.partition("\n")[0].count)
-    reader, contacts = csv.reader(io.StringIO(text, newline=None), delimiter=delimiter, strict=True), {}
-    rows = ([straighten(cell).strip() for cell in row] for row in reader if "".join(row).strip())
+    """Read a table as spreadsheets save it; titles may stand above its headings."""
+    from node.moving.reading import sheets, text_files
+
+    data = read_file(file)
+    encoding = next(iter(text_files.list_encodings(data)), "utf-8")
     try:
-        head = [name.lower() for name in next(rows, [])]
-        if any(head.count(name) != 1 for name in _COLUMNS[:3]):
+        sheet = text_files.read_text(file.name, data, encoding, lambda text: bool(_name_column(text)), None)
+    except sheets.Unreadable as bad:
+        raise _bad_row(SENTENCE_ABOUT(subject=file.name, text=bad.text).without_stop()) from None
+    head, contacts = list[str](), dict[int, Contact]()
+    for line, row in zip(sheet.numbers, sheet.rows, strict=True):
+        cells = [straighten(sheets.show(cell)).strip() for cell in row]
+        try:
+            if head:
+                _add_contact(contacts, head, cells)
+            elif all(list(map(_name_column, cells)).count(name) == 1 for name in _NEEDED):
+                head = list(map(_name_column, cells))
+        except (Failure, BadInput) as bad:
+            place = Bilingual("{name}, line {line}", "{name} 第 {line} 行", name=file.name, line=line)
             raise _bad_row(
-                Bilingual("it names {names}, once each", "须各有一列 {names}", names=", ".join(_COLUMNS[:3]))
-            )
-        for row in rows:
-            if any(row[len(head) :]):
-                raise _bad_row(Bilingual("it has more cells than the heading", "格数比表头多"))
-            cells = dict(zip(head, row, strict=False))
-            number, channel, address, language = (cells.get(name, "") for name in _COLUMNS)
-            member = read_number(number, 1, (1 << 32) - 1)
-            if member in contacts:
-                raise _bad_row(Bilingual("member {n} is here twice", "{n} 号社员出现两次", n=member))
-            language = language.lower() or session.terminal.language
-            contacts[member] = _make_contact(channel.lower(), address, language)
-    except (Failure, BadInput, csv.Error) as bad:
-        place = Bilingual(
-            "{name}, line {line}", "{name} 第 {line} 行", name=file.name, line=reader.line_num or 1
+                SENTENCE_ABOUT(subject=place, text=bad.why.without_stop()).without_stop()
+            ) from None
+    if not contacts:
+        why = Bilingual(
+            "{name} has no rows under the headings member, channel and address",
+            "{name} 中没有“社员号”“方式”“地址”三列的数据",
+            name=file.name,
         )
-        why = str(bad) if isinstance(bad, csv.Error) else bad.why.without_stop()
-        raise _bad_row(SENTENCE_ABOUT(subject=place, text=why).without_stop()) from None
+        raise _bad_row(why)
     return contacts
+
+
+def _name_column(heading: str) -> str:
+    folded = fold_name(heading)
+    return next((name for name, chinese in _COLUMNS.items() if folded in (name, chinese)), "")
+
+
+def _add_contact(contacts: dict[int, Contact], head: list[str], row: list[str]) -> None:
+    if len(row) > len(head):
+        raise _bad_row(Bilingual("it has more cells than the heading", "格数比表头多"))
+    cells = dict(zip(head, row, strict=False))
+    number, channel, address, language = (cells.get(name, "") for name in _COLUMNS)
+    member = read_number(number.removesuffix(".0"), 1, (1 << 32) - 1)
+    if member in contacts:
+        raise _bad_row(Bilingual("member {n} is here twice", "{n} 号社员出现两次", n=member))
+    contacts[member] = _make_contact(channel.lower(), address, language.lower() or session.terminal.language)
 
 
 def _make_contact(channel: str, address: str, language: str, *, has_detail: bool = False) -> Contact:

@@ -56,6 +56,12 @@ def test_a_registrar_hands_over_for_all_who_have_not_decided_themselves(post: Po
         "kept": [post.village.address("ada")],
     }
     assert "b@x.test\nA registrar gave" in post.village.ok("--as bo notify show")
+    Path("titled.csv").write_text(
+        "sep=;\n同意收信的社员\n社员号;方式;地址\n4.0;mail;d@x.test\n", encoding="gbk"
+    )
+    assert post.village.json("--as ren -y notify hand-over titled.csv")["taken"] == 1
+    Path("titled.csv").write_text("member,channel,address\n")
+    assert "has no rows" in post.village("--as ren -y notify hand-over titled.csv").text
     assert "auth.role" in post.village("--as dan -y notify hand-over agreed.csv").text
     for bad, why in (
         ("2;c@x.test;mail", "twice"),

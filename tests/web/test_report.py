@@ -26,7 +26,7 @@ def test_it_prints_on_one_sheet_and_begins_with_what_members_got(phone, tmp_path
         monkeypatch.setattr(session, "terminal", Terminal(language=language))
         write_annual_report(config, 2026, tmp_path / f"{language}.html", "")
         tab.send("Page.navigate", url=(tmp_path / f"{language}.html").as_uri())
-        is_shown = f"document.documentElement.lang === {language!r} && document.readyState === 'complete'"
+        is_shown = f"document.documentElement?.lang === {language!r} && document.readyState === 'complete'"
         wait_until(lambda is_shown=is_shown: tab.run(is_shown), "the report")
         assert f"{got} 1,999.99" in tab.text(".short")
         assert tab.run("document.documentElement.scrollWidth <= innerWidth")

@@ -257,7 +257,7 @@ def test_the_worked_example_with_the_co_ops_cut_apart_and_the_relay_killed_at_ea
     steps = here.kill_relay_at_each_step(valley, tmp_path / "steps")
     assert "other tx_submitAndWait deliver 1" in steps and "own tx_submitAndWait prove 1" in steps
     here.relay_until(valley, ["done", "on_the_way"])
-    assert "The purse for this peer has" in capsys.readouterr().err
+    assert "The purse there has less than 200.00 CNY." in capsys.readouterr().err
 
     valley.door.is_cut = True
     for one in coops:

@@ -18,6 +18,7 @@ from node.cli.payments import build_transaction, read_clock, send, sign_transact
 from node.cli.rpc_client import ASK_ANOTHER, RpcClient
 from node.cli.terminal import Failure, Terminal, render_failure, slug_of
 from node.messages.message import Bilingual
+from node.rpc.amounts import format_amount
 from node.rpc.values import from_hex, to_hex
 from node.wallet.sign_in_proof import sign_proof
 from protocol import codec
@@ -288,7 +289,16 @@ class Relay:
             if their is None:
                 raise _not_connected(there, here)
             call = bridge.deliver.instruction(their, number, packet, final.header.height, proof)
-            there.run(final, _update(their, final), call)
+            try:
+                there.run(final, _update(their, final), call)
+            except Failure as failure:
+                if slug_of(failure) == "bridge.short":  # The receipt has minor units and no currency.
+                    failure.what = Bilingual(
+                        "The purse there has less than {amount}.",
+                        "对方的备付金不足 {amount}。",
+                        amount=format_amount(packet.amount, packet.decimals, packet.symbol),
+                    )
+                raise
             self._say(number, "delivered", Bilingual("payment {n}: delivered", "汇款 {n}：已解付", n=number))
             paid, outcome_proof, outcome = there.fetch(RECEIVED, here.chain, number)
         paid_at = None if paid is None else paid.time

@@ -28,7 +28,8 @@ export function ownPart(part) {
     return row({ sign: one.line, title: name, note, end: money(one.paid) });
   };
   const day = part.rows[0]?.paidDay;
-  const outcome = t(day ? 'part.paid' : 'part.comes', { sum: all('paid'), day: day && dateOfDay(day) });
+  const fate = day ? 'part.paid' : part.refusal ? 'part.refused' : 'part.comes';
+  const outcome = t(fate, { sum: all('paid'), day: day && dateOfDay(day) });
   const ofAll = money(total(part.lines.map((one) => one.allGross)));
   return card(
     t('part.title', part),

@@ -75,6 +75,7 @@ def find_votes(view: View) -> dict[int, int]:
             raw = load_program(view, voting.PROGRAMS, int(proposal))
             calls: Any = codec.decode(raw, len(raw)) if raw else ((), ())
             for call in calls[1]:
-                if call[:2] == (declare.contract, declare.id) and type(call[3][0]) is int:
-                    found[call[3][0]] = int(proposal)
+                match call:
+                    case (declare.contract, declare.id, _, (int(plan), _), *_):
+                        found[plan] = int(proposal)
     return found

@@ -8,6 +8,10 @@ from tests.web.looking import look_at, need_axe, taste
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 PLAN = 'year = 2060\n[[line]]\nname = "Dividend"\npoints = "shares 1, month end"\nrate = "1 %"\ntax = "5 %"\n'
+REFUSED = """async ({ loadPart, ownPart }) => {
+  const calls = [{ contract: 'surplus', method: 'declare', arguments: { plan: 1 } }];
+  return ownPart({ ...(await loadPart({ calls })), refusal: 2405 }).textContent;
+}"""
 
 
 def test_the_own_part_beside_the_vote(village, phone, tmp_path):
@@ -24,6 +28,7 @@ def test_the_own_part_beside_the_vote(village, phone, tmp_path):
     ada.go("decide/1")
     ada.see("Your part of 2060", "If it passes, you get 9.50", "12,000.00 / 12", "less 0.50 tax")
     look_at(ada, "surplus")
+    assert "cannot be paid" in ada.call("surplus", REFUSED)
     for who in ("ada", "bo", "cy", "dan", "eve"):
         village.do(who, "voting.vote", ..., 1, 1)
     for span in ("6d", "3d"):

@@ -29,6 +29,7 @@ from node.cli.member.value_words import (
 )
 from node.exports.memo_text import show_line
 from node.messages.vocabulary import reword
+from node.rpc.amounts import format_amount
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol.addresses import parse_address
 from protocol.builtins import FIRST_VERSIONS
@@ -312,6 +313,8 @@ class _Record:
             case Fields(fields=fields), dict():
                 inside = replace(self, values=value, asset=value.get("asset", self.asset))
                 return say("({fields})", "（{fields}）", fields=inside.list_fields(fields))
+            case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
+                said = format_amount(int(value), self.values["decimals"], show_line(self.values["symbol"]))
             case Integer() as integer, int():
                 said = find_word(field, self.values) or self._show_number(field.name, integer.name, value)
             case Data(name=name), str() if name.startswith("program"):

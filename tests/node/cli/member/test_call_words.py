@@ -113,6 +113,10 @@ def test_ratios_are_per_cent_and_a_code_is_a_sentence(words: Words) -> None:
     assert say_code(2005) == "The lines would be allotted more than the fund has (code 2005)"
 
 
+def test_the_cap_of_a_new_currency_is_of_that_currency(words: Words) -> None:
+    assert "1,000 HRS" in describe_call(make_call("assets.create", "HRS", "Hours", 0, 1, 1_000), words)
+
+
 def test_a_member_reads_what_it_costs_before_he_is_asked(typed: Village) -> None:
     code, text = typed("--lang zh --as ada shares buy 2", "是\n".encode(), is_terminal=True)
     assert code == 0 and "1 号社员已入股 2 股，缴款 200.00 元。" in text

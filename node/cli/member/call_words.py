@@ -314,7 +314,7 @@ class _Record:
                 inside = replace(self, values=value, asset=value.get("asset", self.asset))
                 return say("({fields})", "（{fields}）", fields=inside.list_fields(fields))
             case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
-                said = format_amount(int(value), self.values["decimals"], show_line(self.values["symbol"]))
+                return format_amount(int(value), self.values["decimals"], show_line(self.values["symbol"]))
             case Integer() as integer, int():
                 said = find_word(field, self.values) or self._show_number(field.name, integer.name, value)
             case Data(name=name), str() if name.startswith("program"):

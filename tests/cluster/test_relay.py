@@ -395,7 +395,8 @@ def connect_by_commands(people, other, url):
 @contextmanager
 def run_relay(home, url, log):
     with log.open("w") as out:
-        command = [sys.executable, "-m", "node", "relay", url, "--home", str(home)]
+        python = ["env", "--default-signal=INT", sys.executable]  # a shell's background job ignores it
+        command = [*python, "-m", "node", "relay", url, "--home", str(home)]
         relay = subprocess.Popen(command, stdout=out, stderr=out, env=os.environ | {"LANG": "C.UTF-8"})
     try:
         yield relay

@@ -173,7 +173,7 @@ def installed(
     INSTALLED.put(ctx.view, INSTALLED.key(contract, version, consensus_key), Installed(fingerprint))
     ctx.emit(InstalledEvent(consensus_key, contract, version))
     # What `adopt` has decided waits for no height; nothing else waits for a time before its first try.
-    is_module = ctx.contract.version >= MODULES_VERSION and contract in MODULE_IDS
+    is_module = ctx.contract.version >= MODULES_VERSION and contract in MODULE_IDS and not row.package
     is_adopted = row.not_before > 0 and (is_module or not row.tries)
     if is_adopted and record is not None and _may_begin(ctx.view, contract, row, record, ctx.registry):
         begin(ctx.view, contract, row, ctx.environment.time)

@@ -536,7 +536,7 @@ OPERATION_NUMBERS: Final = {
     "finding.words": 442, "finding.disk": 443, "letter.code": 444, "sample.disk": 445,
     "pack.refused": 446,
     "load.no_members": 180, "load.no_gateway": 181, "load.stalled": 182,
-    "export.incomplete": 554,
+    "export.incomplete": 554, "export.budget": 555, "export.budget_record": 556,
 }
 """Numbers of what our own machine can fail with; their texts stand where they are raised."""
 # fmt: on

@@ -98,7 +98,7 @@ class _OwnGateway(RpcClient):
             if slug_of(failure) == "rpc.unreachable":
                 failure.do = Bilingual(
                     "start the node: coopd run, or systemctl start coopd; if it runs: coopd health",
-                    "请启动节点：coopd run, or systemctl start coopd; if it runs：coopd health",
+                    "请启动节点：coopd run 或 systemctl start coopd；如果已在运行，请看：coopd health",
                 )
             raise
 

@@ -59,7 +59,13 @@ class RpcClient:
         find_spare: returns a client of another gateway when this one fails, None when there is none left. It
             gets the same call, and all later ones.
         sign_in_again: gives the proof of another key when the account has the first no longer, or None.
+        when_silent: what people are told to do when it does not answer.
     """
+
+    when_silent = Bilingual(
+        "check that it runs (coopd status), or connect to another one: coop connect URL",
+        "请确认它在运行（coopd status），或连接另一个：coop connect URL",
+    )
 
     def __init__(
         self,
@@ -169,10 +175,7 @@ class RpcClient:
             raise Failure(
                 Bilingual("The node does not answer.", "节点没有应答。"),
                 SENTENCE_ABOUT(subject=self.url, text=str(failure) or type(failure).__name__),
-                Bilingual(
-                    "check that it runs (coopd status), or connect to another one: coop connect URL",
-                    "请确认它在运行（coopd status），或连接另一个：coop connect URL",
-                ),
+                self.when_silent,
                 "rpc.unreachable",
                 Exit.UNKNOWN if sends and not refused else Exit.UNREACHABLE,
                 is_applied_unknown=sends and not refused,

@@ -112,16 +112,10 @@ class Certified:
 class _OtherGateway(RpcClient):
     """The gateway of the other co-op, which nobody here can start."""
 
-    def call(self, method: str, **params: Any) -> Any:
-        try:
-            return super().call(method, **params)
-        except Failure as failure:
-            if slug_of(failure) == "rpc.unreachable":
-                failure.do = Bilingual(
-                    "check the address or tell the other co-op; the relay tries again, and nothing is lost",
-                    "请核对地址，或告知对方合作社；中继会继续尝试，汇款不会丢失",
-                )
-            raise
+    when_silent = Bilingual(
+        "check the address or tell the other co-op; the relay tries again, and nothing is lost",
+        "请核对地址，或告知对方合作社；中继会继续尝试，汇款不会丢失",
+    )
 
 
 class Side:

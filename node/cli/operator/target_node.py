@@ -6,12 +6,12 @@ local cluster of this user. It knows folders and addresses, not what is asked th
 
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from node.cli.operator.localnet import localnet_home
 from node.cli.rpc_client import RpcClient
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure, slug_of
+from node.cli.terminal import Exit, Failure
 from node.config import (
     CONFIG_FILE,
     CONSENSUS_KEY,
@@ -91,16 +91,10 @@ def client_of(config: Config) -> RpcClient:
 class _OwnGateway(RpcClient):
     """The gateway of a node of this machine: when it is silent, its operator starts it."""
 
-    def call(self, method: str, **params: Any) -> Any:
-        try:
-            return super().call(method, **params)
-        except Failure as failure:
-            if slug_of(failure) == "rpc.unreachable":
-                failure.do = Bilingual(
-                    "start the node: coopd run, or systemctl start coopd; if it runs: coopd health",
-                    "请启动节点：coopd run 或 systemctl start coopd；如果已在运行，请看：coopd health",
-                )
-            raise
+    when_silent = Bilingual(
+        "start the node: coopd run, or systemctl start coopd; if it runs: coopd health",
+        "请启动节点：coopd run 或 systemctl start coopd；如果已在运行，请看：coopd health",
+    )
 
 
 def find_place() -> Place:

@@ -1,6 +1,6 @@
 """Run a program as a member and describe it: its calls ahead of the signature, its events afterwards.
 
-`call_words` loads all contracts, so it is imported where it is used: commands that only read do without it.
+`call_words` is imported where it is used: commands that only read do without it.
 """
 
 from collections.abc import Callable

@@ -17,9 +17,13 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from node.cli.member.instructions import name_call
+from node.cli.member.known_contracts import (
+    get_contract,
+    list_contracts,
+)
 from node.cli.member.lookups import find_currency
 from node.cli.member.member_home import MemberHome
-from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.plugin_words import find_plugin_words
 from node.cli.payments import Asset
 from node.cli.rpc_client import RpcClient
@@ -235,11 +239,11 @@ class Words:
             contract = known.get("contract")
             if not isinstance(contract, int):
                 return find_contract(text).id
-            if contract not in known_contracts().by_id:
+            if (found := get_contract(contract)) is None:
                 raise ValueError(
                     f"contract {contract} is not known here: give the number of its {field.name}"
                 )
-            return find_method(f"{known_contracts().by_id[contract].name}.{text}").method.id
+            return find_method(f"{found.name}.{text}").method.id
         words = {word: number for number, word in words_of(kind, field.doc).items()}
         if word := find_name(text, words) or find_name(f"{text}/{text}", words):  # ACT is short for ACT/ACT
             return words[word]
@@ -380,7 +384,7 @@ def pin_program(calls: tuple[Value, ...]) -> bytes:
     from protocol.builtins import NEWEST
 
     used: list[int] = sorted({call.contract.id for call in map(name_call, calls) if call})
-    versions = {number: known_contracts().by_id[number].version for number in used}
+    versions = {number: list_contracts().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):
         versions = dict.fromkeys(used, 1) | dict(session.ask_versions())
     return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
@@ -412,9 +416,9 @@ def find_contract(name: str) -> Contract:
     Raises:
         Failure: there is none.
     """
-    found = known_contracts().by_name.get(name)
+    found = get_contract(name)
     if found is None:
-        close = join_messages(get_close_matches(name, sorted(known_contracts().by_name)))
+        close = join_messages(get_close_matches(name, sorted(list_contracts().by_name)))
         raise _refused(
             Bilingual("there is no contract {name}", "没有合约 {name}", name=name[:40]),
             Bilingual("the closest: {close}", "相近的有：{close}", close=close)

@@ -1,7 +1,8 @@
 """Calls and events in words: in English by the names of their schemas, in Chinese as whole sentences.
 
 A call shows all its arguments, since it is read before a signature. The sentences stand at the
-declarations; what has none, as the calls of a plugin, is written by its schema.
+declarations; what has none, as the calls of a plugin, is written by its schema. What loads all contracts
+is imported where it is used.
 """
 
 import re
@@ -9,13 +10,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from node.catalog import by_code, fill
 from node.cli.chinese.sentences import fill_gaps, join, list_gaps, load_table
 from node.cli.member.arguments import Words
 from node.cli.member.instructions import list_calls, name_call, unwrap
+from node.cli.member.known_contracts import (
+    BUILTIN_NAMES,
+    get_contract,
+)
 from node.cli.member.lookups import find_title, try_asking
-from node.cli.member.member_session import is_chinese, known_contracts, say, session
-from node.cli.member.module_books import find_wording, open_speaker
+from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.value_words import (
     SPAN_SECONDS_MAX,
     find_word,
@@ -32,7 +35,6 @@ from node.messages.vocabulary import reword
 from node.rpc.amounts import format_amount
 from node.rpc.values import camel, from_hex, kind_json, kind_value, plain_json
 from protocol.addresses import parse_address
-from protocol.builtins import FIRST_VERSIONS
 from protocol.codec import Value
 from protocol.contracts.policies import LeafTag
 from protocol.contracts.voting.records import ProposalState, Vote
@@ -109,7 +111,7 @@ def describe_told_call(call: dict[str, Any], words: Words) -> str:
     """Write a call that JSON-RPC has told by name."""
     if (call["contract"], call["method"]) == ("kernel", "assert"):
         return _say_condition(call["arguments"])
-    contract, given = known_contracts().by_name.get(call["contract"]), call["arguments"]
+    contract, given = get_contract(call["contract"]), call["arguments"]
     method = (
         next((m for m in contract.methods if camel(m.name) == call["method"]), None) if contract else None
     )
@@ -159,6 +161,10 @@ def _say_in_module(
     name: str, what: Method | EventType, values: dict[str, Any], words: Words, signer: Address | None = None
 ) -> str | None:
     """Say a call or an event in its module's words; None for a builtin, or when a value is not known."""
+    if name in BUILTIN_NAMES.values():
+        return None
+    from node.cli.member.module_books import find_wording, open_speaker
+
     wording = find_wording(name)
     if wording is None or any(isinstance(value, _Piped) for value in values.values()):
         return None
@@ -247,18 +253,22 @@ def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
 
 
 def _find_event(event: dict[str, Any]) -> EventType | None:
-    contract = known_contracts().by_name.get(event["contract"])
+    contract = get_contract(event["contract"])
     return next((e for e in contract.events if camel(e.name) == event["event"]), None) if contract else None
 
 
 def say_code(code: int) -> str:
     """Return the sentence for the code of a failure, with its number."""
+    from node.catalog import by_code, fill
+
     what = fill(by_code(code), session.terminal.language, {}).what
     return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
 
 
 def say_method(contract: Contract, method: Method) -> str:
     """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
+    from node.cli.member.module_books import find_wording
+
     if is_chinese() and (wording := find_wording(contract.name)):
         return wording.purpose(method)
     sentence = _find_sentence(method)
@@ -267,6 +277,8 @@ def say_method(contract: Contract, method: Method) -> str:
 
 def say_purpose(contract: Contract) -> str:
     """Say what a contract is for; the text of a builtin's later version says only what changes."""
+    from protocol.builtins import FIRST_VERSIONS
+
     first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
     return say("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
 

@@ -5,7 +5,10 @@ from functools import cache
 from typing import Any, Final, NamedTuple
 
 from node.cli.member.arguments import Words, find_method
-from node.cli.member.member_session import known_contracts, session
+from node.cli.member.known_contracts import (
+    list_contracts,
+)
+from node.cli.member.member_session import session
 from node.cli.member.submit import ask, ask_all
 from node.cli.terminal import Failure
 from node.messages.message import Bilingual
@@ -67,7 +70,7 @@ def open_coop(words: Words) -> Coop:
         name_of=_name_address,
         find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
         list_existing=lambda form: tuple(number(form)),
-        registry=known_contracts(),
+        registry=list_contracts(),
     )
 
 

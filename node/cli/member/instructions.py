@@ -2,7 +2,9 @@
 
 from typing import NamedTuple
 
-from node.cli.member.member_session import known_contracts
+from node.cli.member.known_contracts import (
+    get_method,
+)
 from protocol import codec
 from protocol.codec import Value
 from protocol.vm.contract import Contract, Method
@@ -26,7 +28,7 @@ def name_call(instruction: Value) -> NamedCall | None:
     """Return the call that an instruction makes; None for an assertion, or if it fits no known method."""
     match instruction:
         case (int(contract_id), int(method_id), _, tuple(values)):
-            if found := known_contracts().methods.get((contract_id, method_id)):
+            if found := get_method(contract_id, method_id):
                 contract, method = found
                 names = [field.name for field in method.arguments]
                 if len(names) == len(values):

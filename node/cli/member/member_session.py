@@ -194,11 +194,6 @@ class Session:
 session = Session()
 
 
-def known_contracts() -> Registry:
-    """Return the contracts that this run can type and show."""
-    return session.contracts()
-
-
 def is_chinese() -> bool:
     """Return whether the member reads Chinese."""
     return session.terminal.language == "zh"

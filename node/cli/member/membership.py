@@ -3,15 +3,13 @@
 import json
 import secrets
 from pathlib import Path
-from typing import Literal
+from typing import Final, Literal
 
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.arguments import NOTHING
 from node.cli.member.member_session import say, session
-from node.cli.member.national_number import ask_national_number
-from node.cli.member.papers import open_vault
 from node.cli.member.submit import ask, ask_all, open_actor, open_words
 from node.cli.member.value_words import show_role
 from node.exports.memo_text import show_line
@@ -19,14 +17,21 @@ from node.files import write_whole
 from node.typed_input import digest_file
 from protocol import crypto
 from protocol.addresses import format_address
+from protocol.contracts.members.records import MemberStatus
 
 shares_app = App(name="shares", help="Your shares in the co-operative.")
 
-STATUSES = {
-    1: ("applicant", "申请中"), 2: ("on probation", "考察期"), 3: ("active", "正式"),
-    4: ("suspended", "暂停"), 5: ("leaving", "退社中"), 6: ("has left", "已退社"),
-    7: ("deceased", "已故"), 8: ("expelled", "已除名"), 9: ("declined", "未获批准"),
-}  # fmt: skip
+STATUSES: Final = {
+    MemberStatus.APPLICANT: ("applicant", "申请中"),
+    MemberStatus.PROBATION: ("on probation", "考察期"),
+    MemberStatus.ACTIVE: ("active", "正式"),
+    MemberStatus.SUSPENDED: ("suspended", "暂停"),
+    MemberStatus.EXITING: ("leaving", "退社中"),
+    MemberStatus.EXITED: ("has left", "已退社"),
+    MemberStatus.DECEASED: ("deceased", "已故"),
+    MemberStatus.EXPELLED: ("expelled", "已除名"),
+    MemberStatus.DECLINED: ("declined", "未获批准"),
+}
 
 
 def apply_for_membership(
@@ -80,6 +85,9 @@ def attest_member(
     last = actor.words.seconds(until) if until else actor.words.now + 3 * 366 * 86_400
     day = (last + offset) // 86_400
     if not tag:
+        from node.cli.member.national_number import ask_national_number
+        from node.cli.member.papers import open_vault
+
         tag = "0x" + open_vault().compute_tag(ask_national_number()).hex()
     act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)
 

@@ -1,8 +1,11 @@
 """What a command of `coop` knows of the co-op when it speaks of a module, and the queries that it asks."""
 
 from node.cli.member.arguments import Words
+from node.cli.member.known_contracts import (
+    get_contract,
+)
 from node.cli.member.lookups import check_list_length, find_title
-from node.cli.member.member_session import known_contracts, say, session
+from node.cli.member.member_session import say, session
 from node.cli.member.value_words import name_of
 from node.cli.terminal import Failure
 from node.modules.schema import AFTER, Scope, name_rows
@@ -58,7 +61,7 @@ class NodeBooks:
 
 def find_wording(contract: str) -> Wording | None:
     """Return the words of a contract that is a module, in the member's language."""
-    found = known_contracts().by_name.get(contract)
+    found = get_contract(contract)
     return Wording(found, session.terminal.language) if isinstance(found, Module) else None
 
 

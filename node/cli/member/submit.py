@@ -12,6 +12,7 @@ from typing import Any
 
 from node.cli.member.arguments import Words
 from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
+from node.cli.member.known_contracts import BUILTIN_NAMES
 from node.cli.member.lookups import check_list_length
 from node.cli.member.member_session import say, session
 from node.cli.member.outbox import Outbox, Record, Standing, Unanswered
@@ -56,12 +57,13 @@ class WordsWithModules(Words):
         self, contract: Contract, method: Method, given: list[str | None], owner: Address | None
     ) -> tuple[Value, ...]:
         """Read all arguments of a method; None stands for the owner."""
-        from node.cli.member.module_arguments import ArgumentReader  # It loads all contracts.
-        from protocol.plugin.v2 import Module
+        if contract.id not in BUILTIN_NAMES:
+            from node.cli.member.module_arguments import ArgumentReader  # It loads all contracts.
+            from protocol.plugin.v2 import Module
 
-        if not isinstance(contract, Module):
-            return super().read_arguments(contract, method, given, owner)
-        return ArgumentReader(contract, self, method).read_in_order(method.arguments, given, owner)
+            if isinstance(contract, Module):
+                return ArgumentReader(contract, self, method).read_in_order(method.arguments, given, owner)
+        return super().read_arguments(contract, method, given, owner)
 
 
 def open_actor() -> Actor:

@@ -4,7 +4,12 @@ from typing import Any, Final
 
 from node.cli.chinese.sentences import load_table
 from node.cli.member.arguments import Words, words_of
-from node.cli.member.member_session import is_chinese, known_contracts, say, session
+from node.cli.member.known_contracts import (
+    get_contract,
+    get_method,
+    name_contract,
+)
+from node.cli.member.member_session import is_chinese, say, session
 from node.exports.memo_text import show_line, show_memo
 from node.messages.calendar_words import say_day
 from node.messages.percent import PPM, write_percent
@@ -32,12 +37,12 @@ def show_field(field: Field, values: dict[str, Any], words: Words, asset_number:
 
 def find_word(field: Field, values: dict[str, Any]) -> str | None:
     """Return the word for a number in a record, where the schemas have one."""
-    value, contracts = values[camel(field.name)], known_contracts()
+    value = values[camel(field.name)]
     if type(value) is not int or not isinstance(kind := bare(field.kind), Integer):
         return None
-    if field.name == "contract" and value in contracts.by_id:
-        return contracts.by_id[value].name
-    if field.name == "method" and (found := contracts.methods.get((values.get("contract", 0), value))):
+    if field.name == "contract" and (contract := get_contract(value)):
+        return contract.name
+    if field.name == "method" and (found := get_method(values.get("contract", 0), value)):
         _, method = found
         return method.name
     word = words_of(kind, field.doc).get(value)
@@ -74,7 +79,7 @@ def show_value(kind: Kind, value: Any, words: Words, asset_number: Value = None)
 
 def name_of(address: Address) -> str:
     """Return what to call an address: a contact, a contract, or the short form."""
-    contract = next((known.name for known in known_contracts().contracts if known.address == address), None)
+    contract = name_contract(address)
     if contract is None:
         return session.home.name_of(address)
     return say("the contract {name}", "本社（{name}）", name=contract)

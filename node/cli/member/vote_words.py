@@ -9,7 +9,6 @@ from typing import Any, Final
 
 from node.cli.member.arguments import Words
 from node.cli.member.call_words import say_code
-from node.cli.member.decision_words import describe_program
 from node.cli.member.member_session import say
 from node.exports.memo_text import show_line
 from node.rpc.values import from_hex
@@ -58,6 +57,8 @@ def describe_proposal(proposal: dict[str, Any], words: Words) -> list[str]:
         title=show_line(proposal["title"]),
         state=say_state(proposal, words.now),
     )
+    from node.cli.member.decision_words import describe_program  # It loads all contracts.
+
     program = describe_program(from_hex(proposal["program"]), words) if proposal["program"] else []
     return [head, *program, *[f"  {line}" for line in _describe_standing(proposal, words)]]
 

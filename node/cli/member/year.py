@@ -133,7 +133,7 @@ def _put_to_vote(actor: Actor, title: str, calls: tuple[tuple[Value, ...], ...],
     from node.cli.member.arguments import NOTHING, pin_program
     from node.cli.member.decisions import find_vote_for
     from node.cli.member.instructions import name_call
-    from node.cli.member.votes import put_forward
+    from node.cli.member.proposing import put_forward
 
     named = [call for call in map(name_call, calls) if call is not None]
     kind = find_vote_for(actor.words, {(call.contract.id, call.method.id): call.name for call in named})

@@ -13,7 +13,7 @@ MODULES = {
 
 
 @pytest.mark.parametrize("module", MODULES)
-def test_a_door_does_not_load_what_it_must_not(module: str) -> None:
+def test_a_program_does_not_load_what_it_must_not(module: str) -> None:
     code = f"import sys, {module}; print(*{{m.partition('.')[0] for m in sys.modules}})"
     loaded = set(
         subprocess.run(

@@ -8,7 +8,8 @@ import pytest
 
 from node.cli.member import submit
 from node.cli.member.member_session import session
-from node.cli.member.votes import call_election, call_priorities, open_ballot, propose, seal
+from node.cli.member.proposing import call_election, call_priorities, propose
+from node.cli.member.votes import open_ballot, seal
 from node.cli.terminal import Failure
 from node.localnet.demo_genesis import demo_phrase
 from protocol.contracts.voting.elections import SEATS_MAX

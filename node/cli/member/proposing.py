@@ -1,0 +1,242 @@
+"""`coop propose`, `call-election`, `call-priorities`, `petition` and `delegate`."""
+
+from pathlib import Path
+from typing import Annotated, Final
+
+from cyclopts import App, Parameter
+
+from node.cli.member.actions import act, act_and_show, show_receipt
+from node.cli.member.arguments import NOTHING, explain_kind, find_method
+from node.cli.member.decision_words import title_of
+from node.cli.member.decisions import Asked, Values, find_type, find_vote, make_program, read_shown
+from node.cli.member.member_session import say, session
+from node.cli.member.module_votes import SWITCHES, propose_switch
+from node.cli.member.submit import Actor, open_actor, open_words
+from node.cli.member.votes import ask_proposals
+from node.cli.terminal import Exit, Failure
+from node.exports.memo_text import show_line
+from node.messages.message import Bilingual
+from node.messages.stock_phrases import NOTHING_PROPOSED
+from protocol.codec import Value
+from protocol.contracts.voting.elections import CountMethod
+from protocol.vm.kinds import HASH, Field
+from protocol.vm.program import NO_ACTOR, literal
+
+petition_app = App(name="petition", help="Gather signatures for what members shall discuss and vote on.")
+
+PROGRAM: Final = Parameter(allow_leading_hyphen=True)
+
+
+def propose(
+    kind: str = "",
+    title: str = "",
+    program: Annotated[str, PROGRAM] = NOTHING,
+    /,
+    *,
+    file: Path | None = None,
+    new: str = "",
+    change: str = "",
+    text: str = NOTHING,
+    hearing: str = NOTHING,
+    called_by: str = "",
+    dry_run: bool = False,
+    values: Values = None,
+) -> None:
+    """Propose something to the members.
+
+    A product, an office, a type of votes or a limit is proposed by name: from a file, or with --new or
+    --change and the values that shall differ. Type and title are then found where they are left out.
+
+    A module is switched by: coop propose module on|upgrade|off NAME
+
+    Args:
+        kind: Type of proposal, by name or number: coop query voting policies
+        title: One line.
+        program: What shall be done when it passes, as in 'treasury.appropriate 1 500 no'.
+        file: What shall be decided by name, written by: coop product new loan
+        new: Something new, as in: --new loan --like flat --name "School Fees" --rate "4 %"
+        change: What there is, as in: --change "loan Normal Loan" --rate "11 %"
+        text: Digest of the full text: @FILE, or 0x-hex.
+        hearing: When the one concerned is heard, where the type asks for it, such as +60h: in its discussion.
+        called_by: Of a module: the type of proposals that may call it, where not the usual one.
+        dry_run: Sign and send nothing; show what would happen.
+        values: Any value, by its key: coop product new loan lists them.
+    """
+    actor = open_actor()
+    if kind == "module" and title in SWITCHES:
+        propose_switch(actor, title, program, called_by, dry_run=dry_run)
+        return
+    asked = Asked(file, new, change, values)
+    if asked.is_given:
+        decisions = read_shown(actor.words, asked, program.removeprefix(NOTHING))
+        kind, title = kind or find_vote(actor.words, decisions), title or title_of(decisions)
+        raw = make_program(decisions, NO_ACTOR)
+    elif not kind or not title:
+        raise Failure(
+            NOTHING_PROPOSED,
+            Bilingual("it has no type, or no title.", "缺少类型或标题。"),
+            Bilingual(
+                "as in: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE",
+                "例如：coop propose TYPE TITLE PROGRAM；或按名称：coop propose --file FILE",
+            ),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    else:
+        raw = b"" if program == NOTHING else actor.words.read_program(program, None, NO_ACTOR)
+    if hearing == NOTHING:
+        put_forward(actor, "propose", kind, title, text, raw, dry_run=dry_run)
+    else:
+        heard = actor.words.seconds(hearing)
+        put_forward(actor, "call_hearing", kind, title, text, raw, heard, dry_run=dry_run)
+
+
+def call_election(
+    title: str,
+    role: str,
+    /,
+    *,
+    seats: int = 1,
+    term: str = "365d",
+    approval: bool = False,
+    text: str = NOTHING,
+    kind: str = "election",
+    dry_run: bool = False,
+) -> None:
+    """Propose that members elect who holds an office.
+
+    Args:
+        title: One line.
+        role: The office.
+        seats: How many are elected.
+        term: For how long.
+        approval: Whoever most papers name is elected; without it, by a single transferable vote.
+        text: Digest of the full text: @FILE, or 0x-hex.
+        kind: Type of proposal, by name or number, that may give offices.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    terms = (
+        role,
+        seats,
+        actor.words.seconds(term),
+        CountMethod.APPROVAL if approval else CountMethod.SINGLE_TRANSFERABLE_VOTE,
+    )
+    put_forward(actor, "call_election", kind, title, text, *terms, dry_run=dry_run)
+
+
+def call_priorities(
+    title: str,
+    /,
+    *options: str,
+    credits_each: Annotated[int, Parameter(name="--credits")] = 100,
+    text: str = NOTHING,
+    kind: str = "priorities",
+    dry_run: bool = False,
+) -> None:
+    """Ask members to rank options by spreading equal credits over them: a participatory budget.
+
+    Args:
+        title: One line.
+        options: What there is to choose from, two at least.
+        credits_each: Credits of each member.
+        text: Digest of the full text: @FILE, or 0x-hex.
+        kind: Type of proposal, by name or number.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    put_forward(open_actor(), "call_priorities", kind, title, text, options, credits_each, dry_run=dry_run)
+
+
+def put_forward(
+    actor: Actor, how: str, kind: str, title: str, text: str, *more: Value, dry_run: bool
+) -> None:
+    """Make a proposal by a method of voting, and show what happened."""
+    contract, method = find_method(f"voting.{how}")
+    document = actor.words.read(Field("text", HASH), text, {})
+    arguments = (actor.address, find_type(actor.words, kind), title, document, *more)
+    for field, value in zip(method.arguments, arguments, strict=True):
+        if not field.kind.holds(value):
+            raise Failure(
+                NOTHING_PROPOSED,
+                Bilingual(
+                    "what stands for {name} is not {kind}.",
+                    "{name} 一项应为：{kind}。",
+                    name=field.name,
+                    kind=explain_kind(field.kind),
+                ),
+                Bilingual("see the command with --help", "请以 --help 查看这个命令"),
+                "cli.usage",
+                Exit.USAGE,
+            )
+    call = (contract.id, method.id, 0, tuple([literal(value) for value in arguments]))
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
+
+
+@petition_app.command
+def start(
+    title: str,
+    program: Annotated[str, PROGRAM] = NOTHING,
+    /,
+    *,
+    text: str = NOTHING,
+    kind: str = "petition",
+    dry_run: bool = False,
+) -> None:
+    """Start a petition. With enough signatures it is a proposal, and its discussion starts by itself.
+
+    Args:
+        title: One line.
+        program: What shall be done when it passes, if anything.
+        text: Digest of the full text: @FILE, or 0x-hex.
+        kind: Type of proposal, by name or number, of those that ask for signatures.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    propose(kind, title, program, text=text, dry_run=dry_run)
+
+
+@petition_app.command
+def sign(petition: int, /, *, dry_run: bool = False) -> None:
+    """Sign a petition, yours too.
+
+    Args:
+        petition: Number of the proposal that it shall be.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    act_and_show([("voting.sponsor", [str(petition)])], dry_run=dry_run)
+
+
+@petition_app.command(name="list")
+def list_petitions() -> None:
+    """List petitions that wait for signatures."""
+    client = session.client()
+    words = open_words(client, session.home.chain().genesis)
+    rows = ask_proposals(client, "draft")
+    lines = [
+        f"{row['proposal']:>4}  {show_line(row['title'])}"
+        + say(", until {end}", "，{end} 截止", end=words.show_time(row["ends"]))
+        for row in rows
+    ]
+    session.terminal.show(rows, "\n".join(lines) or say("none", "没有等待联名的提议"))
+
+
+def delegate(kind: str, to: str, /, *, dry_run: bool = False) -> None:
+    """Let another member vote for you on proposals to come of a type; your own vote overrides.
+
+    Args:
+        kind: Type of proposal, by name or number.
+        to: Contact or address.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    words = open_actor().words
+    act_and_show([("voting.delegate", [str(find_type(words, kind)), to])], dry_run=dry_run)
+
+
+def undelegate(kind: str, /, *, dry_run: bool = False) -> None:
+    """Vote for yourself again.
+
+    Args:
+        kind: Type of proposal, by name or number.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    words = open_actor().words
+    act_and_show([("voting.undelegate", [str(find_type(words, kind))])], dry_run=dry_run)

@@ -8,8 +8,8 @@ from node.messages.message import Bilingual
 from node.oversight.day_balances import Books
 from protocol.contracts.assets.records import CUSTODIANS, get_asset
 from protocol.contracts.audit.records import FINDINGS, UNSETTLED
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.months import find_closing
-from protocol.contracts.open_book import OPENING_BALANCE
 from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
 from protocol.contracts.treasury.general import GeneralClass
 from protocol.contracts.treasury.records import OPEN_PAYMENTS, PAYMENTS, get_fund, get_line
@@ -108,7 +108,7 @@ def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
             "{amount} are not clear yet (class 2190)", "还有 {amount} 待查（科目 2190）", amount=amount
         )
         yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")
-    if amount := find(OPENING_BALANCE):
+    if amount := find(Chart.OPENING_BALANCE):
         what = Bilingual(
             "The old books are in but for {amount} (class 3990)",
             "旧账还差 {amount} 没有导入（科目 3990）",

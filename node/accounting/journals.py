@@ -24,7 +24,8 @@ from node.exports.wording import describe, name_party, tell_memo
 from node.messages.message import Bilingual
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
 from protocol.addresses import parse_address
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, AccountName, account_key, compute_balance
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key, compute_balance
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account, get_member
 from protocol.errors import Rejected
 from protocol.types import Address
@@ -168,7 +169,7 @@ def _read_account(source: Source) -> bytes:
     except Rejected:
         hrp, owner = "", Address(b"")
     if found and hrp == source.place.hrp and int(found[3] or 0) < 1 << 32:
-        account = account_key(owner, int(found[2] or MEMBER_FREE), source.asset, int(found[3] or 0))
+        account = account_key(owner, int(found[2] or Chart.FREE_BALANCE), source.asset, int(found[3] or 0))
         if source.books.state.get(ACCOUNT.prefix + account) is not None:
             return account
     raise refuse(

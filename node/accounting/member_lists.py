@@ -17,8 +17,8 @@ from node.oversight.portfolio import CurrentLoans, PastLoans, Portfolio, list_pr
 from node.privacy import compute_year_numbers, load_year_secret
 from node.year.balances import Year
 from node.year.listing import compute_list
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, AccountName, account_key
-from protocol.contracts.savings import interest
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.surplus import records as surplus
@@ -40,10 +40,10 @@ _BALANCES: Final = make_columns(
     loans="贷款本金",
 )
 _HELD: Final = (
-    (savings.ADDRESS_OF, savings.SAVINGS),
-    (savings.ADDRESS_OF, savings.TERM_DEPOSIT),
-    (shares.ADDRESS_OF, shares.SHARE_CAPITAL),
-    (shares.ADDRESS_OF, shares.ESCROW),
+    (savings.ADDRESS_OF, Chart.SAVINGS),
+    (savings.ADDRESS_OF, Chart.TERM_DEPOSITS),
+    (shares.ADDRESS_OF, Chart.SHARE_CAPITAL),
+    (shares.ADDRESS_OF, Chart.ESCROW),
 )
 """Owner and class of the columns after the free balance."""
 
@@ -57,7 +57,7 @@ def tabulate_balances(source: Source) -> Table:
     held: dict[int, Counter[int]] = defaultdict(Counter)
     for key, _ in source.books.state.scan(ACCOUNT.prefix):
         name = AccountName.from_key(key[len(ACCOUNT.prefix) :])
-        is_free = name.class_ == MEMBER_FREE
+        is_free = name.class_ == Chart.FREE_BALANCE
         if name.asset != source.asset or not (is_free or (name.owner, name.class_) in _HELD):
             continue
         if balance := source.find_balance(name.key, day):
@@ -98,7 +98,7 @@ def tabulate_tax(source: Source) -> Table:
     for posting in source.walk_days(
         general_key(GeneralClass.TAX, source.asset), source.first_day, source.last_day
     ):
-        if posting.code == surplus.CODE_TAX and owner_of(posting.contra) == surplus.ADDRESS_OF:
+        if posting.code == PostingCode.SURPLUS_TAX and owner_of(posting.contra) == surplus.ADDRESS_OF:
             kept[surplus.read_member(posting.ref)].update({2: posting.amount, 3: posting.amount})
     columns = make_columns(
         interest="税前利息", tax_on_interest="利息税", tax_on_surplus="盈余返还代扣税", tax="代扣合计"
@@ -111,11 +111,15 @@ def _walk_interest(source: Source) -> Iterator[tuple[int, int, int]]:
     saver_of = _make_saver_finder(source)
     for key, _ in savings.PRODUCTS.scan(source.books.view):
         owed = account_key(
-            savings.ADDRESS_OF, savings.INTEREST_PAYABLE, source.asset, *savings.PRODUCTS.parts(key)
+            savings.ADDRESS_OF, Chart.INTEREST_PAYABLE, source.asset, *savings.PRODUCTS.parts(key)
         )
         for after, tax in pairwise([None, *source.walk_days(owed, source.first_day, source.last_day)]):
-            if tax is not None and tax.code == interest.CODE_TAX:
-                if after is not None and after.code == interest.CODE_CREDIT and after.height == tax.height:
+            if tax is not None and tax.code == PostingCode.SAVINGS_TAX:
+                if (
+                    after is not None
+                    and after.code == PostingCode.SAVINGS_INTEREST
+                    and after.height == tax.height
+                ):
                     yield saver_of(after.contra), after.amount + tax.amount, tax.amount
                 else:
                     yield NOBODY, tax.amount, tax.amount
@@ -196,7 +200,7 @@ def _find_saver(source: Source, account: bytes) -> int:
     if row is not None:
         return row.member
     contras = (AccountName.from_key(posting.contra) for posting in source.books.walk_back(account))
-    owner = next((contra.owner for contra in contras if contra.class_ == MEMBER_FREE), Address(b""))
+    owner = next((contra.owner for contra in contras if contra.class_ == Chart.FREE_BALANCE), Address(b""))
     return source.member_of.get(owner, NOBODY)
 
 

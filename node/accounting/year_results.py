@@ -16,7 +16,8 @@ from node.messages.message import Bilingual
 from node.oversight.budget import load_budget, read_planned_income
 from node.oversight.day_balances import find_month_end
 from protocol.contracts.ledger.accounts import account_key, compute_balance
-from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, COST, FUNDS, LINES, SURPLUS, Line
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, FUNDS, LINES, Line
 from protocol.contracts.treasury.years import LATE_DAYS, get_calendar, is_income_or_cost
 from protocol.money import Rounding, add_months, mul_div
 
@@ -53,14 +54,14 @@ def tabulate_results(source: Source) -> Table:
     lines = _list_lines(source, year)
     planned = _load_planned_income(source, year)
     if lines:
-        planned[COST] = sum(line.amount for line in lines.values())
+        planned[Chart.EXPENSES] = sum(line.amount for line in lines.values())
     rows: list[tuple[Cell, ...]] = []
     totals: list[tuple[int, int, int | None]] = []
     for leading, words in ((4, say("income", "收入合计")), (5, say("cost", "支出合计"))):
         classes = sorted(one for one in {*now, *before, *planned} if one // 1_000 == leading)
         for one in classes:
             rows.append(_compare(source, one, name_class(one, say), now[one], before[one], planned.get(one)))
-            rows += _walk_lines(source, lines if one == COST else {}, first)
+            rows += _walk_lines(source, lines if one == Chart.EXPENSES else {}, first)
         budget = [planned[one] for one in classes if one in planned]
         totals.append(
             (sum(now[c] for c in classes), sum(before[c] for c in classes), sum(budget) if budget else None)
@@ -120,7 +121,7 @@ def _load_sheet(source: Source, day: int) -> tuple[Counter[int], int]:
     result = _compute_result(
         _sum_results(source, calendar.compute_first_day(calendar.compute_year(day)) - 1, day)
     )
-    balances[SURPLUS] += _compute_result(balances) - result
+    balances[Chart.SURPLUS] += _compute_result(balances) - result
     return balances, result
 
 
@@ -171,7 +172,7 @@ def _list_lines(source: Source, year: int) -> dict[int, Line]:
 
 def _walk_lines(source: Source, lines: Mapping[int, Line], first: int) -> Iterator[tuple[Cell, ...]]:
     for number, line in lines.items():
-        account = account_key(ADDRESS_OF, COST, source.asset, number)
+        account = account_key(ADDRESS_OF, Chart.EXPENSES, source.asset, number)
         spent = source.find_balance(account, source.last_day) - source.find_balance(account, first - 1)
         words = source.place.say("of it: {name}", "其中：{name}", name=line.name)
         yield _compare(source, None, words, spent, None, line.amount)

@@ -12,9 +12,9 @@ from node.audit.sampling import Population
 from node.exports.postings import Posting, class_of, decode_posting, owner_of
 from node.store.journal import load_record
 from node.store.store import Store
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, AccountName, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.posting import CODE_MOVED
 from protocol.contracts.lending.product_records import PRODUCTS, ledger_key
 from protocol.contracts.members.records import MEMBERS, find_by_account
 from protocol.contracts.savings import records as savings
@@ -59,15 +59,15 @@ class _Past:
             (member,) = MEMBERS.parts(key)
             if find_by_account(self._view, row.account) in (member, None):  # who joined again is there once
                 yield Holding(
-                    member, member, self._find_balance(account_key(row.account, MEMBER_FREE, asset))
+                    member, member, self._find_balance(account_key(row.account, Chart.FREE_BALANCE, asset))
                 )
 
     def walk_shares(self, asset: int) -> Iterator[Holding]:
-        for name, account in self._walk_accounts(shares.ADDRESS_OF, asset, (shares.SHARE_CAPITAL,)):
+        for name, account in self._walk_accounts(shares.ADDRESS_OF, asset, (Chart.SHARE_CAPITAL,)):
             yield Holding(name.sub, name.sub, self._find_balance(account))
 
     def walk_savings(self, asset: int) -> Iterator[Holding]:
-        classes = (savings.SAVINGS, savings.TERM_DEPOSIT)
+        classes = (Chart.SAVINGS, Chart.TERM_DEPOSITS)
         for name, account in self._walk_accounts(savings.ADDRESS_OF, asset, classes):
             if amount := self._find_balance(account):
                 row = savings.ACCOUNTS.get(self._view, savings.ACCOUNTS.key(name.sub))
@@ -80,11 +80,11 @@ class _Past:
             if products[stored.product].asset == asset:
                 out[lending.STATES.parts(key)[0]] = stored.state.principal_out
         for number, product in products.items():
-            account = ledger_key(lending.PRINCIPAL, product, number)
+            account = ledger_key(Chart.LOANS, product, number)
             for posting in self._walk_back(account) if product.asset == asset else ():
                 if posting.height <= self._height:
                     break
-                if posting.code != CODE_MOVED:
+                if posting.code != PostingCode.LOAN_MOVED:
                     raise BroughtInLater
                 out[int.from_bytes(posting.ref, "big")] -= posting.signed
         for loan, amount in out.items():
@@ -117,7 +117,9 @@ class _Past:
     def _find_saver(self, account: bytes) -> int:
         """Return whose a savings account was that is closed: it was paid out to a free balance."""
         paid_to = (
-            owner_of(one.contra) for one in self._walk_back(account) if class_of(one.contra) == MEMBER_FREE
+            owner_of(one.contra)
+            for one in self._walk_back(account)
+            if class_of(one.contra) == Chart.FREE_BALANCE
         )
         return next((find_by_account(self._view, owner) or 0 for owner in paid_to), 0)
 

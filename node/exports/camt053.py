@@ -18,7 +18,8 @@ from node.exports.model import AccountExport, Asset, Place, show_ref, write_amou
 from node.exports.postings import Posting, asset_of, owner_of
 from node.exports.wording import describe, name_party, tell_purpose
 from node.messages.message import Bilingual
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 
 NAMESPACE: Final = "urn:iso:std:iso:20022:tech:xsd:camt.053.001.08"
@@ -77,7 +78,7 @@ def write_account(export: AccountExport, place: Place) -> str:
 
 def _identify(account: bytes, place: Place) -> str:
     """Name an account in at most 34 characters; importers know a member's first balance by its owner."""
-    if account == account_key(owner_of(account), MEMBER_FREE, 1):
+    if account == account_key(owner_of(account), Chart.FREE_BALANCE, 1):
         return base64.b32encode(owner_of(account)).decode()
     return compute_identity(place.genesis_hash + account, 32)
 

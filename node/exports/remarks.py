@@ -9,9 +9,9 @@ from operator import attrgetter
 from node.exports.postings import Posting, asset_of, owner_of
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
-from protocol.contracts.assets.payments import CODE_TRANSFER, Transferred
+from protocol.contracts.assets.payments import Transferred
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.lending.events import Reversed
-from protocol.contracts.lending.posting import CODE_MOVED
 
 
 def add_remarks(
@@ -25,7 +25,9 @@ def add_remarks(
     """
     for (height, index), group in groupby(postings, attrgetter("height", "index")):
         together = list(group)
-        may_say_more = height and any(posting.code in (CODE_TRANSFER, CODE_MOVED) for posting in together)
+        may_say_more = height and any(
+            posting.code in (PostingCode.PAYMENT, PostingCode.LOAN_MOVED) for posting in together
+        )
         receipt = find_receipt(height, index) if may_say_more else None
         yield from together if receipt is None else _read_receipt(together, receipt)
 
@@ -39,9 +41,9 @@ def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting
         waiting = memos[
             owner_of(posting.debit), owner_of(posting.credit), asset_of(posting.account), posting.amount
         ]
-        if posting.code == CODE_TRANSFER and waiting and (memo := waiting.popleft()):
+        if posting.code == PostingCode.PAYMENT and waiting and (memo := waiting.popleft()):
             yield replace(posting, memo=memo, receipt_id=receipt.tx_id)
-        elif posting.code == CODE_MOVED and int.from_bytes(posting.ref, "big") in reversed_loans:
+        elif posting.code == PostingCode.LOAN_MOVED and int.from_bytes(posting.ref, "big") in reversed_loans:
             yield replace(posting, is_reversal=True, receipt_id=receipt.tx_id)
         else:
             yield posting

@@ -28,23 +28,19 @@ from node.wallet.register import Entry
 from node.wallet.vault import Papers, Vault, plain_number, shape_name
 from protocol import crypto
 from protocol.contracts.assets import take_over as assets
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import old_schedule
-from protocol.contracts.lending import records as loans
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.members import take_over as members
 from protocol.contracts.members.records import MemberKind, MemberStatus
 from protocol.contracts.opening import NUMBERS_AHEAD_MAX
 from protocol.contracts.policies import compute_address
 from protocol.contracts.savings import take_over as savings
-from protocol.contracts.savings.records import INTEREST_PAYABLE, SAVINGS, TERM_DEPOSIT
 from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.shares import take_over as shares
-from protocol.contracts.shares.records import ESCROW, SHARE_CAPITAL
 from protocol.contracts.treasury import take_over as treasury
 from protocol.contracts.treasury.general import GENERAL_CLASSES, GeneralClass
-from protocol.contracts.treasury.records import FUND_RESERVE
 from protocol.finance.schedule import ROWS_MAX
 from protocol.params import UINT32_MAX
 from protocol.types import Address
@@ -64,7 +60,7 @@ LINE_NAME_BYTES_MAX: Final = 64
 COLLATERAL_FILE: Final = "collateral.txt"
 """What the vault calls the description of a pledged thing."""
 
-_SORTED_BY_ROWS: Final = ((SAVINGS, TERM_DEPOSIT), (SHARE_CAPITAL, ESCROW))
+_SORTED_BY_ROWS: Final = ((Chart.SAVINGS, Chart.TERM_DEPOSITS), (Chart.SHARE_CAPITAL, Chart.ESCROW))
 """Classes of which only the sum must agree: the rows say what has a term, and what is no whole share."""
 _STATUS: Final = {
     OldStanding.ACTIVE: MemberStatus.ACTIVE,
@@ -222,7 +218,7 @@ class Conversion:
         yield from self._convert_offices()
         accrues = {account.ledger_class for account in books.accounts if account.balance}
         for number, loan in enumerate(books.loans, newest.loan + 1):
-            yield self._convert_loan(loan, number, accrues_interest=loans.INTEREST_RECEIVABLE in accrues)
+            yield self._convert_loan(loan, number, accrues_interest=Chart.INTEREST_RECEIVABLE in accrues)
         yield from self._convert_cash()
         yield from self._convert_accounts()
         yield from self._convert_funds()
@@ -260,9 +256,9 @@ class Conversion:
             self._newest_deposit += 1
             deposits.append(MovedDeposit(self._newest_deposit, *deposit[:3]))
             yield self._convert_deposit(deposit, old, number)
-        self._totals[SHARE_CAPITAL] -= old.shares * facts.share_par
-        self._totals[ESCROW] -= old.share_instalment
-        self._totals[MEMBER_FREE] -= old.free_balance
+        self._totals[Chart.SHARE_CAPITAL] -= old.shares * facts.share_par
+        self._totals[Chart.ESCROW] -= old.share_instalment
+        self._totals[Chart.FREE_BALANCE] -= old.free_balance
         if old.owed:
             self._notes[Note.OWED].append(old.number)
         if not is_kept(old.number, number):
@@ -309,8 +305,8 @@ class Conversion:
             self._refuse((_NO_END if term_days else _NO_TERM)(member=owner.number, product=old.product))
         if old.rate_ppm is not None and not term_days:
             self._notes[Note.OWN_RATE].append(owner.number)
-        self._totals[TERM_DEPOSIT if term_days else SAVINGS] -= old.balance
-        self._totals[INTEREST_PAYABLE] -= old.interest
+        self._totals[Chart.TERM_DEPOSITS if term_days else Chart.SAVINGS] -= old.balance
+        self._totals[Chart.INTEREST_PAYABLE] -= old.interest
         call = savings.take_over.instruction(
             self._newest_deposit,
             member,
@@ -351,10 +347,10 @@ class Conversion:
         interest = sum([row.interest for row in rows if row.due_day <= day])
         receivable = old.compute_receivable(self._day) if accrues_interest and not old.is_charged_off else 0
         if not old.is_charged_off:
-            self._totals[loans.PRINCIPAL] += principal
-            self._totals[loans.INTEREST_RECEIVABLE] += receivable
-            self._totals[loans.PENALTY_RECEIVABLE] += old.penalties
-            self._totals[loans.ADVANCES] -= old.advance
+            self._totals[Chart.LOANS] += principal
+            self._totals[Chart.INTEREST_RECEIVABLE] += receivable
+            self._totals[Chart.PENALTIES_RECEIVABLE] += old.penalties
+            self._totals[Chart.ESCROW] -= old.advance
             if old.count_days_late(self._day) >= self._facts.collection_days.get(old.product, 0):
                 self._notes[Note.COLLECTED].append(old.number)
         for count, most, too_many in (
@@ -420,8 +416,8 @@ class Conversion:
 
     def _convert_cash(self) -> Iterator[TakeOver]:
         for ledger_class, holders, note, lacking in (
-            (CUSTODY, self._facts.custodians, Note.BANK_HOLDER, _NO_CUSTODIAN),
-            (CASHIER_FLOAT, self._facts.cashiers, Note.CASH_HOLDER, _NO_CASHIER),
+            (Chart.BANK, self._facts.custodians, Note.BANK_HOLDER, _NO_CUSTODIAN),
+            (Chart.CASH, self._facts.cashiers, Note.CASH_HOLDER, _NO_CASHIER),
         ):
             amount = self._totals[ledger_class] = sum([one.balance for one in self._list(ledger_class)])
             if amount < 0:
@@ -432,12 +428,12 @@ class Conversion:
                 if len(holders) > 1:
                     cards = {address: card for card, address in self._founders.accounts.items()}
                     self._notes[note].append(cards.get(holders[0]) or f"0x{holders[0].hex()}")
-                call = assets.take_over_cash.instruction(holders[0], ledger_class == CUSTODY, amount)
+                call = assets.take_over_cash.instruction(holders[0], ledger_class == Chart.BANK, amount)
                 yield TakeOver(call, CALL_GAS)
 
     def _convert_accounts(self) -> Iterator[TakeOver]:
         """Bring each general account under its old code; the surplus where the treasury keeps it."""
-        self._totals[loans.ALLOWANCE] = sum([one.balance for one in self._list(loans.ALLOWANCE)])
+        self._totals[Chart.LOSS_ALLOWANCE] = sum([one.balance for one in self._list(Chart.LOSS_ALLOWANCE)])
         for ledger_class in GENERAL_CLASSES:
             accounts = self._list(ledger_class)
             subs = keep_numbers([one.code for one in accounts], 0, UINT32_MAX)
@@ -452,14 +448,14 @@ class Conversion:
 
     def _convert_funds(self) -> Iterator[TakeOver]:
         balances: Counter[int] = Counter()
-        for account in self._list(FUND_RESERVE):
+        for account in self._list(Chart.FUNDS):
             balances[self._find(self._facts.funds, account.fund or account.name, _NO_FUND) or 0] -= (
                 account.balance
             )
-        self._totals[FUND_RESERVE] = -balances.total()
+        self._totals[Chart.FUNDS] = -balances.total()
         for fund, balance in balances.items():
             if balance < 0:
-                self._refuse(_OVERDRAWN(ledger_class=FUND_RESERVE))
+                self._refuse(_OVERDRAWN(ledger_class=Chart.FUNDS))
             elif balance:
                 yield TakeOver(treasury.take_over_fund.instruction(fund, balance), CALL_GAS)
         for line in self._books.budget_lines:

@@ -8,13 +8,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, Literal, NamedTuple, TypeAlias
 
+from protocol.contracts.ledger.chart import Chart
 from protocol.finance.provisioning import FLOOR_BP, WHOLE_BP
 
-LOANS, ALLOWANCE, PAYABLES, BORROWINGS, SHARES, OPERATING_COST = 1110, 1190, 2110, 2120, 3010, 5020
-CASH: Final = (1010, 1020)
-DEPOSITS: Final = (2010, 2020, 2030)
-NOT_EARNING: Final = (1020, 1510, 1610)
-OWN: Final = (3020, 3030, 3050)
+CASH: Final = (Chart.BANK, Chart.CASH)
+DEPOSITS: Final = (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS)
+NOT_EARNING: Final = (Chart.CASH, Chart.EQUIPMENT, Chart.OTHER_CLAIMS)
+OWN: Final = (Chart.RESERVES, Chart.FUNDS, Chart.SURPLUS)
 
 Side: TypeAlias = Literal["below", "above"]
 
@@ -105,15 +105,15 @@ def compute_own(balances: Mapping[int, int]) -> int:
 
 def compute_capital(balances: Mapping[int, int]) -> int:
     """Compute what a debt is held against: own capital and shares."""
-    return compute_own(balances) + sum_classes(balances, SHARES)
+    return compute_own(balances) + sum_classes(balances, Chart.SHARE_CAPITAL)
 
 
 def compute_ratios(facts: Facts) -> dict[str, Ratio]:
     """Compute all indicators, in the order in which they are shown."""
     balances = facts.balances
     assets, assets_before = sum_kind(balances, 1), sum_kind(facts.year_before, 1)
-    loans, allowance = sum_classes(balances, LOANS), -sum_classes(balances, ALLOWANCE)
-    deposits, shares = sum_classes(balances, *DEPOSITS), sum_classes(balances, SHARES)
+    loans, allowance = sum_classes(balances, Chart.LOANS), -sum_classes(balances, Chart.LOSS_ALLOWANCE)
+    deposits, shares = sum_classes(balances, *DEPOSITS), sum_classes(balances, Chart.SHARE_CAPITAL)
     own, capital = compute_own(balances), compute_capital(balances)
     # What has 35 % in it is counted in ten-thousandths of a minor unit, so that nothing is rounded.
     left_for_months = (allowance - facts.late_year) * WHOLE_BP
@@ -125,14 +125,14 @@ def compute_ratios(facts: Facts) -> dict[str, Ratio]:
         "P6": Ratio(for_members * WHOLE_BP + spare, (deposits + shares) * WHOLE_BP),
         "E1": Ratio(loans - allowance, assets),
         "E5": Ratio(deposits, assets),
-        "E6": Ratio(sum_classes(balances, BORROWINGS), assets),
+        "E6": Ratio(sum_classes(balances, Chart.BORROWINGS), assets),
         "E7": Ratio(shares, assets),
         "E8": Ratio(own, assets),
         "E9": Ratio(own * WHOLE_BP + spare, assets * WHOLE_BP),
         "A1": Ratio(facts.late_months + facts.late_year, loans),
         "A2": Ratio(sum_classes(balances, *NOT_EARNING), assets),
         "R9": Ratio(2 * facts.operating_cost, assets + assets_before),
-        "L1": Ratio(sum_classes(balances, *CASH) - sum_classes(balances, PAYABLES), deposits),
+        "L1": Ratio(sum_classes(balances, *CASH) - sum_classes(balances, Chart.PAYABLES), deposits),
         "S11": Ratio(assets - assets_before, assets_before),
         "TOP": Ratio(facts.largest_debt, capital),
         "INSIDERS": Ratio(facts.insiders_debt, capital),

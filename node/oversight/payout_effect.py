@@ -5,14 +5,12 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from node.oversight.day_balances import Books
-from node.oversight.indicators import SHARES, compute_ratios
+from node.oversight.indicators import compute_ratios
 from node.oversight.portfolio import CurrentLoans
 from node.oversight.survey import Survey, load_limits
 from node.store.store import Store
-from protocol.contracts.ledger.accounts import MEMBER_FREE
-from protocol.contracts.savings.records import TAX_PAYABLE
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.surplus.records import Sums
-from protocol.contracts.treasury.records import SURPLUS
 
 
 class Crossed(NamedTuple):
@@ -33,10 +31,10 @@ def list_crossed(store: Store, asset: int, sums: Sequence[Sums]) -> list[Crossed
     balances = dict(reading.facts.balances)
     for line in sums:
         moves = (
-            (SURPLUS, -line.gross),
-            (TAX_PAYABLE, line.tax),
-            (SHARES, line.kept),
-            (MEMBER_FREE, line.paid),
+            (Chart.SURPLUS, -line.gross),
+            (Chart.TAX_PAYABLE, line.tax),
+            (Chart.SHARE_CAPITAL, line.kept),
+            (Chart.FREE_BALANCE, line.paid),
         )
         for account_class, amount in moves:
             balances[account_class] = balances.get(account_class, 0) + amount

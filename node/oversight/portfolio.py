@@ -15,14 +15,13 @@ from typing import NamedTuple
 from node.exports.postings import Posting, format_day
 from node.messages.message import Bilingual
 from node.oversight.day_balances import Books, NoJournal
-from protocol.contracts.lending.posting import CODE_MOVED
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.product_records import PRODUCTS, Product, ledger_key
 from protocol.contracts.lending.records import (
     ARCHIVE,
     DAY_NEVER,
     HELD_DAYS,
     INSTALMENTS,
-    PRINCIPAL,
     STATES,
     Instalment,
     StoredState,
@@ -115,7 +114,7 @@ class PastLoans:
     def __init__(self, books: Books, asset: int, today: Portfolio) -> None:
         self._books, self._today, self._portfolio = books, today, Portfolio()
         self._products = list_products(books.view, asset)
-        accounts = [ledger_key(PRINCIPAL, product, number) for number, product in self._products.items()]
+        accounts = [ledger_key(Chart.LOANS, product, number) for number, product in self._products.items()]
         self._postings = merge(*map(books.walk_back, accounts), key=attrgetter("time"), reverse=True)
         self._next: Posting | None = None
         self._arrears: dict[int, list[tuple[int, int]]] = {}
@@ -136,7 +135,7 @@ class PastLoans:
             moved.update({loan: debt.principal for loan, debt in self._today.debts.items()})
             self._next, self._is_begun = next(self._postings, None), True
         while self._next is not None and self._next.time >= self._books.find_midnight(day + 1):
-            if self._next.code != CODE_MOVED:
+            if self._next.code != PostingCode.LOAN_MOVED:
                 raise _brought_in(day, self._books.find_day(self._next.height))
             moved[int.from_bytes(self._next.ref, "big")] -= self._next.signed
             self._next = next(self._postings, None)

@@ -7,7 +7,6 @@ from typing import Final
 from node.oversight.day_balances import Balances, Books, NoJournal, Sums
 from node.oversight.indicators import (
     DEFAULT_LIMITS,
-    OPERATING_COST,
     Facts,
     Limit,
     Ratio,
@@ -19,6 +18,7 @@ from node.privacy import is_few
 from protocol.contracts import auth
 from protocol.contracts.audit.records import LIMITS
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import OFFICES, find_by_account
 from protocol.contracts.treasury import records as treasury
 from protocol.finance.provisioning import FLOOR_FROM_DAYS, FLOOR_TO_DAYS
@@ -80,7 +80,7 @@ class Survey:
         self._books, self._cursor = books, BalanceCursor(asset)
         self._year_before = year_before or BalanceCursor(asset)
         # Version 1 of treasury closed a year by a leg in the class of the cost itself.
-        closing = account_key(treasury.ADDRESS_OF, OPERATING_COST, asset, treasury.CLOSING_SUB)
+        closing = account_key(treasury.ADDRESS_OF, Chart.EXPENSES, asset, treasury.CLOSING_SUB)
         self._closings = [(books.find_day(leg.height), leg.signed) for leg in books.walk_back(closing)]
 
     def read(self, day: int) -> Reading:
@@ -103,7 +103,7 @@ class Survey:
         facts = Facts(
             balances,
             before or {},
-            sum_classes(balances, OPERATING_COST) - sum_classes(before or {}, OPERATING_COST) - closed,
+            sum_classes(balances, Chart.EXPENSES) - sum_classes(before or {}, Chart.EXPENSES) - closed,
             sum(debt.principal for debt in months),
             sum(debt.principal for debt in year),
             max(portfolio.owed.values(), default=0),

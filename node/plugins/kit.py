@@ -43,12 +43,12 @@ from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     FROZEN_IN,
     FROZEN_OUT,
-    MEMBER_FREE,
     TOTAL,
     AccountName,
     account_key,
     get_account,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members import methods as members
 from protocol.contracts.members.records import BOARD, MemberKind, Rules
 from protocol.contracts.parameters import QUOTA
@@ -63,7 +63,6 @@ from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX, TX_GA
 from protocol.plugin.schema import BUG
 from protocol.plugin.v2 import Module, Parameter, Table
 from protocol.plugin.v2.declare import SET_PARAMETER
-from protocol.plugin.world import ESCROW
 from protocol.transition import (
     BlockContext,
     answer_query,
@@ -243,7 +242,7 @@ class Coop:
 
     def freeze(self, who: Address, asset: int = CNY, *, on: bool = True) -> None:
         """Let an account neither take nor give money, or both again."""
-        name = AccountName.from_key(account_key(who, MEMBER_FREE, asset))
+        name = AccountName.from_key(account_key(who, Chart.FREE_BALANCE, asset))
         self.vote(ledger.freeze if on else ledger.unfreeze, name, FROZEN_IN | FROZEN_OUT)
 
     def fund(self, amount: int = 0, asset: int = CNY, *, restricted: bool = False) -> int:
@@ -363,7 +362,7 @@ class Coop:
 
     def balance(self, who: Address, asset: int = CNY) -> int:
         """Return the free balance of an account."""
-        row = get_account(View(self.state), account_key(who, MEMBER_FREE, asset))
+        row = get_account(View(self.state), account_key(who, Chart.FREE_BALANCE, asset))
         return 0 if row is None else row.credit_balance
 
     def gained(self, who: Address, asset: int = CNY) -> int:
@@ -377,7 +376,7 @@ class Coop:
 
     def purses(self, contract: Contract) -> dict[tuple[int, int], int]:
         """Return what a module holds, by (asset, purse); empty purses are left out."""
-        rows = ACCOUNT.scan(View(self.state), contract.address, ESCROW)
+        rows = ACCOUNT.scan(View(self.state), contract.address, Chart.ESCROW)
         return {ACCOUNT.parts(key)[2:]: row.credit_balance for key, row in rows if row.credit_balance}
 
     def check_books(self) -> None:

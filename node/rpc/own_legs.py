@@ -22,6 +22,7 @@ from protocol.chain.receipt import Event, Receipt
 from protocol.chain.transaction import decode_signed
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES, AccountName
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.members.records import MEMBER, find_member
 from protocol.contracts.savings import records as savings
@@ -123,9 +124,9 @@ class Parties:
     def of_account(self, account: bytes) -> set[Address]:
         """Return whose an account of the ledger is."""
         name = AccountName.from_key(account)
-        if name.owner == savings.ADDRESS_OF and name.class_ in (savings.SAVINGS, savings.TERM_DEPOSIT):
+        if name.owner == savings.ADDRESS_OF and name.class_ in (Chart.SAVINGS, Chart.TERM_DEPOSITS):
             return self.of_value(savings.ACCOUNT, name.sub)
-        if name.owner == shares.ADDRESS_OF and name.class_ != shares.SURPLUS:
+        if name.owner == shares.ADDRESS_OF and name.class_ != Chart.SURPLUS:
             return self.of_value(MEMBER, name.sub)
         return {name.owner} - self._nobody
 

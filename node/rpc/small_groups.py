@@ -14,18 +14,18 @@ import msgspec
 
 from node.privacy import FEWER, GROUP_MEMBERS_MIN, is_few, list_hidden
 from node.rpc.service import Call
-from protocol.contracts.ledger.accounts import MEMBER_FREE
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.savings import records as savings
 from protocol.vm.view import View
 
 _OF_SAVERS: Final = {
-    savings.SAVINGS,
-    savings.TERM_DEPOSIT,
-    savings.INTEREST_PAYABLE,
-    savings.INTEREST_COST,
-    MEMBER_FREE,
+    Chart.SAVINGS,
+    Chart.TERM_DEPOSITS,
+    Chart.INTEREST_PAYABLE,
+    Chart.INTEREST_COST,
+    Chart.FREE_BALANCE,
 }
 
 _Groups: TypeAlias = dict[int, set[int]]

@@ -14,9 +14,9 @@ from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from node.year.balances import Change, Year, sum_days, sum_month_ends, sum_month_lows
 from protocol import codec
-from protocol.contracts.ledger.accounts import MEMBER_FREE, AccountName, Side, account_key
+from protocol.contracts.ledger.accounts import AccountName, Side, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.posting import CODE_MOVED
 from protocol.contracts.members.records import MEMBERS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
@@ -77,9 +77,9 @@ class Journal(Protocol):
 
 
 _CLASSES: Final[dict[int, tuple[bytes, tuple[int, ...]]]] = {
-    Source.SHARES: (shares.ADDRESS_OF, (shares.SHARE_CAPITAL,)),
-    Source.SAVINGS: (savings.ADDRESS_OF, (savings.SAVINGS, savings.TERM_DEPOSIT)),
-    Source.LOAN_INTEREST: (lending.ADDRESS_OF, (lending.INTEREST_RECEIVABLE,)),
+    Source.SHARES: (shares.ADDRESS_OF, (Chart.SHARE_CAPITAL,)),
+    Source.SAVINGS: (savings.ADDRESS_OF, (Chart.SAVINGS, Chart.TERM_DEPOSITS)),
+    Source.LOAN_INTEREST: (lending.ADDRESS_OF, (Chart.INTEREST_RECEIVABLE,)),
 }
 """Owner and classes of the accounts that a source reads."""
 
@@ -87,7 +87,7 @@ _CLASSES: Final[dict[int, tuple[bytes, tuple[int, ...]]]] = {
 def list_prefixes(measure: Measure, asset: int) -> tuple[bytes, ...]:
     """Return how the keys of the accounts begin whose rows a measure reads."""
     if measure.account is not None:
-        return (account_key(measure.account, MEMBER_FREE, asset),)
+        return (account_key(measure.account, Chart.FREE_BALANCE, asset),)
     owner, classes = _CLASSES.get(measure.source, (b"", ()))
     return tuple(account_key(owner, one, asset)[:-_SUB_BYTES] for one in classes)
 
@@ -174,7 +174,11 @@ class Measures:
         points: Points = defaultdict(int)
         for _, rows in self._walk(measure):
             for row in rows:
-                if row.code == CODE_MOVED and row.time in self._times and row.contra_class in LIABILITIES:
+                if (
+                    row.code == PostingCode.LOAN_MOVED
+                    and row.time in self._times
+                    and row.contra_class in LIABILITIES
+                ):
                     loan = lending.get_loan(self._view, int.from_bytes(row.ref, "big"))
                     points[loan.member] += row.credited
         return points
@@ -184,7 +188,7 @@ class Measures:
         points: Points = defaultdict(int)
         for _, rows in self._walk(measure):
             for row in rows:
-                is_counted = row.time in self._times and row.contra_class == MEMBER_FREE
+                is_counted = row.time in self._times and row.contra_class == Chart.FREE_BALANCE
                 if is_counted and (member := self._members.get(row.contra[:20])):
                     points[member] += row.credited
         return points
@@ -216,8 +220,8 @@ class Measures:
         for prefix in list_prefixes(Measure(Source.SAVINGS), self._asset):
             for account, rows in self._journal.walk_all(prefix):
                 others = {row.contra_class: row.contra for row in rows}
-                if member := self._members.get(others.get(MEMBER_FREE, b"")[:20]):
-                    interest = others.get(savings.INTEREST_PAYABLE)
+                if member := self._members.get(others.get(Chart.FREE_BALANCE, b"")[:20]):
+                    interest = others.get(Chart.INTEREST_PAYABLE)
                     found[account] = savings.Closed(
                         member, AccountName.from_key(interest).sub if interest else 0
                     )

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Annotated, Concatenate, Final, ParamSpec, TypeAlias, TypeVar
 
 from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.errors import Code
 from protocol.types import Address, ContractId
@@ -31,8 +32,6 @@ ID: Final = ContractId(49)
 ADDRESS_OF: Final[Address] = compute_contract_address("opening")
 OPENING: Final = System("opening")
 """The authority of a part, which has no actor: it opens take-over methods and nothing else."""
-OPENING_BALANCE: Final = 3990
-CODE_BROUGHT_IN: Final = 4902
 
 BookId: TypeAlias = Annotated[int, Integer("book", 1, (1 << 16) - 1)]
 Day: TypeAlias = Annotated[Uint32, "days since 1970-01-01"]
@@ -161,7 +160,7 @@ def check_past(book: OpenBook, day: int) -> None:
 
 def opening_key(book: int, asset: int, account_class: int) -> bytes:
     """Return the account against which a book brings in a class."""
-    return account_key(ADDRESS_OF, OPENING_BALANCE, asset, book << 16 | account_class)
+    return account_key(ADDRESS_OF, Chart.OPENING_BALANCE, asset, book << 16 | account_class)
 
 
 def bring_in(ctx: Context, account: bytes, balance: int, *, of_class: int = 0) -> None:
@@ -178,4 +177,4 @@ def bring_in(ctx: Context, account: bytes, balance: int, *, of_class: int = 0) -
     open_account(view, account)
     open_account(view, contra, flags=0)
     debit, credit = (account, contra) if balance > 0 else (contra, account)
-    post(view, ctx.environment, debit, credit, abs(balance), CODE_BROUGHT_IN)
+    post(view, ctx.environment, debit, credit, abs(balance), PostingCode.BROUGHT_IN)

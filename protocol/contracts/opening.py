@@ -13,8 +13,9 @@ from typing import Annotated, Final, TypeAlias
 from protocol import crypto
 from protocol.contracts import auth, sched
 from protocol.contracts.assets.records import get_asset
-from protocol.contracts.ledger.accounts import ACCOUNT, CASHIER_FLOAT, CUSTODY, AccountName
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.members import records as members
@@ -23,7 +24,6 @@ from protocol.contracts.open_book import (
     ID,
     OPEN_BOOK,
     OPENING,
-    OPENING_BALANCE,
     BookId,
     Day,
     OpenBook,
@@ -197,7 +197,7 @@ def finish(ctx: Context, book: BookId) -> bool:
         fail(OpeningError.STATE, "opening.parts", row.parts, row.done)
     expected = {total.class_: total.balance for total in row.totals}
     with _noting_late(ctx, book, row):
-        lending.take_over_provisions(ctx.enter(loans.ID), expected.get(loans.ALLOWANCE, 0))
+        lending.take_over_provisions(ctx.enter(loans.ID), expected.get(Chart.LOSS_ALLOWANCE, 0))
     brought = _list_brought(view, book, row.asset)
     for account_class in sorted(expected.keys() | brought.keys()):
         if expected.get(account_class, 0) != brought.get(account_class, 0):
@@ -250,11 +250,13 @@ def _check_totals(view: View, asset: int, totals: tuple[ClassTotal, ...]) -> Non
     classes = [total.class_ for total in totals]
     if classes != sorted(dict.fromkeys(classes)):
         fail(OpeningError.TOTALS, "opening.classes_ascend")
-    rest = find_balance(list_balances(view, asset), OPENING_BALANCE) + sum([one.balance for one in totals])
+    rest = find_balance(list_balances(view, asset), Chart.OPENING_BALANCE) + sum(
+        [one.balance for one in totals]
+    )
     if rest:
         fail(OpeningError.TOTALS, "opening.balanced", 0, rest)
     row = get_asset(view, asset)
-    cash = sum([total.balance for total in totals if total.class_ in (CUSTODY, CASHIER_FLOAT)])
+    cash = sum([total.balance for total in totals if total.class_ in (Chart.BANK, Chart.CASH)])
     if cash > row.cap - row.issued:
         fail(OpeningError.TOTALS, "opening.cash", row.cap - row.issued, cash)
 
@@ -263,7 +265,7 @@ def _list_brought(view: View, book: int, asset: int) -> dict[int, int]:
     """Return debits less credits of what a book has brought in, by class."""
     found = {}
     first = ACCOUNT.prefix + opening_key(book, asset, 0)
-    for key, account in ACCOUNT.scan(view, ADDRESS_OF, OPENING_BALANCE, asset, start=first):
+    for key, account in ACCOUNT.scan(view, ADDRESS_OF, Chart.OPENING_BALANCE, asset, start=first):
         found[AccountName.from_key(key[len(ACCOUNT.prefix) :]).sub - (book << 16)] = account.credit_balance
     return found
 
@@ -277,7 +279,9 @@ def _noting_late(ctx: Context, book: int, row: Book) -> Iterator[None]:
     before = _list_brought(ctx.view, book, row.asset)
     yield
     for account_class, balance in sorted(_list_brought(ctx.view, book, row.asset).items()):
-        note_late(ctx, row.asset, account_class, OPENING_BALANCE, balance - before.get(account_class, 0))
+        note_late(
+            ctx, row.asset, account_class, Chart.OPENING_BALANCE, balance - before.get(account_class, 0)
+        )
 
 
 # --- what lasts as long as a book is open

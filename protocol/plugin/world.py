@@ -7,13 +7,14 @@ Nothing here relies on `assert`, which a process may run without: a plugin's mis
 *Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
 """
 
-from typing import Final, NoReturn
+from typing import NoReturn
 
 from protocol import money
 from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.ledger import holds, legs
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
+from protocol.contracts.ledger.accounts import account_key, get_account, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import CallFailed, Code, Reason
 from protocol.money import Rounding
 from protocol.params import PLUGIN_SCAN_MAX, QUERY_ITEMS_MAX
@@ -25,9 +26,6 @@ from protocol.vm.keys import KeyField
 from protocol.vm.kinds import ASSET, POSITIVE, SECONDS, U16, U32, Kind
 from protocol.vm.program import literal
 from protocol.vm.view import View
-
-ESCROW: Final = 2040
-"""Class of a plugin's accounts."""
 
 
 def fail(error: ErrorType, limit: int | bytes | None = None, actual: int | bytes | None = None) -> NoReturn:
@@ -122,7 +120,9 @@ class QueryCtx:
 
     def balance(self, asset: int, sub: int = 0) -> int:
         """Return what an own account can pay out now, minor units."""
-        row = get_account(self._view, account_key(self._address, ESCROW, _typed(ASSET, asset), _sub(sub)))
+        row = get_account(
+            self._view, account_key(self._address, Chart.ESCROW, _typed(ASSET, asset), _sub(sub))
+        )
         return 0 if row is None else row.available
 
     def _key(self, records: Records, parts: Key, *, whole: bool) -> bytes:
@@ -187,7 +187,9 @@ class Ctx(QueryCtx):
 
     def open(self, asset: int, sub: int = 0) -> bool:
         """Open an own account unless it exists; return whether it is new."""
-        return open_account(self._view, account_key(self._address, ESCROW, _typed(ASSET, asset), _sub(sub)))
+        return open_account(
+            self._view, account_key(self._address, Chart.ESCROW, _typed(ASSET, asset), _sub(sub))
+        )
 
     def collect(self, owner: Address, asset: int, amount: int, sub: int = 0, ref: bytes = b"") -> int:
         """Move an amount from a member's free balance to an own account; returns the amount.
@@ -276,8 +278,8 @@ class Ctx(QueryCtx):
     def _pair(self, member: Address, asset: int, amount: int, sub: int) -> tuple[bytes, bytes]:
         """Return a member's free account and an own one."""
         _typed(POSITIVE, amount)
-        own = account_key(self._address, ESCROW, _typed(ASSET, asset), _sub(sub))
-        return account_key(_address(member), MEMBER_FREE, asset), own
+        own = account_key(self._address, Chart.ESCROW, _typed(ASSET, asset), _sub(sub))
+        return account_key(_address(member), Chart.FREE_BALANCE, asset), own
 
 
 def _refuse(code: int, rule: str, limit: int | None = None, actual: int | bytes | None = None) -> NoReturn:

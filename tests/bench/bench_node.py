@@ -27,7 +27,8 @@ from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import assemble, compute_tx_id, decode_signed, make_signature
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.contracts import auth
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.policies import address_of_key
 from protocol.merkle.tree import StateTree
 from protocol.transition import apply_genesis, check_admissions
@@ -65,7 +66,7 @@ class Node:
         view = View(MemoryState(rows))  # no founding document holds a million accounts
         for payee in self.payees:
             auth.open_account(view, payee)
-            open_account(view, account_key(payee, MEMBER_FREE, 1))
+            open_account(view, account_key(payee, Chart.FREE_BALANCE, 1))
         rows |= view.collect_writes()
         Store.create(folder, self.genesis, rows, StateTree.build(self.genesis.tree_bits, rows.items()).root)
         self.store = Store.open(folder)

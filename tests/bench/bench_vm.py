@@ -19,7 +19,8 @@ from protocol.chain.order import check_order, order_transactions
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.codec import encode
 from protocol.contracts import auth
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, NONNEG_CREDIT, Account, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_CREDIT, Account, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.transition import check_admission, execute_block
 from protocol.vm.program import parse_program
 from tests.protocol.calls import assets
@@ -47,7 +48,7 @@ def fill(world: World, people: list[Person]) -> None:
     funded = Account(NONNEG_CREDIT, 0, 0, 0, credits_posted=1 << 40, sequence=1, journal_hash=bytes(32))
     for one in people:
         writes[auth.ACCOUNT.prefix + one.address] = encode(auth.ACCOUNT.write(opened))
-        name = account_key(one.address, MEMBER_FREE, COOP)
+        name = account_key(one.address, Chart.FREE_BALANCE, COOP)
         writes[ACCOUNT.prefix + name] = encode(ACCOUNT.write(funded))
     world.state.apply(writes)
 

@@ -22,7 +22,8 @@ from node.year.list_sender import PARTS_UNDER_WAY, PAUSE_SECONDS
 from node.year.measures import list_prefixes
 from node.year.peer_journal import find_page
 from protocol import codec
-from protocol.contracts.ledger.accounts import MEMBER_FREE, Side, account_key, open_account
+from protocol.contracts.ledger.accounts import Side, account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
@@ -36,7 +37,7 @@ from tests.node.year.year_chain import ASSET, SHOP, YearChain, address_of, pay, 
 
 WEEKS_OF_SAVING, WEEKS_OF_SHARES, WEEKS = 32, 44, 50
 BLOCK_MEMBERS, PAGES_TIMED = 1_000, 50
-SHOP_BALANCE = account_key(address_of(SHOP), MEMBER_FREE, ASSET)
+SHOP_BALANCE = account_key(address_of(SHOP), Chart.FREE_BALANCE, ASSET)
 LINES = (
     Line("interest", Measure(Source.SAVINGS, 0, Sample.LOWEST_OF_MONTH), 20_000, tax_bp=1_500, cost=True),
     Line("bonus", Measure(Source.SAVINGS, 0, Sample.DAILY), 5_000, tax_bp=1_500),
@@ -47,8 +48,8 @@ LINES = (
 
 def list_accounts(member):
     """Return the free balance, the savings and the share capital of a member."""
-    saved = account_key(savings.ADDRESS_OF, savings.SAVINGS, ASSET, member)
-    return account_key(address(member), MEMBER_FREE, ASSET), saved, shares.capital_key(member, ASSET)
+    saved = account_key(savings.ADDRESS_OF, Chart.SAVINGS, ASSET, member)
+    return account_key(address(member), Chart.FREE_BALANCE, ASSET), saved, shares.capital_key(member, ASSET)
 
 
 class LargeChain(YearChain):

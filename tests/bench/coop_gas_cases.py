@@ -7,7 +7,8 @@ payments and a queue of shares. Cases run after it, by the seconds that each nam
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.ledger.accounts import FROZEN_IN, MEMBER_FREE
+from protocol.contracts.ledger.accounts import FROZEN_IN
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury.records import TREASURER
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.types import Address
@@ -80,7 +81,7 @@ def _found_shares(hall: Assembly) -> None:
     hall.gov(create(minimum=0))
     for who in (ALICE, BOB, CAROL, FAY):
         hall.do(who, shares.buy(who, class_=1, shares=4))
-    free: Value = (0, CAROL.address, MEMBER_FREE, COOP, 0)
+    free: Value = (0, CAROL.address, Chart.FREE_BALANCE, COOP, 0)
     hall.gov(ledger.freeze(free, FROZEN_IN))
     hall.do(CAROL, shares.request(CAROL, class_=1, shares=2))
     hall.do(BOARD1, shares.redeem(class_=1, items=5))

@@ -16,7 +16,7 @@ from protocol.chain.validators import EngineKind
 from protocol.codec import Value, encode
 from protocol.contracts import sched
 from protocol.contracts.assets.records import AUDITOR
-from protocol.contracts.ledger.accounts import CUSTODY, MEMBER_FREE
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.conduct import CONVICTIONS, StoredConviction
 from protocol.contracts.registry.epochs import compute_ready_digest
@@ -109,7 +109,7 @@ def make_world() -> World:
     """Found the world in which every case succeeds."""
     roles = [auth.grant_role(ALICE, role) for role in (COUNCIL, sched.SCHEDULER)]
     opened = [auth.open(who, actor=NONE) for who in (CLUB, SHY, NODE)]
-    custody = ledger.open(account(ALICE, CUSTODY), flags=None)
+    custody = ledger.open(account(ALICE, Chart.BANK), flags=None)
     bank = assets.set_custodian(BANK, COOP, tolerance=5)
     auditor = auth.grant_role(CAROL, AUDITOR)
     board = [auth.grant_role(who, "board") for who in (BOB, CAROL)]
@@ -158,7 +158,7 @@ def propose(time: int) -> Value:
 
 
 def _ledger_cases() -> list[Case]:
-    alice, bob = account(ALICE, MEMBER_FREE), account(BOB, MEMBER_FREE)
+    alice, bob = account(ALICE, Chart.FREE_BALANCE), account(BOB, Chart.FREE_BALANCE)
     new = account(ALICE, 2030, 1)
     hold = ledger.hold(alice, bob, amount=10, at_most=0, closing=0, expires=0, code=1, ref=b"ref")
     programs = [

@@ -17,7 +17,8 @@ from node.localnet.demo_coop import decide
 from node.store.store import Store
 from node.terms.governance import VOTE
 from node.wallet.letters import letter_policy
-from protocol.contracts.ledger.accounts import ACCOUNT, FROZEN_IN, MEMBER_FREE
+from protocol.contracts.ledger.accounts import ACCOUNT, FROZEN_IN
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.multisig.methods import reveal
 from protocol.contracts.policies import LeafTag, compute_address
 from protocol.contracts.savings import records as savings
@@ -72,7 +73,7 @@ def found(path: Path) -> YearChain:
         call("auth.open", board),
         call("auth.grant_role", board, "board"),
         decide(VOTE, thaw),
-        call("ledger.freeze", (address_of(IS_FROZEN), MEMBER_FREE, ASSET, 0), FROZEN_IN),
+        call("ledger.freeze", (address_of(IS_FROZEN), Chart.FREE_BALANCE, ASSET, 0), FROZEN_IN),
         call("members.apply", kind=1, account=by_letter, kyc_commit=bytes(32), referrer=None),
         call("members.admit", HAS_NO_KEY),
     )
@@ -236,7 +237,7 @@ def check_payment(operators: Operators, parts: dict[int, dict], before: dict[int
     assert list_free(operators) == {m: (before.get(m, (0,))[0] + came[m], waits.get(m, 0)) for m in MEMBERS}
     held = {member: row.count for member in BUYERS if (row := read(operators, HOLDINGS, member, KEPT))}
     assert held == {member: kept[member] for member in BUYERS if member not in (HAS_LEFT, HAS_DIED)}
-    saved = read(operators, ACCOUNT, savings.ADDRESS_OF, savings.SAVINGS, ASSET, SAVES)
+    saved = read(operators, ACCOUNT, savings.ADDRESS_OF, Chart.SAVINGS, ASSET, SAVES)
     assert saved.credit_balance == 10**6 + paid[SAVES]
     assert "frozen" in operators.coop(HAS_DIED, f"pay {write_address(PLAIN)} 1", code=1)
     assert operators.classes()[2050] == paid[IS_FROZEN]
@@ -247,7 +248,9 @@ def claim(operators: Operators, waits: int) -> None:
     said = operators.coop(IS_FROZEN, "year")
     assert operators.pick(f"{write_money(waits)} wait for you", f"还有 {write_money(waits)} 等您领取") in said
     assert "frozen" in operators.coop(IS_FROZEN, "year claim", code=1)
-    account = json.dumps({"owner": write_address(IS_FROZEN), "class": MEMBER_FREE, "asset": ASSET, "sub": 0})
+    account = json.dumps(
+        {"owner": write_address(IS_FROZEN), "class": Chart.FREE_BALANCE, "asset": ASSET, "sub": 0}
+    )
     operators.coop(PLAIN, shlex.join(["propose", "thaw", "Thaw", f"ledger.unfreeze '{account}' {FROZEN_IN}"]))
     operators.pass_votes(PLAIN, 3)
     operators.advance(48)

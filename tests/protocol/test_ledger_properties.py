@@ -15,6 +15,7 @@ from protocol.contracts import auth
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.accounts import HoldState
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Rejected
 from protocol.params import AMOUNT_MAX
 from protocol.transition import build_block, execute_block, simulate
@@ -53,7 +54,7 @@ Draft = tuple[tuple[Person, ...], list[Value], int]
 
 
 def account(person: Person) -> Value:
-    return (0, person.address, ledger.MEMBER_FREE, COOP, 0)
+    return (0, person.address, Chart.FREE_BALANCE, COOP, 0)
 
 
 def pay_many(payments: list[tuple[Person, int]]) -> Value:

@@ -13,7 +13,8 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import decode_own, encode
 from protocol.contracts.assets import records
 from protocol.contracts.assets.records import AssetStatus
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, Account, Total, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Account, Total, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.months import BOOK, OpenMonth
 from protocol.contracts.registry.records import PAUSES, Pause
 from protocol.params import AMOUNT_MAX
@@ -36,10 +37,12 @@ def _scatter(world: World, random: Random) -> None:
         if random.random() < 0.92:
             counters = [0, 100, 0, 100 + random.choice((0, 50, 900, 1 << 40))]
         row = Account(random.choice(FLAGS), *counters, random.randrange(9), random.randbytes(32))
-        key = ACCOUNT.prefix + account_key(one.address, MEMBER_FREE, COOP)
+        key = ACCOUNT.prefix + account_key(one.address, Chart.FREE_BALANCE, COOP)
         writes[key] = encode(ACCOUNT.write(row)) if random.random() < 0.98 else None
     total = random.choice((None, *((0, 9, 0, 9),) * 40, (0, AMOUNT_MAX, 0, 5), (0, 5, 0, AMOUNT_MAX - 9)))
-    writes[TOTAL.key(COOP, MEMBER_FREE)] = None if total is None else encode(TOTAL.write(Total(*total)))
+    writes[TOTAL.key(COOP, Chart.FREE_BALANCE)] = (
+        None if total is None else encode(TOTAL.write(Total(*total)))
+    )
     month = random.choice((None, *(OpenMonth(202_601, 20_484),) * 40, OpenMonth(202_512, 20_453)))
     writes[BOOK.key(COOP)] = None if month is None else encode(BOOK.write(month))
     until = random.choice((*(0,) * 40, world.time + 9))

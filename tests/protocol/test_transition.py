@@ -11,6 +11,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value, encode
 from protocol.contracts import auth
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 from protocol.money import compute_day
 from protocol.params import (
@@ -297,7 +298,7 @@ def test_gas_above_the_quota_is_paid() -> None:
         0,
         0,
     )
-    income = ledger.account_key(auth.CONTRACT.address, ledger.FEE_INCOME, COOP)
+    income = ledger.account_key(auth.CONTRACT.address, Chart.FEE_INCOME, COOP)
     assert world.journal[income][0].sequence == 1
     assert execution.touched[0] == (ALICE.address, auth.CONTRACT.address, BOB.address)
 
@@ -438,8 +439,8 @@ def test_statement_is_proven_by_the_account(world: World) -> None:
     assert [row.sequence for row in rows if isinstance(row, tuple)] == [4, 3]
     newest = rows[0]
     assert newest == (4, world.time_ms // 1_000, 2, 2, BOB.address, 2010, 0, 0, 3, 1606, b"", 994)
-    account = ledger.account_key(ALICE.address, ledger.MEMBER_FREE, COOP)
-    state = world.ask("ledger", "account", (ALICE.address, ledger.MEMBER_FREE, COOP, 0))
+    account = ledger.account_key(ALICE.address, Chart.FREE_BALANCE, COOP)
+    state = world.ask("ledger", "account", (ALICE.address, Chart.FREE_BALANCE, COOP, 0))
     assert isinstance(state, tuple)
     rolled = bytes(32)
     for row in world.journal[account]:

@@ -14,7 +14,7 @@ from protocol.chain.validators import EpochRecord
 from protocol.codec import Value, encode
 from protocol.contracts import auth, sched
 from protocol.contracts.assets.records import AUDITOR
-from protocol.contracts.ledger.accounts import CUSTODY
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.policies import list_keys, read_policy
 from protocol.contracts.registry.records import COUNCIL
@@ -177,7 +177,7 @@ def found_town() -> Town:
         *[calls.auth.open(who) for who in (CLUB, SHY, NODE, NORTH, BANK, *NEWCOMERS)],
         *[calls.auth.grant_role(who, BOARD) for who in (BOB, CAROL)],
         calls.auth.grant_role(DAN, AUDITOR),
-        ledger.open(account(ALICE, CUSTODY), flags=None),
+        ledger.open(account(ALICE, Chart.BANK), flags=None),
         assets.set_custodian(BANK, COOP, tolerance=5),
     )
     town.ok(*[town.cash_in(who, 10_000) for who in (ALICE, BOB, CLUB)])

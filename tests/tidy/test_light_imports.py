@@ -6,10 +6,10 @@ import sys
 import pytest
 
 HEAVY = {
-    "node.cli.coop": {"libp2p", "lmdb"},
-    "node.__main__": {"libp2p"},
+    "node.cli.coop": {"libp2p", "lmdb", "trio", "starlette", "uvicorn", "prometheus_client"},
+    "node.__main__": {"libp2p", "lmdb", "trio", "starlette", "uvicorn"},
     "node.wallet": {"libp2p", "lmdb"},
-    "node.rpc": {"libp2p"},
+    "node.rpc.gateway": {"libp2p", "trio"},
 }
 """The module that a command loads first, and what it must not have loaded by then."""
 
@@ -24,9 +24,10 @@ def test_an_entry_point_loads_nothing_heavy(module: str) -> None:
     assert not HEAVY[module] & list_loaded(module), "import it inside the function that needs it"
 
 
-def test_commands_that_may_only_read_load_not_all_contracts() -> None:
-    groups = "borrowing cash membership names overview paying savings statements transactions verifying"
-    assert "protocol.builtins" not in list_loaded(", ".join(f"node.cli.member.{g}" for g in groups.split()))
+def test_everyday_commands_of_members_load_not_all_contracts() -> None:
+    files = "borrowing call_words cash membership names overview paying savings statements transactions"
+    modules = ", ".join(f"node.cli.member.{name}" for name in (*files.split(), "verifying", "votes"))
+    assert "protocol.builtins" not in list_loaded(modules)
 
 
 def test_a_constant_of_the_ledger_loads_no_other_contract() -> None:

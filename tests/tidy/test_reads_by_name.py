@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from protocol.contracts.ledger.chart import Chart, PostingCode
+
 BELOW_RECORDS = (
     "protocol/vm/",
     "protocol/plugin/schema.py",
@@ -106,3 +108,17 @@ def test_no_read_by_position(texts: dict[Path, str], trees: dict[Path, ast.Modul
 )
 def test_what_counts_as_a_position(text: str, is_refused: bool) -> None:
     assert any(find_positions(ast.parse(text))) is is_refused
+
+
+def test_classes_and_posting_codes_are_written_by_name(trees: dict[Path, ast.Module]) -> None:
+    """The numbers of errors overlap with both, and are declared where they are left out here."""
+    numbers = {number for number in (*Chart.words(), *PostingCode.words()) if number > 1_000}
+    breaches = [
+        f"{path}:{node.lineno}"
+        for path, tree in trees.items()
+        if path.parts[0] in ("node", "protocol")
+        and path.stem not in ("chart", "errors", "catalog", "open_book")
+        for node in ast.walk(tree)
+        if isinstance(node, ast.Constant) and node.value in numbers
+    ]
+    assert not breaches, "\n".join(["use protocol/contracts/ledger/chart.py:", *breaches])

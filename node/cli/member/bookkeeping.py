@@ -15,7 +15,7 @@ from node.messages.message import Bilingual
 from node.messages.stock_phrases import NOTHING_SIGNED
 from node.rpc.values import kind_value
 from node.typed_input import read_amount, straighten
-from protocol.contracts.ledger.accounts import MEMBER_FREE
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
 from protocol.contracts.treasury.general import GENERAL_CLASSES
 from protocol.contracts.treasury.records import PaymentState
@@ -99,7 +99,7 @@ def _decide(method: str, booking: int, *, dry_run: bool) -> None:
 def _read_side(text: str) -> bookings.Side:
     found = _ACCOUNT.fullmatch(straighten(text))
     if found is None:
-        return bookings.Side(MEMBER_FREE, holder=session.home.find_address(text))
+        return bookings.Side(Chart.FREE_BALANCE, holder=session.home.find_address(text))
     account_class, sub = int(found[1]), int(found[2] or 0)
     if account_class not in GENERAL_CLASSES or sub > UINT32_MAX:
         raise Failure(

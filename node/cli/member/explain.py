@@ -26,7 +26,7 @@ from node.rpc.failure import room_left
 from node.rpc.values import from_hex
 from node.typed_input import straighten
 from protocol.addresses import parse_address
-from protocol.contracts.ledger.accounts import MEMBER_FREE
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Reason, Rejected
 
 _LABEL_CELLS: Final = 12
@@ -181,6 +181,6 @@ def _say_code(code: int) -> str:
 def _name_account(account: str) -> str:
     """Write address/class/sub with the name of its owner; `?` is one that keeps no journal."""
     address, _, rest = account.partition("/")
-    if not rest or rest == f"{MEMBER_FREE}/0":
+    if not rest or rest == f"{Chart.FREE_BALANCE}/0":
         return _name(address) if rest else account
     return say("{who}, account {rest}", "{who}，科目 {rest}", who=_name(address), rest=rest)

@@ -26,7 +26,7 @@ from node.cli.terminal import Exit, Failure
 from node.exports.memo_text import SEALED_PREFIX
 from node.exports.model import AccountExport, Asset, Days, Place
 from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
-from node.exports.wording import PAYMENT, describe, is_personal, name_party, tell_memo
+from node.exports.wording import describe, is_personal, name_party, tell_memo
 from node.messages.columns import line_up
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SENTENCE
@@ -34,7 +34,8 @@ from node.messages.translation import as_message
 from node.rpc.amounts import format_amount
 from node.typed_input import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
-from protocol.contracts.ledger.accounts import MEMBER_FREE, AccountName, Side, account_key
+from protocol.contracts.ledger.accounts import AccountName, Side, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX, MEMO_BYTES_MAX
 from protocol.types import TxId
@@ -164,7 +165,7 @@ def _open_account(
     if savings is None:
         asset = find_asset(client, straighten(currency) or None)
         owner = session.home.find_address(of) if of else session.me().address
-        account = account_key(owner, MEMBER_FREE, asset.number)
+        account = account_key(owner, Chart.FREE_BALANCE, asset.number)
     else:
         from protocol.contracts.savings.records import ADDRESS_OF
 
@@ -280,7 +281,7 @@ def _say_what(posting: Posting, place: Place) -> str:
         return say("your account", "本人账户") if _is_own(posting.contra) else party
     return (
         party
-        if posting.code == PAYMENT
+        if posting.code == PostingCode.PAYMENT
         else say("{what}: {party}", "{what}：{party}", what=what, party=party)
     )
 

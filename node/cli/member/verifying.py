@@ -20,6 +20,7 @@ from node.cli.rpc_client import RpcClient
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 from protocol.addresses import format_tx_id, parse_tx_id
+from protocol.contracts.ledger.chart import Chart
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import TxId
 
@@ -227,12 +228,12 @@ def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChai
     """Prove by the own statement what came of a transaction that is not shown whole."""
     from node.cli.member.statement_proof import fetch_statement
     from node.rpc.amounts import format_amount
-    from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+    from protocol.contracts.ledger.accounts import account_key
 
     own, place, legs, lines = session.me().address, (state["height"], state["index"]), [], []
     for asset in sorted({leg["asset"] for leg in state["receipt"]["legs"]}):
         proven = fetch_statement(
-            client, account_key(own, MEMBER_FREE, asset), session.home.chain().hrp, epochs
+            client, account_key(own, Chart.FREE_BALANCE, asset), session.home.chain().hrp, epochs
         )
         for one in proven.postings:
             if (one.height, one.index) == place:

@@ -19,9 +19,8 @@ from node.exports.postings import Posting, class_of, owner_of
 from node.messages.message import Bilingual
 from node.year import measures
 from node.year.balances import Year
-from protocol.contracts.ledger.accounts import MEMBER_FREE, AccountName, account_key
-from protocol.contracts.lending.posting import CODE_MOVED
-from protocol.contracts.lending.records import INTEREST_RECEIVABLE
+from protocol.contracts.ledger.accounts import AccountName, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.members.records import HEIGHT_LAST
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
@@ -71,12 +70,16 @@ class _OwnBooks:
             "asset": name.asset,
             "sub": name.sub,
         }
-        pages = None if name.class_ == MEMBER_FREE else partial(client.call, "surplus_getStatement", **place)
+        pages = (
+            None
+            if name.class_ == Chart.FREE_BALANCE
+            else partial(client.call, "surplus_getStatement", **place)
+        )
         return fetch_statement(client, account, session.home.chain().hrp, self._epochs, pages).postings
 
     def list_own(self) -> tuple[Posting, ...]:
         """List the postings of the free balance."""
-        return self._fetch(account_key(self._actor.address, MEMBER_FREE, self._asset))
+        return self._fetch(account_key(self._actor.address, Chart.FREE_BALANCE, self._asset))
 
     def walk(self, prefix: bytes) -> Iterator[tuple[bytes, Iterable[measures.Row]]]:
         """Walk the member's accounts of shares or savings; the free balance names those that are closed."""
@@ -122,8 +125,10 @@ class _OwnBooks:
 
 def _is_of(measure: Measure, posting: Posting) -> bool:
     if measure.source == Source.LOAN_INTEREST:
-        return posting.code == CODE_MOVED and class_of(posting.contra) == INTEREST_RECEIVABLE
-    return (owner_of(posting.contra), class_of(posting.contra)) == (measure.account, MEMBER_FREE)
+        return (
+            posting.code == PostingCode.LOAN_MOVED and class_of(posting.contra) == Chart.INTEREST_RECEIVABLE
+        )
+    return (owner_of(posting.contra), class_of(posting.contra)) == (measure.account, Chart.FREE_BALANCE)
 
 
 def _make_row(one: Posting) -> measures.Row:

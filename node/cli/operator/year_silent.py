@@ -4,6 +4,7 @@ from contextlib import closing
 from typing import TYPE_CHECKING, NamedTuple
 
 from node.cli.session import say, session
+from protocol.contracts.ledger.chart import Chart
 
 if TYPE_CHECKING:
     from protocol.vm.view import View
@@ -77,7 +78,7 @@ def silent(*, years: str = "2") -> None:
 def list_silent(view: "View", last_day: int, utc_offset_seconds: int) -> list[Silent]:
     """List who has money and was last heard of on a day or earlier, by member."""
     from protocol.contracts import auth
-    from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE
+    from protocol.contracts.ledger.accounts import ACCOUNT
     from protocol.contracts.members.records import MEMBERS
     from protocol.contracts.surplus.records import CLAIMS
     from protocol.money import compute_day
@@ -92,7 +93,8 @@ def list_silent(view: "View", last_day: int, utc_offset_seconds: int) -> list[Si
         if since > last_day:
             continue
         free = {
-            ACCOUNT.parts(key)[2]: row.credit_balance for key, row in ACCOUNT.scan(view, address, MEMBER_FREE)
+            ACCOUNT.parts(key)[2]: row.credit_balance
+            for key, row in ACCOUNT.scan(view, address, Chart.FREE_BALANCE)
         }
         claims = [(CLAIMS.parts(key)[1], row.amount) for key, row in CLAIMS.scan(view, address)]
         for asset in sorted({*free, *dict(claims)}):

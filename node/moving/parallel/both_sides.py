@@ -10,7 +10,8 @@ from typing import Final, Generic, NamedTuple, TypeAlias, TypeVar
 from node.moving.old_books import Given, OldAccount, OldBooks, OldLoan, OldMember, OldStanding
 from node.moving.opening_book import MovedMember, OpeningBook
 from protocol.contracts.ledger import books
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, account_key, get_account
+from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
@@ -46,7 +47,7 @@ class Item(StrEnum):
 Amounts: TypeAlias = Counter[tuple[Item, str]]
 """Minor units by item and savings product."""
 
-_CASH_CLASSES: Final = {CASHIER_FLOAT: Item.CASH, CUSTODY: Item.BANK}
+_CASH_CLASSES: Final = {Chart.CASH: Item.CASH, Chart.BANK: Item.BANK}
 
 
 class LoanBalances(NamedTuple, Generic[Number]):
@@ -104,7 +105,7 @@ def collect_chain(view: View, asset: int, day: date) -> Balances[int]:
     """Collect the balances of one currency in the state at the end of a day."""
     members: dict[int, Amounts] = defaultdict(Counter)
     for key, member in MEMBERS.scan(view):
-        free = get_account(view, account_key(member.account, MEMBER_FREE, asset))
+        free = get_account(view, account_key(member.account, Chart.FREE_BALANCE, asset))
         balance = 0 if free is None else free.credit_balance
         if member.status in OPEN_STATUSES and (balance or member.status != MemberStatus.APPLICANT):
             members[int(MEMBERS.parts(key)[0])][Item.FREE, ""] = balance

@@ -8,10 +8,11 @@ from typing import Final, NamedTuple
 
 from node.moving.old_books import Given
 from node.moving.reading.known_words import ACCOUNTS_FILE, Vocabulary, load_packaged
+from protocol.contracts.ledger.chart import Chart
 
-_MONEY: Final = (1010, 1020)
-_CREDIT_ASSETS: Final = (1190,)
-_EITHER_SIDE: Final = (1510, 2190, 3050)
+_MONEY: Final = (Chart.BANK, Chart.CASH)
+_CREDIT_ASSETS: Final = (Chart.LOSS_ALLOWANCE,)
+_EITHER_SIDE: Final = (Chart.EQUIPMENT, Chart.SUSPENSE, Chart.SURPLUS)
 _CONTRA_WORDS: Final = re.compile("accumulated|provision|allowance|less|depreciation|累 计")
 
 
@@ -54,7 +55,7 @@ class AccountClasses:
         if group:
             return group["else"][side] or None
         inherited = self.find(above[0], balance, above[1:]) if above and not found else None
-        return inherited or {4: 4090, 5: 5020}.get(digit)
+        return inherited or {4: Chart.OTHER_INCOME, 5: Chart.EXPENSES}.get(digit)
 
     def find_money(self, label: str) -> int | None:
         """Return the class of cash or of the bank, if a label names one of them."""
@@ -80,9 +81,9 @@ def _choose(found: list[_Match], text: str, balance: int, *, is_certain: bool) -
 
 
 def _fits_side(ledger_class: int, text: str, balance: int) -> bool:
-    if ledger_class == 1510 and balance > 0:
+    if ledger_class == Chart.EQUIPMENT and balance > 0:
         return " depreciation " not in text or " net " in text
-    if ledger_class == 1510 and balance < 0:
+    if ledger_class == Chart.EQUIPMENT and balance < 0:
         return _CONTRA_WORDS.search(text) is not None
     is_debit = ledger_class // 1000 in (1, 5) and ledger_class not in _CREDIT_ASSETS
     return not balance or ledger_class in _EITHER_SIDE or is_debit == (balance > 0)

@@ -12,11 +12,10 @@ from node.moving.reading.inquiry import Inquiry
 from node.moving.reading.loans import Loan
 from node.moving.reading.member_list import Person
 from node.moving.reading.result import Control
-from node.moving.reading.trial_balance import FUNDS, UNCLASSED
+from node.moving.reading.trial_balance import UNCLASSED
 from node.moving.reading.typed_table import Table
+from protocol.contracts.ledger.chart import Chart
 from protocol.params import AMOUNT_MAX
-
-OTHER_CLAIMS: Final = 1610
 
 Amounts = Mapping[str, Mapping[str, int]]
 """For each total, the amounts that make it by the number of their member or loan."""
@@ -31,13 +30,13 @@ class Total(NamedTuple):
 
 
 TOTALS: Final = {
-    "shares": Total((3010,), -1, Bilingual("shares", "股金")),
-    "savings": Total((2020, 2030), -1, Bilingual("savings", "存款")),
-    "savings.interest": Total((2060,), -1, Bilingual("savings, interest", "应付利息")),
-    "savings.free": Total((2010,), -1, Bilingual("current accounts", "可用余额")),
-    "loans.principal": Total((1110,), 1, Bilingual("loans, principal", "借款本金")),
-    "loans.interest": Total((1120,), 1, Bilingual("loans, interest", "应收利息")),
-    "loans.penalties": Total((1130,), 1, Bilingual("loans, penalties", "应收罚息")),
+    "shares": Total((Chart.SHARE_CAPITAL,), -1, Bilingual("shares", "股金")),
+    "savings": Total((Chart.SAVINGS, Chart.TERM_DEPOSITS), -1, Bilingual("savings", "存款")),
+    "savings.interest": Total((Chart.INTEREST_PAYABLE,), -1, Bilingual("savings, interest", "应付利息")),
+    "savings.free": Total((Chart.FREE_BALANCE,), -1, Bilingual("current accounts", "可用余额")),
+    "loans.principal": Total((Chart.LOANS,), 1, Bilingual("loans, principal", "借款本金")),
+    "loans.interest": Total((Chart.INTEREST_RECEIVABLE,), 1, Bilingual("loans, interest", "应收利息")),
+    "loans.penalties": Total((Chart.PENALTIES_RECEIVABLE,), 1, Bilingual("loans, penalties", "应收罚息")),
 }
 _OPEN_ACCOUNTS: Final = 12
 """So many accounts without a class are tried as the cause of a difference."""
@@ -80,11 +79,11 @@ def move_owed(inquiry: Inquiry, amounts: Amounts, accounts: list[OldAccount]) ->
     kept = [at for at, account in enumerate(accounts) if account.ledger_class in TOTALS["savings"].classes]
     if not owed or "savings" in inquiry.unsure:
         return
-    claims = sum(account.balance for account in accounts if account.ledger_class == OTHER_CLAIMS)
+    claims = sum(account.balance for account in accounts if account.ledger_class == Chart.OTHER_CLAIMS)
     if kept and (-sum(accounts[at].balance for at in kept) != savings or claims < owed):
         first = accounts[kept[0]]
         accounts[kept[0]] = first._replace(balance=first.balance - owed)
-        accounts.append(OldAccount(f"{first.code} owed", first.name, OTHER_CLAIMS, owed))
+        accounts.append(OldAccount(f"{first.code} owed", first.name, Chart.OTHER_CLAIMS, owed))
         text = Bilingual(
             "{owed} of savings below zero are moved from the savings to the claims, class 1610",
             "负数存款共 {owed}，已从存款转到其他应收款（1610）",
@@ -226,7 +225,7 @@ def compare_funds(
                 books=money(books[name]),
             )
             facts = {
-                "class": FUNDS,
+                "class": Chart.FUNDS,
                 "rows": balance,
                 "books": books[name],
                 "difference": balance - books[name],

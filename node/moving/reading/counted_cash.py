@@ -8,18 +8,18 @@ from node.messages.message import Bilingual
 from node.moving.old_books import OldAccount
 from node.moving.reading.account_classes import AccountClasses
 from node.moving.reading.answers_file import CONFIRM
-from node.moving.reading.controls import OTHER_CLAIMS, TOTALS, Amounts
+from node.moving.reading.controls import TOTALS, Amounts
 from node.moving.reading.findings import Choice, Finding, Place
 from node.moving.reading.inquiry import Inquiry
 from node.moving.reading.product_names import match_name
 from node.moving.reading.sheets import name_cell
 from node.moving.reading.table_rows import SortedRows
-from node.moving.reading.trial_balance import FUNDS, name_class
+from node.moving.reading.trial_balance import name_class
 from node.moving.reading.typed_table import Table
+from protocol.contracts.ledger.chart import Chart
 
-_MONEY: Final = {"cash": 1020, "bank": 1010}
+_MONEY: Final = {"cash": Chart.CASH, "bank": Chart.BANK}
 _FUND: Final = "fund:"
-_SURPLUS: Final = 3050
 
 
 def make_trial_balance(
@@ -90,7 +90,7 @@ def _list_accounts(amounts: Amounts, said: Mapping[str, int]) -> list[OldAccount
     """Return the accounts by their class; the surplus is the last, and takes what is left."""
     balances = {number: said.get(name, 0) for name, number in _MONEY.items()}
     balances |= {total.classes[0]: total.sign * sum(amounts[of].values()) for of, total in TOTALS.items()}
-    balances[OTHER_CLAIMS] = sum(amounts["savings.owed"].values())
+    balances[Chart.OTHER_CLAIMS] = sum(amounts["savings.owed"].values())
     accounts = [
         OldAccount(str(one), str(name_class(one)), one, balance)
         for one, balance in sorted(balances.items())
@@ -101,7 +101,9 @@ def _list_accounts(amounts: Amounts, said: Mapping[str, int]) -> list[OldAccount
     ]
     for count, (name, amount) in enumerate(funds, 1):
         accounts.append(
-            OldAccount(f"{FUNDS}-{count}" if count > 1 else str(FUNDS), name, FUNDS, -amount, name)
+            OldAccount(
+                f"{Chart.FUNDS}-{count}" if count > 1 else str(Chart.FUNDS), name, Chart.FUNDS, -amount, name
+            )
         )
     rest = -sum(account.balance for account in accounts)
-    return [*accounts, OldAccount(str(_SURPLUS), str(name_class(_SURPLUS)), _SURPLUS, rest)]
+    return [*accounts, OldAccount(str(Chart.SURPLUS), str(name_class(Chart.SURPLUS)), Chart.SURPLUS, rest)]

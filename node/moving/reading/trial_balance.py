@@ -15,13 +15,25 @@ from node.moving.reading.product_names import choose_product, read_products
 from node.moving.reading.sheets import get_cell
 from node.moving.reading.table_rows import SortedRows, compare_totals
 from node.moving.reading.typed_table import Table
+from protocol.contracts.ledger.chart import Chart
 
 UNCLASSED: Final = 0
 """The class of an account while it is asked for."""
-RESERVES, FUNDS = 3020, 3030
 
 _CREDIT: Final = re.compile(r"(?i)c|贷")
-_NOT_OFFERED: Final = (2040, 2050, 2080, 2090, 3990, 4030, 4040, 4990, 5990, 9010, 9011)
+_NOT_OFFERED: Final = (
+    Chart.ESCROW,
+    Chart.DUE_TO_MEMBERS,
+    Chart.UNEARNED_FEES,
+    Chart.TAX_PAYABLE,
+    Chart.OPENING_BALANCE,
+    Chart.PENALTY_INCOME,
+    Chart.RECOVERIES,
+    Chart.INCOME_CLOSED,
+    Chart.COST_CLOSED,
+    Chart.GUARANTEES,
+    Chart.GUARANTEES_CONTRA,
+)
 _CLASS_NAMES: Final = {number: name for number, name in CLASS_NAMES.items() if number not in _NOT_OFFERED}
 
 
@@ -228,14 +240,14 @@ def _settle_class(table: Table, line: _Line, code: str, ledger_class: int | None
         )
         ledger_class = int(str(inquiry.ask(finding, choices, (line.code, line.name)) or UNCLASSED))
     fund = ""
-    if ledger_class == FUNDS and line.balance:
-        reserve = Choice("reserve", name_class(RESERVES))
+    if ledger_class == Chart.FUNDS and line.balance:
+        reserve = Choice("reserve", name_class(Chart.RESERVES))
         fund = (
             choose_product(inquiry, place, line.name, inquiry.given.funds, is_alone=False, extra=[reserve])
             or ""
         )
         if fund == reserve.value:
-            ledger_class, fund = RESERVES, ""
+            ledger_class, fund = Chart.RESERVES, ""
     return OldAccount(code, line.name, ledger_class, line.balance, fund)
 
 

@@ -17,6 +17,7 @@ from protocol.chain.genesis import Genesis
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.audit import records as audit
 from protocol.contracts.ledger.accounts import TOTAL
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.months import CLOSINGS, MONTH_LAST, month_before
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
 from protocol.contracts.surplus import records as surplus
@@ -26,11 +27,7 @@ from protocol.contracts.voting import records as voting
 from protocol.money import compute_day, date_from_days
 from protocol.vm.view import View
 
-CHART: Final = (
-    *(1010, 1020, 1110, 1120, 1130, 1190, 1410, 1510, 1610),
-    *(2010, 2020, 2030, 2040, 2050, 2060, 2080, 2090, 2110, 2120, 2190),
-    *(3010, 3020, 3030, 3050, 3990, 4010, 4020, 4030, 4040, 4090, 4990, 5010, 5020, 5030, 5990),
-)
+CHART: Final = tuple(class_ for class_ in Chart.words() if class_ < Chart.GUARANTEES)
 """Classes that are always looked up, so that no report can leave one out."""
 _DEBATE_DAYS: Final = 366
 """A proposal that was made longer before a year is not looked for among its decisions."""

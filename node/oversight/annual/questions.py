@@ -11,6 +11,7 @@ from node.oversight.annual.figures import Figures, Sharing, Year
 from node.oversight.indicators import Ratio
 from node.privacy import FEWER
 from protocol.contracts.audit.records import Finding, FindingState, Weight
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.voting.records import ProposalKind, ProposalState
 from protocol.money import compute_day
@@ -21,42 +22,51 @@ STATED: Final = "†"
 _STATED: Final = f"\N{NO-BREAK SPACE}{STATED}"
 
 _INCOME: Final = (
-    (Bilingual("Interest on loans", "贷款利息收入"), (4010,)),
-    (Bilingual("Fees", "入社费和手续费"), (4020,)),
-    (Bilingual("Penalties for paying late", "罚息收入"), (4030,)),
-    (Bilingual("Lost loans that came back", "收回已核销的贷款"), (4040,)),
+    (Bilingual("Interest on loans", "贷款利息收入"), (Chart.INTEREST_INCOME,)),
+    (Bilingual("Fees", "入社费和手续费"), (Chart.FEE_INCOME,)),
+    (Bilingual("Penalties for paying late", "罚息收入"), (Chart.PENALTY_INCOME,)),
+    (Bilingual("Lost loans that came back", "收回已核销的贷款"), (Chart.RECOVERIES,)),
 )
 _OTHER_INCOME: Final = Bilingual("Other income", "其他收入")
 _ALL_INCOME: Final = Bilingual("All income", "收入合计")
 _COSTS: Final = (
-    (Bilingual("Interest to savers and lenders", "付出的利息"), (5010,)),
-    (Bilingual("Running the co-op", "日常开支"), (5020,)),
-    (Bilingual("Newly set aside for bad loans", "本年提取的贷款损失准备"), (5030,)),
+    (Bilingual("Interest to savers and lenders", "付出的利息"), (Chart.INTEREST_COST,)),
+    (Bilingual("Running the co-op", "日常开支"), (Chart.EXPENSES,)),
+    (Bilingual("Newly set aside for bad loans", "本年提取的贷款损失准备"), (Chart.PROVISIONS,)),
 )
 _COSTS_WITH_FEW_SAVERS: Final = (
-    (Bilingual("Interest, and running the co-op", "付出的利息和日常开支"), (5010, 5020)),
+    (
+        Bilingual("Interest, and running the co-op", "付出的利息和日常开支"),
+        (Chart.INTEREST_COST, Chart.EXPENSES),
+    ),
     _COSTS[-1],
 )
 _ASSETS: Final = (
-    (Bilingual("At the bank and in the tills", "银行存款和库存现金"), (1010, 1020)),
-    (Bilingual("Lent to members", "社员贷款"), (1110,)),
-    (Bilingual("Interest still to come in", "还没收到的利息"), (1120, 1130)),
-    (Bilingual("Less: set aside for bad loans", "减：贷款损失准备"), (1190,)),
-    (Bilingual("Investments", "对外投资"), (1410,)),
-    (Bilingual("Buildings and equipment", "房屋和设备"), (1510,)),
+    (Bilingual("At the bank and in the tills", "银行存款和库存现金"), (Chart.BANK, Chart.CASH)),
+    (Bilingual("Lent to members", "社员贷款"), (Chart.LOANS,)),
+    (
+        Bilingual("Interest still to come in", "还没收到的利息"),
+        (Chart.INTEREST_RECEIVABLE, Chart.PENALTIES_RECEIVABLE),
+    ),
+    (Bilingual("Less: set aside for bad loans", "减：贷款损失准备"), (Chart.LOSS_ALLOWANCE,)),
+    (Bilingual("Investments", "对外投资"), (Chart.INVESTMENTS,)),
+    (Bilingual("Buildings and equipment", "房屋和设备"), (Chart.EQUIPMENT,)),
 )
 _DEBTS: Final = (
-    (Bilingual("Members' balances, savings", "社员的余额和存款"), (2010, 2020, 2030, 2060)),
-    (Bilingual("To be paid out to members", "还没付给社员的款"), (2050,)),
-    (Bilingual("Tax", "应交税费"), (2090,)),
-    (Bilingual("Bills", "应付款"), (2110,)),
-    (Bilingual("Borrowed from others", "向外借入的钱"), (2120,)),
+    (
+        Bilingual("Members' balances, savings", "社员的余额和存款"),
+        (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS, Chart.INTEREST_PAYABLE),
+    ),
+    (Bilingual("To be paid out to members", "还没付给社员的款"), (Chart.DUE_TO_MEMBERS,)),
+    (Bilingual("Tax", "应交税费"), (Chart.TAX_PAYABLE,)),
+    (Bilingual("Bills", "应付款"), (Chart.PAYABLES,)),
+    (Bilingual("Borrowed from others", "向外借入的钱"), (Chart.BORROWINGS,)),
 )
 _OWED_TO_MEMBERS: Final = (*_DEBTS[0][1], *_DEBTS[1][1])
 _EQUITY: Final = (
-    (Bilingual("Members' shares", "股金"), (3010,)),
-    (Bilingual("The reserve", "公积金"), (3020,)),
-    (Bilingual("Funds for a purpose", "专项资金"), (3030,)),
+    (Bilingual("Members' shares", "股金"), (Chart.SHARE_CAPITAL,)),
+    (Bilingual("The reserve", "公积金"), (Chart.RESERVES,)),
+    (Bilingual("Funds for a purpose", "专项资金"), (Chart.FUNDS,)),
 )
 _OUTCOMES: Final[dict[int, Bilingual]] = {
     ProposalState.PASSED: Bilingual("passed, waits", "已通过待执行"),
@@ -362,17 +372,23 @@ class _Report:
     def tell_late(self) -> Section:
         """Late loans beside the allowance."""
         title = Bilingual("Who pays late, and what is set aside?", "逾期多少，准备了多少？")
-        if not any(year and year.closing.get(1110) for year in self._figures.years):
+        if not any(year and year.closing.get(Chart.LOANS) for year in self._figures.years):
             return Section(
                 title, (), [], Bilingual("No loan was out at the end of the year.", "年末没有贷款。")
             )
 
         def part(year: Year) -> str | None:
-            bp = None if year.stated.late is None else Ratio(year.stated.late, year.closing.get(1110, 0)).bp
+            bp = (
+                None
+                if year.stated.late is None
+                else Ratio(year.stated.late, year.closing.get(Chart.LOANS, 0)).bp
+            )
             return None if bp is None else write_percent(bp)
 
         rows = [
-            self._row(Bilingual("Lent to members", "社员贷款"), lambda year: year.closing.get(1110, 0)),
+            self._row(
+                Bilingual("Lent to members", "社员贷款"), lambda year: year.closing.get(Chart.LOANS, 0)
+            ),
             self._row(
                 Bilingual("of it over 30 days late", "其中：逾期 30 天以上") + _STATED,
                 lambda year: FEWER if year.stated.is_late_of_few else year.stated.late,
@@ -380,7 +396,8 @@ class _Report:
             ),
             *self._row_if_any(Bilingual("as a part of all loans", "占全部贷款") + _STATED, part, "part"),
             self._row(
-                Bilingual("Set aside for bad loans", "贷款损失准备"), lambda year: -year.closing.get(1190, 0)
+                Bilingual("Set aside for bad loans", "贷款损失准备"),
+                lambda year: -year.closing.get(Chart.LOSS_ALLOWANCE, 0),
             ),
         ]
         few = Bilingual("What fewer than 5 members owe is not told.", "不足 5 位社员的欠款不公布。")

@@ -20,11 +20,11 @@ from node.rpc.values import read_address, record_json, to_hex
 from node.wallet.letters import DESK
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth, recovery
-from protocol.contracts.assets import cash
 from protocol.contracts.assets.queries import query_cashier
 from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
@@ -285,7 +285,7 @@ def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
         row = get_hold(view, number)
         assert row is not None, "the index names it"
         debtor, creditor = AccountName.from_key(row.debit), AccountName.from_key(row.credit)
-        is_in, is_out = row.code == cash.CODE_CASH_IN, row.code == cash.CODE_CASH_OUT
+        is_in, is_out = row.code == PostingCode.CASH_IN, row.code == PostingCode.CASH_OUT
         if (row.keeper, debtor.asset) == (ASSETS_ID, asset) and (is_in or is_out):
             member, cashier = (creditor.owner, debtor.owner) if is_in else (debtor.owner, creditor.owner)
             parties = call.name(member), find_by_account(view, member), call.name(cashier)

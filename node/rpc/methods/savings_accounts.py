@@ -20,6 +20,7 @@ from node.rpc.methods.books import (
 from node.rpc.methods.contracts import read_query_at
 from node.rpc.methods.param_types import AddressParam, At, Limit, Number, Params
 from node.rpc.service import Call
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.queries import AccountAnswer, query_accounts
@@ -29,8 +30,6 @@ from protocol.contracts.savings.records import (
     ADDRESS_OF,
     FIXED_RATES_VERSION,
     ID,
-    SAVINGS,
-    TERM_DEPOSIT,
     ProductKind,
     get_product,
     get_savings,
@@ -158,7 +157,7 @@ def _locate(call: Call, params: SavingsStatementParams | SavingsExportParams) ->
         product = get_product(view, get_savings(view, params.account).product)
     return {
         "address": call.name(ADDRESS_OF),
-        "account_class": TERM_DEPOSIT if product.kind == ProductKind.FOR_A_TERM else SAVINGS,
+        "account_class": Chart.TERM_DEPOSITS if product.kind == ProductKind.FOR_A_TERM else Chart.SAVINGS,
         "asset": product.asset,
         "sub": params.account,
         "from_day": params.from_day,

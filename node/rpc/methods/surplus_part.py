@@ -14,6 +14,7 @@ from node.rpc.service import Call
 from node.rpc.values import choice_json, from_hex, read_address, record_json, to_hex
 from node.year.list_file import ListFile, ListMissing
 from node.year.plan_states import find_refusal, find_said, find_votes, list_plans
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account, find_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
@@ -208,8 +209,8 @@ def _list_rows(
 
 async def get_own_statement(call: Call, params: StatementParams) -> StatementForm:
     """Return the postings of one's share capital or savings, also of a closed account and after leaving."""
-    is_capital = params.account_class == shares.SHARE_CAPITAL
-    is_saved = params.account_class in (savings.SAVINGS, savings.TERM_DEPOSIT)
+    is_capital = params.account_class == Chart.SHARE_CAPITAL
+    is_saved = params.account_class in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
     with call.view() as view:
         member = params.sub if is_capital else _find_saver(view, params.sub) if is_saved else 0
         _check_own(call, view, member, params.address, "surplus_getStatement")

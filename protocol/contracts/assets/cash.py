@@ -1,6 +1,6 @@
 """Cash in and cash out: floats, limits, references, and confirmation by a second cashier."""
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts import auth
 from protocol.contracts.assets.errors import AssetsError
@@ -19,13 +19,12 @@ from protocol.contracts.assets.records import (
 )
 from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import (
-    CASHIER_FLOAT,
-    MEMBER_FREE,
     AccountName,
     account_key,
     get_account,
     open_account,
 )
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.errors import Code
 from protocol.params import CASH_CONFIRM_SECONDS, PAUSE_EXIT_SECONDS_MAX
@@ -37,9 +36,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, AssetId, HoldId, Positive
 from protocol.vm.view import View
-
-CODE_CASH_IN: Final = 1602
-CODE_CASH_OUT: Final = 1604
 
 
 @event(ID, 3, zh="出纳{cashier}已收现金{amount}，记入{member}的账户")
@@ -88,18 +84,18 @@ def cash_in(
     limits = get_cashier(view, cashier, asset)
     use_ref(view, cashier, ref)
     _use_daily_limit(ctx, cashier, asset, limits, amount)
-    floating = account_key(cashier, CASHIER_FLOAT, asset)
+    floating = account_key(cashier, Chart.CASH, asset)
     check_float(compute_float(view, floating), limits.float_limit, amount)
     auth.open_account(view, member)
-    claim = account_key(member, MEMBER_FREE, asset)
+    claim = account_key(member, Chart.FREE_BALANCE, asset)
     open_account(view, claim)
     if amount > limits.four_eyes_limit:
         expires = ctx.environment.time + CASH_CONFIRM_SECONDS
-        number = holds.hold(ctx, floating, claim, amount, expires, CODE_CASH_IN, ref)
+        number = holds.hold(ctx, floating, claim, amount, expires, PostingCode.CASH_IN, ref)
         ctx.emit(CashWaits(number, cashier, member, asset, amount))
         return number
     _add_issued(view, asset, asset_row, amount)
-    leg(ctx, floating, claim, amount, CODE_CASH_IN, ref)
+    leg(ctx, floating, claim, amount, PostingCode.CASH_IN, ref)
     ctx.emit(CashedIn(cashier, member, asset, amount))
     return 0
 
@@ -156,10 +152,10 @@ def cash_out(
     view = ctx.view
     get_asset(view, asset)
     get_cashier(view, cashier, asset)
-    claim = account_key(member, MEMBER_FREE, asset)
-    floating = account_key(cashier, CASHIER_FLOAT, asset)
+    claim = account_key(member, Chart.FREE_BALANCE, asset)
+    floating = account_key(cashier, Chart.CASH, asset)
     expires = ctx.environment.time + CASH_CONFIRM_SECONDS
-    number = holds.hold(ctx, claim, floating, amount, expires, CODE_CASH_OUT, ref)
+    number = holds.hold(ctx, claim, floating, amount, expires, PostingCode.CASH_OUT, ref)
     ctx.emit(CashWaits(number, cashier, member, asset, amount))
     return number
 
@@ -169,14 +165,19 @@ def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
     """Confirm cash in as a second cashier, or cash out as the cashier who pays; returns the amount."""
     view = ctx.view
     row = holds.get_hold(view, hold)
-    if row is None or row.keeper != ID or not row.is_pending or row.code not in (CODE_CASH_IN, CODE_CASH_OUT):
+    if (
+        row is None
+        or row.keeper != ID
+        or not row.is_pending
+        or row.code not in (PostingCode.CASH_IN, PostingCode.CASH_OUT)
+    ):
         fail(Code.HOLD_STATE, "assets.cash_hold", None, hold)
     amount = row.amount
     debit, credit = AccountName.from_key(row.debit), AccountName.from_key(row.credit)
     debtor, creditor, asset = debit.owner, credit.owner, debit.asset
     actor = ctx.actor
     assert actor is not None, "the capability asks for an actor"
-    if debit.class_ == CASHIER_FLOAT:
+    if debit.class_ == Chart.CASH:
         if actor == debtor:
             fail(AssetsError.SECOND_CASHIER, "assets.second_cashier", None, actor)
         get_cashier(view, actor, asset)

@@ -5,7 +5,7 @@ below the books, less the tolerance, stops issuing at once, on the custodian's o
 lets it go on only when an auditor has seen the statement.
 """
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts import auth
 from protocol.contracts.assets.cash import check_float, compute_float, use_ref
@@ -24,7 +24,8 @@ from protocol.contracts.assets.records import (
     get_moving,
     put_status,
 )
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, account_key, get_account, open_account
+from protocol.contracts.ledger.accounts import account_key, get_account, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.errors import Code
 from protocol.types import Address
@@ -35,9 +36,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, AssetId, Hash, Positive, Time
 from protocol.vm.view import View
-
-CODE_SETTLE: Final = 1608
-CODE_DRAW: Final = 1610
 
 
 @event(ID, 7, zh="{custodian}已收到出纳{cashier}送存的{amount}")
@@ -93,7 +91,7 @@ def set_custodian(ctx: Context, custodian: Address, asset: AssetId, tolerance: T
             fail(Code.LIMIT, "assets.custodians", CUSTODIANS_MAX, count + 1)
         old = Custodian(tolerance)
     auth.open_account(view, custodian)
-    open_account(view, account_key(custodian, CUSTODY, asset))
+    open_account(view, account_key(custodian, Chart.BANK, asset))
     CUSTODIANS.put(view, key, replace(old, tolerance=tolerance))
     return True
 
@@ -112,8 +110,8 @@ def settle(
     get_moving(view, asset)
     _get_custodian(view, custodian, asset)
     use_ref(view, custodian, ref)
-    kept = account_key(custodian, CUSTODY, asset)
-    leg(ctx, kept, account_key(cashier, CASHIER_FLOAT, asset), amount, CODE_SETTLE, ref)
+    kept = account_key(custodian, Chart.BANK, asset)
+    leg(ctx, kept, account_key(cashier, Chart.CASH, asset), amount, PostingCode.CASH_TO_BANK, ref)
     ctx.emit(Settled(custodian, cashier, asset, amount))
     return amount
 
@@ -133,9 +131,9 @@ def draw(
     _get_custodian(view, custodian, asset)
     limits = get_cashier(view, cashier, asset)
     use_ref(view, cashier, ref)
-    floating = account_key(cashier, CASHIER_FLOAT, asset)
+    floating = account_key(cashier, Chart.CASH, asset)
     check_float(compute_float(view, floating), limits.float_limit, amount)
-    leg(ctx, floating, account_key(custodian, CUSTODY, asset), amount, CODE_DRAW, ref)
+    leg(ctx, floating, account_key(custodian, Chart.BANK, asset), amount, PostingCode.CASH_FROM_BANK, ref)
     ctx.emit(Drawn(custodian, cashier, asset, amount))
     return amount
 
@@ -203,7 +201,7 @@ def confirm_attestation(
 
 def compute_books(view: View, custodian: Address, asset: int) -> int:
     """Compute what the books say that a custodian keeps, minor units."""
-    row = get_account(view, account_key(custodian, CUSTODY, asset))
+    row = get_account(view, account_key(custodian, Chart.BANK, asset))
     assert row is not None, "set_custodian has opened it"
     return max(0, row.debit_balance)
 

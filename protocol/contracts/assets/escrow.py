@@ -4,21 +4,20 @@ The payer or the arbiter releases it, the payee or the arbiter gives it back; at
 it back by itself. The agreement stays off the chain, which keeps its hash.
 """
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.payments import find_claim
 from protocol.contracts.assets.records import ESCROWS, ID, Escrow, get_moving
 from protocol.contracts.ledger import holds
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.values import Amount, AssetId, Hash, HoldId, Positive, Time
-
-CODE_ESCROW: Final = 1612
 
 
 @event(ID, 11, zh="已代管{payer}给{payee}的{amount}（{hold}号代管款），{deadline}截止")
@@ -64,7 +63,9 @@ def escrow(
         fail(AssetsError.TERMS, "assets.three_parties", 3, len({payer, payee, arbiter}))
     get_moving(ctx.view, asset)
     claim = find_claim(ctx, payee, asset)
-    number = holds.hold(ctx, account_key(payer, MEMBER_FREE, asset), claim, amount, deadline, CODE_ESCROW)
+    number = holds.hold(
+        ctx, account_key(payer, Chart.FREE_BALANCE, asset), claim, amount, deadline, PostingCode.ESCROW_PAID
+    )
     ESCROWS.put(ctx.view, ESCROWS.key(number), Escrow(payer, payee, arbiter, terms))
     ctx.emit(EscrowOpened(number, payer, payee, asset, amount, deadline))
     return number

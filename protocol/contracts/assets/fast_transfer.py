@@ -12,17 +12,17 @@ from typing import Any, Final
 
 from protocol.chain.receipt import Event
 from protocol.codec import encode
-from protocol.contracts.assets.payments import CODE_TRANSFER, Transferred
+from protocol.contracts.assets.payments import Transferred
 from protocol.contracts.assets.records import ASSETS, ID, AssetStatus
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
-    MEMBER_FREE,
     NONNEG_CREDIT,
     TAILS_KEPT_MAX,
     TOTAL,
     Side,
     account_key,
 )
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import LEG_GAS
 from protocol.contracts.ledger.months import BOOK
 from protocol.crypto import Domain
@@ -73,8 +73,8 @@ def transfer_plainly(
         or t_c > AMOUNT_MAX
     ):
         return None
-    d_raw = encode((time, height, index, credit, Side.DEBIT, amount, CODE_TRANSFER, b"", left))
-    c_raw = encode((time, height, index, debit, Side.CREDIT, amount, CODE_TRANSFER, b"", owned))
+    d_raw = encode((time, height, index, credit, Side.DEBIT, amount, PostingCode.PAYMENT, b"", left))
+    c_raw = encode((time, height, index, debit, Side.CREDIT, amount, PostingCode.PAYMENT, b"", owned))
     d_seq, d_hash = d_seq + 1, sha256(_JOURNAL + d_hash + d_raw).digest()
     c_seq, c_hash = c_seq + 1, sha256(_JOURNAL + c_hash + c_raw).digest()
     view.journal += (JournalRow(debit, d_seq, d_raw), JournalRow(credit, c_seq, c_raw))
@@ -88,8 +88,8 @@ def transfer_plainly(
 def _list_keys(asset: int) -> tuple[bytes, bytes, bytes, bytes]:
     """List what the free balances of an asset share: the end of their names, asset, month and sum."""
     return (
-        account_key(b"", MEMBER_FREE, asset),
+        account_key(b"", Chart.FREE_BALANCE, asset),
         ASSETS.key(asset),
         BOOK.key(asset),
-        TOTAL.key(asset, MEMBER_FREE),
+        TOTAL.key(asset, Chart.FREE_BALANCE),
     )

@@ -14,11 +14,11 @@ from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     COMPLIANCE,
     FROZEN_BY_ORDER,
-    MEMBER_FREE,
     account_key,
     get_account,
     open_account,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.params import JOB_AHEAD_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -78,7 +78,7 @@ def lift_freeze(ctx: Context, account: Address, asset: AssetId) -> bool:
 
 
 def _flag(view: View, account: Address, asset: int, on: bool) -> None:
-    name = account_key(account, MEMBER_FREE, asset)
+    name = account_key(account, Chart.FREE_BALANCE, asset)
     open_account(view, name)
     row = get_account(view, name)
     assert row is not None, "it was opened above"

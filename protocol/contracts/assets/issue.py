@@ -24,7 +24,8 @@ from protocol.contracts.assets.records import (
     get_asset,
     put_status,
 )
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV
@@ -104,7 +105,7 @@ def set_cashier(
     old = CASHIERS.get(view, key)
     day, cashed_in = (0, 0) if old is None else (old.day, old.cashed_in)
     auth.open_account(view, cashier)
-    open_account(view, account_key(cashier, CASHIER_FLOAT, asset))
+    open_account(view, account_key(cashier, Chart.CASH, asset))
     CASHIERS.put(view, key, Cashier(float_limit, daily_limit, four_eyes_limit, day, cashed_in))
     ctx.emit(CashierSet(cashier, asset))
     return True

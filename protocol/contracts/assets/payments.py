@@ -1,10 +1,11 @@
 """Payments between members."""
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts import auth
 from protocol.contracts.assets.records import ID, Memo, get_moving
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import ACCOUNT, account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.errors import Code
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX
@@ -15,8 +16,6 @@ from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.records import AtMost, Record
 from protocol.vm.values import Amount, AssetId, Positive
-
-CODE_TRANSFER: Final = 1606
 
 
 class Payment(Record):
@@ -66,10 +65,10 @@ def transfer_many(
 def _pay(ctx: Context, payer: Address, payee: Address, asset: int, amount: int) -> None:
     leg(
         ctx,
-        account_key(payer, MEMBER_FREE, asset),
+        account_key(payer, Chart.FREE_BALANCE, asset),
         find_claim(ctx, payee, asset),
         amount,
-        CODE_TRANSFER,
+        PostingCode.PAYMENT,
     )
 
 
@@ -79,7 +78,7 @@ def find_claim(ctx: Context, payee: Address, asset: int) -> bytes:
     Raises:
         CallFailed: NO_ACCOUNT.
     """
-    claim = account_key(payee, MEMBER_FREE, asset)
+    claim = account_key(payee, Chart.FREE_BALANCE, asset)
     if ctx.view.get(ACCOUNT.prefix + claim) is None:
         if not auth.is_open(ctx.view, payee):
             fail(Code.NO_ACCOUNT, "assets.payee", None, payee)

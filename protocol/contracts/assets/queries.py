@@ -22,13 +22,12 @@ from protocol.contracts.assets.records import (
 from protocol.contracts.ledger import queries as ledger
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
-    CASHIER_FLOAT,
-    MEMBER_FREE,
     Account,
     AccountName,
     account_key,
     get_account,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.params import UINT32_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext
@@ -102,7 +101,7 @@ def query_assets(
 @query(ID)
 def query_balance(ctx: QueryContext, address: Address, asset: AssetId) -> FreeBalance:
     """Return the free balance of an account in one asset."""
-    row = get_account(ctx.view, account_key(address, MEMBER_FREE, asset))
+    row = get_account(ctx.view, account_key(address, Chart.FREE_BALANCE, asset))
     return FreeBalance() if row is None else _show_balance(row)
 
 
@@ -119,7 +118,7 @@ def _show_balance(row: Account) -> FreeBalance:
 def query_balances(ctx: QueryContext, address: Address, after: After[AssetId]) -> Page[AssetBalance]:
     """List the free balances of an account."""
     behind = () if after is None else (after, UINT32_MAX)
-    rows = ACCOUNT.page_rows(ctx.view, address, MEMBER_FREE, after=behind)
+    rows = ACCOUNT.page_rows(ctx.view, address, Chart.FREE_BALANCE, after=behind)
     return tuple([AssetBalance(asset, _show_balance(row)) for (_, _, asset, _), row in rows])
 
 
@@ -129,7 +128,7 @@ def query_cashier(ctx: QueryContext, cashier: Address, asset: AssetId) -> Cashie
     row = CASHIERS.get(ctx.view, CASHIERS.key(cashier, asset))
     if row is None:
         return None
-    floating = get_account(ctx.view, account_key(cashier, CASHIER_FLOAT, asset))
+    floating = get_account(ctx.view, account_key(cashier, Chart.CASH, asset))
     assert floating is not None, "set_cashier has opened it"
     return CashierAnswer(row, float=floating.debit_balance)
 
@@ -139,7 +138,7 @@ def query_statement(
     ctx: QueryContext, address: Address, asset: AssetId, before: Uint48 | None, limit: Uint8
 ) -> Page[ledger.StatementEntry]:
     """List what was posted to the free balance of an account, newest first."""
-    return ledger.query_statement(ctx, AccountName(address, MEMBER_FREE, asset), before, limit)
+    return ledger.query_statement(ctx, AccountName(address, Chart.FREE_BALANCE, asset), before, limit)
 
 
 @query(ID)

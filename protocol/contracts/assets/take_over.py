@@ -5,7 +5,8 @@ from typing import Annotated
 from protocol.contracts import auth
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import ASSETS, CASHIERS, CUSTODIANS, ID, get_asset
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.open_book import bring_in, get_open_book, take_over_method
 from protocol.errors import Code
 from protocol.money import check_amount
@@ -33,7 +34,7 @@ def take_over_cash(
         CASHIERS.need(view, CASHIERS.key(holder, asset), Code.ROLE, "assets.cashier", holder)
     row = get_asset(view, asset)
     ASSETS.put(view, ASSETS.key(asset), replace(row, issued=check_amount(row.issued + amount)))
-    bring_in(ctx, account_key(holder, CUSTODY if is_custodian else CASHIER_FLOAT, asset), amount)
+    bring_in(ctx, account_key(holder, Chart.BANK if is_custodian else Chart.CASH, asset), amount)
     return row.issued + amount
 
 
@@ -42,5 +43,5 @@ def take_over_balance(ctx: Context, account: Address, amount: Positive) -> Amoun
     """Bring in the free balance of an account that is open; returns the amount."""
     if not auth.is_open(ctx.view, account):
         fail(Code.NO_ACCOUNT, "auth.account", None, account)
-    bring_in(ctx, account_key(account, MEMBER_FREE, get_open_book(ctx.view).asset), -amount)
+    bring_in(ctx, account_key(account, Chart.FREE_BALANCE, get_open_book(ctx.view).asset), -amount)
     return amount

@@ -3,6 +3,7 @@
 from functools import lru_cache
 from typing import Annotated, Final, TypeAlias
 
+from protocol.contracts.ledger.chart import Chart
 from protocol.types import Address, ContractId
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Data
@@ -41,13 +42,8 @@ CLOSE_DEBIT: Final = 1
 CLOSE_CREDIT: Final = 2
 
 
-CUSTODY: Final = 1010
-CASHIER_FLOAT: Final = 1020
-MEMBER_FREE: Final = 2010
-FEE_INCOME: Final = 4020
-
-# A loss allowance is contra, an exchange position and a surplus can stand on either side.
-_EITHER_SIDE: Final = (1190, 1310, 3050, 3910)
+# An allowance is contra; a surplus can stand on either side, as can 1310 and 3910, kept for exchange.
+_EITHER_SIDE: Final = (Chart.LOSS_ALLOWANCE, 1310, Chart.SURPLUS, 3910)
 
 REF_BYTES_MAX: Final = 16
 ACCOUNT_BYTES: Final = 30

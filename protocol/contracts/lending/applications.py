@@ -3,9 +3,10 @@
 *Source*: docs/internals/ledger.md#lending.
 """
 
-from typing import Annotated, Final
+from typing import Annotated
 
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.decisions import check_decision, check_eligible, price
@@ -18,7 +19,6 @@ from protocol.contracts.lending.product_records import PRODUCTS, Product, get_te
 from protocol.contracts.lending.records import (
     BY_MEMBER,
     COUNTER,
-    FEE_INCOME,
     ID,
     LENT,
     LOANS,
@@ -53,9 +53,6 @@ from protocol.vm.contract import Owner
 from protocol.vm.declare import method
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, Hash, Positive, Uint32
-
-CODE_FEE: Final = 3122
-
 
 # --- applications
 
@@ -204,16 +201,16 @@ def _disburse(
     book.state.fee_left = fee if product.spreads_fee else 0
     put_state(view, number, loan.product, book.state)
     put_origin(view, number, book.state)
-    free = account_key(owner, MEMBER_FREE, product.asset)
+    free = account_key(owner, Chart.FREE_BALANCE, product.asset)
     open_account(view, free)
     LENT.put(view, LENT.key(loan.member, ctx.environment.day, number), Payout(loan.principal))
     count_loan(ctx, loan.product, 1)
     start_daily_job(ctx, loan.product)
     post_change(ctx, loan.product, product, nothing, book.state, free, -loan.principal, number)
     if fee:
-        income = ledger_key(FEE_INCOME, product, loan.product)
+        income = ledger_key(Chart.FEE_INCOME, product, loan.product)
         open_account(view, income)
-        leg(ctx, free, income, fee, CODE_FEE, number.to_bytes(5, "big"))
+        leg(ctx, free, income, fee, PostingCode.LOAN_FEE, number.to_bytes(5, "big"))
     report_change(ctx, number, book, nothing)
     ctx.emit(Disbursed(number, loan.member, loan.principal, fee, loan.terms_hash))
     return loan.principal - fee

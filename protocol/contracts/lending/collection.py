@@ -11,7 +11,8 @@ for it, and stays owed beside them.
 from typing import Final
 
 from protocol.contracts.credit import api as credit
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import (
@@ -27,12 +28,10 @@ from protocol.contracts.lending.posting import add_event, count_loan, load_book,
 from protocol.contracts.lending.product_records import Product, clearing_key, get_product, ledger_key
 from protocol.contracts.lending.records import (
     ADDRESS_OF,
-    ALLOWANCE,
     BY_OFFICER,
     CLAIMS,
     DAY_NEVER,
     ID,
-    RECOVERIES,
     SEQUELS,
     Claim,
     EntryKind,
@@ -64,9 +63,6 @@ from protocol.vm.declare import method
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, Positive
 
-CODE_SET_OFF: Final = 3130
-CODE_RECOVERED: Final = 3132
-CODE_SURPLUS: Final = 3134
 CALL_IN_GAS: Final = 60
 """Of each row of a loan that is called in."""
 
@@ -169,7 +165,7 @@ def _set_off(ctx: Context, loan: Loan, product: Product, amount: int, target: by
         part = min(amount - taken, max(free, 0))
         if part:
             lock(ctx, number, part)
-            seize(ctx, number, part, target, CODE_SET_OFF)
+            seize(ctx, number, part, target, PostingCode.LOAN_SET_OFF)
             taken += part
     return taken
 
@@ -201,7 +197,7 @@ def charge_off(ctx: Context, number: int) -> None:
     state.fee_left = 0
     state.allowance, state.next_day, state.is_suspended = 0, DAY_NEVER, True
     put_state(ctx.view, number, loan.product, state)
-    aside = ledger_key(ALLOWANCE, book.product, loan.product)
+    aside = ledger_key(Chart.LOSS_ALLOWANCE, book.product, loan.product)
     post_change(ctx, loan.product, book.product, before, state, aside, before.principal_out, number)
     borne = 0
     if book.product.fund:
@@ -230,7 +226,7 @@ def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amo
     """Pay on a loan that was charged off: the co-op first, then its guarantors; returns what was taken."""
     record = get_loan(ctx.view, loan, LoanStatus.CHARGED_OFF)
     product = get_product(ctx.view, record.product)
-    return _recover(ctx, loan, record, product, account_key(from_, MEMBER_FREE, product.asset), amount)
+    return _recover(ctx, loan, record, product, account_key(from_, Chart.FREE_BALANCE, product.asset), amount)
 
 
 @method(ID, 16, Signed(), gas=300, zh="用出售担保物的钱归还{loan}")
@@ -253,9 +249,9 @@ def collect(ctx: Context, loan: LoanId) -> Amount:
         return amount
     taken = _recover(ctx, loan, record, product, target, amount)
     if amount > taken:
-        owner = account_key(get_member(ctx.view, record.member).account, MEMBER_FREE, product.asset)
+        owner = account_key(get_member(ctx.view, record.member).account, Chart.FREE_BALANCE, product.asset)
         open_account(ctx.view, owner)
-        leg(ctx, target, owner, amount - taken, CODE_SURPLUS, loan.to_bytes(5, "big"))
+        leg(ctx, target, owner, amount - taken, PostingCode.LOAN_PROCEEDS_REST, loan.to_bytes(5, "big"))
     return taken
 
 
@@ -270,9 +266,9 @@ def _recover(ctx: Context, number: int, loan: Loan, product: Product, source: by
     assert claim is not None, "what was charged off is owed"
     own = min(amount, claim.left)
     if own:
-        income = ledger_key(RECOVERIES, product, loan.product)
+        income = ledger_key(Chart.RECOVERIES, product, loan.product)
         open_account(ctx.view, income)
-        leg(ctx, source, income, own, CODE_RECOVERED, number.to_bytes(5, "big"))
+        leg(ctx, source, income, own, PostingCode.LOAN_RECOVERED, number.to_bytes(5, "big"))
         CLAIMS.put(ctx.view, key, replace(claim, recovered=claim.recovered + own))
         restored = min(claim.recovered + own, claim.borne) - min(claim.recovered, claim.borne)
         if restored:

@@ -22,28 +22,19 @@ from typing import Final
 
 from protocol.contracts.credit.api import note_row, undo_row
 from protocol.contracts.ledger.accounts import get_account, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.notify import count_term, report_change
 from protocol.contracts.lending.product_records import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
-    ADVANCES,
-    ALLOWANCE,
     EVENTS,
-    FEE_INCOME,
     FRESH_DAYS,
     ID,
-    INTEREST_INCOME,
-    INTEREST_RECEIVABLE,
     LENT,
-    PENALTY_INCOME,
-    PENALTY_RECEIVABLE,
-    PRINCIPAL,
-    PROVISIONS,
     SEQUELS,
     TOTALS,
-    UNEARNED,
     Entry,
     Instalment,
     Loan,
@@ -72,29 +63,20 @@ from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
 from protocol.vm.view import View
 
-CODE_EARNED: Final = 3102
-CODE_EARNED_BACK: Final = 3104
-CODE_MOVED: Final = 3106
-CODE_PENALTY: Final = 3108
-CODE_ALLOWANCE: Final = 3110
-CODE_FLOOR: Final = 3112
-CODE_FEE_LATER: Final = 3114
-CODE_FEE_EARNED: Final = 3116
-
 BOOK_GAS: Final = 250
 FALL_GAS: Final = 350
 """Of a book that is brought up to today, and of each row that falls due on the way."""
 
 OWN_CLASSES: Final = (
-    PRINCIPAL,
-    INTEREST_RECEIVABLE,
-    PENALTY_RECEIVABLE,
-    ALLOWANCE,
-    ADVANCES,
-    UNEARNED,
-    INTEREST_INCOME,
-    PENALTY_INCOME,
-    PROVISIONS,
+    Chart.LOANS,
+    Chart.INTEREST_RECEIVABLE,
+    Chart.PENALTIES_RECEIVABLE,
+    Chart.LOSS_ALLOWANCE,
+    Chart.ESCROW,
+    Chart.UNEARNED_FEES,
+    Chart.INTEREST_INCOME,
+    Chart.PENALTY_INCOME,
+    Chart.PROVISIONS,
 )
 
 
@@ -252,11 +234,11 @@ def post_change(
     ref = loan.to_bytes(5, "big")
     charged = after.penalty_booked - before.penalty_booked + paid_penalty
     earned = _change_total(ctx, number, product, before, after, paid_interest)
-    receivable = ledger_key(INTEREST_RECEIVABLE, product, number)
-    penalties = ledger_key(PENALTY_RECEIVABLE, product, number)
+    receivable = ledger_key(Chart.INTEREST_RECEIVABLE, product, number)
+    penalties = ledger_key(Chart.PENALTIES_RECEIVABLE, product, number)
     arises = (
-        (receivable, ledger_key(INTEREST_INCOME, product, number), earned, CODE_EARNED),
-        (penalties, ledger_key(PENALTY_INCOME, product, number), charged, CODE_PENALTY),
+        (receivable, ledger_key(Chart.INTEREST_INCOME, product, number), earned, PostingCode.LOAN_ACCRUED),
+        (penalties, ledger_key(Chart.PENALTY_INCOME, product, number), charged, PostingCode.LOAN_PENALTY),
     )
     for debit, credit, more, code in arises:
         if more > 0:
@@ -264,8 +246,8 @@ def post_change(
     moves = (
         (penalties, -paid_penalty),
         (receivable, -paid_interest),
-        (ledger_key(PRINCIPAL, product, number), -paid_principal),
-        (ledger_key(ADVANCES, product, number), -kept),
+        (ledger_key(Chart.LOANS, product, number), -paid_principal),
+        (ledger_key(Chart.ESCROW, product, number), -kept),
         (outside, amount),
     )
     _match(ctx, moves, ref)
@@ -274,21 +256,24 @@ def post_change(
         if more < 0:
             leg(ctx, credit, debit, -more, code, ref)
     aside = after.allowance - before.allowance
-    if outside == ledger_key(ALLOWANCE, product, number):
+    if outside == ledger_key(Chart.LOSS_ALLOWANCE, product, number):
         aside += amount  # what is charged off was set aside for it
-    _set_aside(ctx, product, number, aside, CODE_ALLOWANCE, ref)
+    _set_aside(ctx, product, number, aside, PostingCode.LOAN_ALLOWANCE, ref)
     check_books(ctx, number, product)
 
 
 def _post_fee(ctx: Context, product: Product, number: int, more: int, ref: bytes) -> None:
     """Post what of the fees is no income yet, or has become it."""
-    income, unearned = ledger_key(FEE_INCOME, product, number), ledger_key(UNEARNED, product, number)
+    income, unearned = (
+        ledger_key(Chart.FEE_INCOME, product, number),
+        ledger_key(Chart.UNEARNED_FEES, product, number),
+    )
     if more:
         open_account(ctx.view, income)
     if more > 0:
-        leg(ctx, income, unearned, more, CODE_FEE_LATER, ref)
+        leg(ctx, income, unearned, more, PostingCode.LOAN_FEE_DEFERRED, ref)
     elif more < 0:
-        leg(ctx, unearned, income, -more, CODE_FEE_EARNED, ref)
+        leg(ctx, unearned, income, -more, PostingCode.LOAN_FEE_EARNED, ref)
 
 
 def check_books(ctx: Context, number: int, product: Product) -> None:
@@ -299,12 +284,12 @@ def check_books(ctx: Context, number: int, product: Product) -> None:
     """
     total = read_total(ctx, number)
     sums = (
-        (PRINCIPAL, total.principal),
-        (INTEREST_RECEIVABLE, total.booked),
-        (PENALTY_RECEIVABLE, total.penalties),
-        (ADVANCES, -total.advances),
-        (ALLOWANCE, -sum(total.class_allowance) - total.floor_allowance),
-        (UNEARNED, -total.fees),
+        (Chart.LOANS, total.principal),
+        (Chart.INTEREST_RECEIVABLE, total.booked),
+        (Chart.PENALTIES_RECEIVABLE, total.penalties),
+        (Chart.ESCROW, -total.advances),
+        (Chart.LOSS_ALLOWANCE, -sum(total.class_allowance) - total.floor_allowance),
+        (Chart.UNEARNED_FEES, -total.fees),
     )
     for account_class, expected in sums:
         row = get_account(ctx.view, ledger_key(account_class, product, number))
@@ -319,7 +304,7 @@ def _match(ctx: Context, moves: tuple[tuple[bytes, int], ...], ref: bytes) -> No
         while amount > 0:
             credit, open_amount = credits.pop(0)
             part = min(amount, open_amount)
-            leg(ctx, debit, credit, part, CODE_MOVED, ref)
+            leg(ctx, debit, credit, part, PostingCode.LOAN_MOVED, ref)
             amount -= part
             if part < open_amount:
                 credits.insert(0, (credit, open_amount - part))
@@ -363,7 +348,7 @@ def settle_total(ctx: Context, number: int, product: Product) -> Total:
     new_year = find_new_year(ctx, product.asset, total.as_of) if get_version(ctx) > 1 else None
     if new_year is not None:
         booked, total = total.booked, _earn(ctx, number, product, total, new_year)
-        note_late(ctx, product.asset, INTEREST_RECEIVABLE, INTEREST_INCOME, total.booked - booked)
+        note_late(ctx, product.asset, Chart.INTEREST_RECEIVABLE, Chart.INTEREST_INCOME, total.booked - booked)
     total = _earn(ctx, number, product, total, today)
     TOTALS.put(ctx.view, TOTALS.key(number), total)
     return total
@@ -373,8 +358,14 @@ def _earn(ctx: Context, number: int, product: Product, total: Total, day: int) -
     exact = total.exact + total.slope * _count_parts(product, total.as_of, day)
     earned = max(_floor_interest(exact) - total.booked, 0)
     if earned:
-        receivable = ledger_key(INTEREST_RECEIVABLE, product, number)
-        leg(ctx, receivable, ledger_key(INTEREST_INCOME, product, number), earned, CODE_EARNED)
+        receivable = ledger_key(Chart.INTEREST_RECEIVABLE, product, number)
+        leg(
+            ctx,
+            receivable,
+            ledger_key(Chart.INTEREST_INCOME, product, number),
+            earned,
+            PostingCode.LOAN_ACCRUED,
+        )
     return replace(total, exact=exact, as_of=day, booked=total.booked + earned)
 
 
@@ -395,11 +386,14 @@ def settle_floor(ctx: Context, number: int, product: Product) -> None:
     )
     if target != total.floor_allowance:
         TOTALS.put(ctx.view, TOTALS.key(number), replace(total, floor_allowance=target))
-        _set_aside(ctx, product, number, target - total.floor_allowance, CODE_FLOOR, b"")
+        _set_aside(ctx, product, number, target - total.floor_allowance, PostingCode.GENERAL_ALLOWANCE, b"")
 
 
 def _set_aside(ctx: Context, product: Product, number: int, more: int, code: int, ref: bytes) -> None:
-    cost, allowance = ledger_key(PROVISIONS, product, number), ledger_key(ALLOWANCE, product, number)
+    cost, allowance = (
+        ledger_key(Chart.PROVISIONS, product, number),
+        ledger_key(Chart.LOSS_ALLOWANCE, product, number),
+    )
     if more > 0:
         leg(ctx, cost, allowance, more, code, ref)
     elif more < 0:

@@ -4,10 +4,10 @@ from enum import IntEnum
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.records import (
     ADDRESS_OF,
-    ADVANCES,
     ID,
     LOANS_OPEN_MAX,
     Loan,
@@ -182,7 +182,7 @@ def get_terms(view: View, loan: Loan) -> Product:
 
 def clearing_key(product: Product) -> bytes:
     """Return the account through which what security brings comes in."""
-    return account_key(ADDRESS_OF, ADVANCES, product.asset)
+    return account_key(ADDRESS_OF, Chart.ESCROW, product.asset)
 
 
 def ledger_key(account_class: int, product: Product, number: int) -> bytes:

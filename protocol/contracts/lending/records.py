@@ -21,17 +21,6 @@ from protocol.vm.view import View
 ID: Final = ContractId(31)
 ADDRESS_OF: Final[Address] = compute_contract_address("lending")
 
-PRINCIPAL: Final = 1110
-INTEREST_RECEIVABLE: Final = 1120
-PENALTY_RECEIVABLE: Final = 1130
-ALLOWANCE: Final = 1190
-ADVANCES: Final = 2040
-UNEARNED: Final = 2080
-INTEREST_INCOME: Final = 4010
-FEE_INCOME: Final = 4020
-PENALTY_INCOME: Final = 4030
-RECOVERIES: Final = 4040
-PROVISIONS: Final = 5030
 
 LOAN_OFFICER: Final = "loan_officer"
 BY_OFFICER: Final = (Role(LOAN_OFFICER), GOV)

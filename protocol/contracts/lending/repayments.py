@@ -6,7 +6,8 @@
 from collections.abc import Iterable
 from typing import Annotated
 
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
+from protocol.contracts.ledger.accounts import account_key, get_account, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
@@ -29,8 +30,6 @@ from protocol.contracts.lending.records import (
     BY_OFFICER,
     EVENTS,
     ID,
-    INTEREST_INCOME,
-    PENALTY_INCOME,
     REPLAY_EVENTS_MAX,
     Entry,
     EntryKind,
@@ -80,7 +79,7 @@ def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Am
     if record.status != LoanStatus.ACTIVE:
         return 0
     book, _ = load_book(ctx, loan, record)
-    row = get_account(ctx.view, account_key(from_, MEMBER_FREE, book.product.asset))
+    row = get_account(ctx.view, account_key(from_, Chart.FREE_BALANCE, book.product.asset))
     free = 0 if row is None else max(row.available, 0)
     amount = min(book.count_due(), at_most, free)
     if amount:
@@ -92,7 +91,7 @@ def _pay(ctx: Context, payer: Address, number: int, loan: Loan, amount: int) -> 
     book, before = load_book(ctx, number, loan)
     book.pay(amount)
     event = add_event(ctx, number, book.state, EntryKind.PAID, amount, payer)
-    source = account_key(payer, MEMBER_FREE, book.product.asset)
+    source = account_key(payer, Chart.FREE_BALANCE, book.product.asset)
     save_book(ctx, number, book, before, source, amount)
     left = book.count_payoff()
     ctx.emit(Repaid(number, loan.member, event, amount, left))
@@ -109,7 +108,7 @@ def refund(ctx: Context, from_: Address, loan: LoanId) -> Amount:
         fail(LendingError.NOTHING, "lending.advance", 1, 0)
     book.state.advance = 0
     add_event(ctx, loan, book.state, EntryKind.REFUNDED, amount, from_)
-    save_book(ctx, loan, book, before, account_key(from_, MEMBER_FREE, book.product.asset), -amount)
+    save_book(ctx, loan, book, before, account_key(from_, Chart.FREE_BALANCE, book.product.asset), -amount)
     ctx.emit(GaveBack(loan, record.member, amount))
     return amount
 
@@ -126,10 +125,10 @@ def waive(
     check_not_own(ctx, loan, record)
     book, before = load_book(ctx, loan, record)
     kind, rule, most = EntryKind.PENALTIES_WAIVED, "lending.waive_max", book.product.waive_max
-    owed, forgive, income = book.count_penalty, book.waive, PENALTY_INCOME
+    owed, forgive, income = book.count_penalty, book.waive, Chart.PENALTY_INCOME
     if of_interest:
         kind, rule, most = EntryKind.INTEREST_FORGIVEN, "lending.forgive_max", book.product.forgive_max
-        owed, forgive, income = book.count_interest, book.forgive, INTEREST_INCOME
+        owed, forgive, income = book.count_interest, book.forgive, Chart.INTEREST_INCOME
     limit = min(most, owed())
     if amount > limit:
         fail(LendingError.TOO_MUCH, rule, limit, amount)
@@ -162,7 +161,7 @@ def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
     entry = _get_payment(view, loan, event, before)
     EVENTS.put(view, EVENTS.key(loan, event), replace(entry, is_reversed=True))
     book = _do_over(ctx, loan, record, before)
-    target = account_key(entry.payer, MEMBER_FREE, book.product.asset)
+    target = account_key(entry.payer, Chart.FREE_BALANCE, book.product.asset)
     open_account(view, target)
     if isinstance(book, Book2):
         _check_paid(loan, before, book.state, -entry.amount)

@@ -10,6 +10,7 @@ from typing import Annotated
 
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.book import NOTICE_DAYS, PENALTY_UNIT
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import start_daily_job
@@ -18,18 +19,11 @@ from protocol.contracts.lending.posting import FALL_GAS, save_book, settle_floor
 from protocol.contracts.lending.product_records import PRODUCTS, Product, get_product, ledger_key
 from protocol.contracts.lending.records import (
     ADDRESS_OF,
-    ADVANCES,
-    ALLOWANCE,
     BY_MEMBER,
     CLAIMS,
     ID,
-    INTEREST_INCOME,
-    INTEREST_RECEIVABLE,
     LOANS,
     LOANS_OPEN_MAX,
-    PENALTY_RECEIVABLE,
-    PRINCIPAL,
-    PROVISIONS,
     SEQUELS,
     TOTALS,
     Claim,
@@ -164,10 +158,10 @@ def _add_to_books(ctx: Context, number: int, product: Product, old: State) -> No
     """Add the old balances of a loan to the accounts and sums of its product, in the best class."""
     total, receivable = settle_total(ctx, number, product), old.accrued // ACCRUAL_UNIT
     for account_class, balance in (
-        (PRINCIPAL, old.principal_out),
-        (INTEREST_RECEIVABLE, receivable),
-        (PENALTY_RECEIVABLE, old.penalty_booked),
-        (ADVANCES, -old.advance),
+        (Chart.LOANS, old.principal_out),
+        (Chart.INTEREST_RECEIVABLE, receivable),
+        (Chart.PENALTIES_RECEIVABLE, old.penalty_booked),
+        (Chart.ESCROW, -old.advance),
     ):
         bring_in(ctx, ledger_key(account_class, product, number), balance)
     best, *others = total.class_principal
@@ -201,7 +195,7 @@ def _go_on(ctx: Context, number: int, book: Book2, old: State, schedule: OldSche
     if new_year is not None:
         book.settle(new_year)
         earned = state.accrued // ACCRUAL_UNIT - old.accrued // ACCRUAL_UNIT + state.interest_paid
-        note_late(ctx, book.product.asset, INTEREST_RECEIVABLE, INTEREST_INCOME, earned)
+        note_late(ctx, book.product.asset, Chart.INTEREST_RECEIVABLE, Chart.INTEREST_INCOME, earned)
     book.settle(today)
     view.charge(FALL_GAS * (state.due_n - len(due)))
     if state.unpaid_n < state.due_n:
@@ -216,4 +210,4 @@ def take_over_provisions(ctx: Context, balance: int) -> None:
         (number,) = PRODUCTS.parts(key)
         if product.terms.asset == asset:
             settle_floor(ctx, number, product.terms)
-    bring_in(ctx, account_key(ADDRESS_OF, PROVISIONS, asset), balance, of_class=ALLOWANCE)
+    bring_in(ctx, account_key(ADDRESS_OF, Chart.PROVISIONS, asset), balance, of_class=Chart.LOSS_ALLOWANCE)

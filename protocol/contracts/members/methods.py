@@ -6,7 +6,8 @@ The transitions and their consequences are in `status.py`.
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
-from protocol.contracts.ledger.accounts import FEE_INCOME, MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
@@ -54,9 +55,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.kinds import Data
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Amount, Hash, Time, Uint16, Uint32
-
-CODE_ENTRY_FEE: Final = 1702
-CODE_FEE_BACK: Final = 1704
 
 BY_BOARD: Final = (GOV, Role(BOARD))
 
@@ -206,9 +204,9 @@ def pay_fee(ctx: Context, account: Address) -> Amount:
     owed = fee - (member.fee_paid if member.fee_asset in (0, asset) else fee)
     if owed <= 0:
         fail(MembersError.FEE_PAID, "members.entry_fee", fee, member.fee_paid)
-    income = account_key(ctx.contract.address, FEE_INCOME, asset)
+    income = account_key(ctx.contract.address, Chart.FEE_INCOME, asset)
     open_account(view, income)
-    leg(ctx, account_key(account, MEMBER_FREE, asset), income, owed, CODE_ENTRY_FEE)
+    leg(ctx, account_key(account, Chart.FREE_BALANCE, asset), income, owed, PostingCode.ENTRY_FEE)
     put_member(view, number, replace(member, fee_asset=asset, fee_paid=member.fee_paid + owed))
     ctx.emit(FeePaid(number, amount=owed))
     admit_if_met(ctx, number)
@@ -231,9 +229,9 @@ def decline(ctx: Context, member: MemberId) -> Status:
         _check_board(ctx)
     check_free(view, member)
     if row.fee_paid:
-        income = account_key(ctx.contract.address, FEE_INCOME, row.fee_asset)
-        payee = account_key(row.account, MEMBER_FREE, row.fee_asset)
-        leg(ctx, income, payee, row.fee_paid, CODE_FEE_BACK)
+        income = account_key(ctx.contract.address, Chart.FEE_INCOME, row.fee_asset)
+        payee = account_key(row.account, Chart.FREE_BALANCE, row.fee_asset)
+        leg(ctx, income, payee, row.fee_paid, PostingCode.ENTRY_FEE_BACK)
     return change(ctx, member, replace(row, fee_paid=0), after).status
 
 

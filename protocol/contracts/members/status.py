@@ -6,7 +6,8 @@ Higher contracts call this module to record obligations and paid shares, and to 
 from typing import Final
 
 from protocol.contracts.ledger.accounts import ACCOUNT as LEDGER_ACCOUNT
-from protocol.contracts.ledger.accounts import FROZEN_OUT, MEMBER_FREE
+from protocol.contracts.ledger.accounts import FROZEN_OUT
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     DUE_PER_BLOCK_MAX,
@@ -122,7 +123,7 @@ def _free_tag(view: View, member: Member) -> None:
 
 def freeze_free_balance(view: View, account: Address, on: bool) -> None:
     """Stop what leaves the free balance of an account in every asset, or let it leave again."""
-    found = list(LEDGER_ACCOUNT.scan(view, account, MEMBER_FREE))
+    found = list(LEDGER_ACCOUNT.scan(view, account, Chart.FREE_BALANCE))
     for key, row in found:
         flags = row.flags | FROZEN_OUT if on else row.flags & ~FROZEN_OUT
         LEDGER_ACCOUNT.put(view, key, replace(row, flags=flags))

@@ -3,7 +3,8 @@
 from typing import Annotated, Final
 
 from protocol.contracts import auth
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.methods import KycCommit
 from protocol.contracts.members.records import (
@@ -91,7 +92,7 @@ def take_over(
     put_member(view, member, new)
     note_standing(view, environment.height, member, 0, status)
     if is_dead:
-        open_account(view, account_key(account, MEMBER_FREE, book.asset))
+        open_account(view, account_key(account, Chart.FREE_BALANCE, book.asset))
         freeze_free_balance(view, account, True)
     return member
 

@@ -11,9 +11,10 @@ no advantage, so nobody has to run.
 from functools import partial
 from typing import Annotated, Final
 
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.books import find_balance as find_class
 from protocol.contracts.ledger.books import list_balances
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.savings.errors import SavingsError
@@ -22,8 +23,6 @@ from protocol.contracts.savings.records import (
     EXITS,
     FREE_USED,
     ID,
-    SAVINGS,
-    TERM_DEPOSIT,
     Account,
     AccountId,
     Exit,
@@ -46,7 +45,6 @@ from protocol.vm.records import replace
 from protocol.vm.values import Amount
 from protocol.vm.view import View
 
-CODE_EXIT: Final = 3014
 EXITS_PER_DAY_MAX: Final = 100
 EXITS_GAS: Final = 600_000
 """No more are paid in a day once so many were, or so much was used."""
@@ -66,9 +64,9 @@ def compute_budget(view: View, asset: int, reserve_bp: int) -> int:
     """Compute how much can leave savings so that enough stays liquid: the largest x for which
     liquid - x is at least its part of savings - x."""
     balances = list_balances(view, asset)
-    liquid = find_class(balances, CUSTODY) + find_class(balances, CASHIER_FLOAT)
-    liquid -= find_class(balances, MEMBER_FREE)
-    saved = find_class(balances, SAVINGS) + find_class(balances, TERM_DEPOSIT)
+    liquid = find_class(balances, Chart.BANK) + find_class(balances, Chart.CASH)
+    liquid -= find_class(balances, Chart.FREE_BALANCE)
+    saved = find_class(balances, Chart.SAVINGS) + find_class(balances, Chart.TERM_DEPOSITS)
     return max(0, (WHOLE_BP * liquid - reserve_bp * saved) // (WHOLE_BP - reserve_bp))
 
 
@@ -168,9 +166,9 @@ def _pay(ctx: Context, number: int, asked: int, amount: int) -> None:
     account = settle(ctx, number, account, product)
     before = find_balance(view, number, product)
     put_savings(view, number, change_balance(ctx, number, account, product, before, before - amount, -amount))
-    target = account_key(get_member(view, account.member).account, MEMBER_FREE, product.asset)
+    target = account_key(get_member(view, account.member).account, Chart.FREE_BALANCE, product.asset)
     open_account(view, target)
-    leg(ctx, ledger_key(number, product), target, amount, CODE_EXIT)
+    leg(ctx, ledger_key(number, product), target, amount, PostingCode.SAVINGS_OUT_QUEUED)
     key = EXITS.key(product.asset, number)
     if amount < asked:
         EXITS.put(view, key, Exit(asked - amount))

@@ -22,9 +22,10 @@ docs/internals/decisions.md#savings-balances for why its products have one band.
 """
 
 from collections.abc import Iterator
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.savings.rates import (
@@ -39,9 +40,6 @@ from protocol.contracts.savings.records import (
     ADDRESS_OF,
     FIXED_RATES_VERSION,
     ID,
-    INTEREST_COST,
-    INTEREST_PAYABLE,
-    TAX_PAYABLE,
     TOTALS,
     Account,
     AccountId,
@@ -64,11 +62,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import replace
 from protocol.vm.values import Amount
 from protocol.vm.view import View
-
-CODE_EARNED: Final = 3002
-CODE_EARNED_BACK: Final = 3004
-CODE_CREDIT: Final = 3006
-CODE_TAX: Final = 3008
 
 
 @event(ID, 4, zh="{account}的利息{amount}已入账")
@@ -202,7 +195,7 @@ def _note_old_year(ctx: Context, account: Account, product: Product, fixed: Fixe
         if fixed is not None:
             earned += compute_difference(ctx.view, account, product, fixed, new_year)
         more = mul_div(max(earned - account.earned, 0), 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
-        note_late(ctx, product.asset, INTEREST_COST, INTEREST_PAYABLE, more)
+        note_late(ctx, product.asset, Chart.INTEREST_COST, Chart.INTEREST_PAYABLE, more)
 
 
 def _keep_rates(ctx: Context, number: int, before: Account, plain: Account, product: Product) -> Account:
@@ -303,7 +296,7 @@ def _settle_total(
     if new_year is not None:
         none, booked = [0] * len(product.floors), row.booked
         row = _grow_total(ctx, number, product, row, new_year, 0, (none, none))
-        note_late(ctx, product.asset, INTEREST_COST, INTEREST_PAYABLE, row.booked - booked)
+        note_late(ctx, product.asset, Chart.INTEREST_COST, Chart.INTEREST_PAYABLE, row.booked - booked)
     row = _grow_total(ctx, number, product, row, ctx.environment.day, gone, change)
     TOTALS.put(ctx.view, TOTALS.key(number), row)
 
@@ -340,14 +333,14 @@ def _add(bands: list[int], change: list[int]) -> tuple[int, ...]:
 
 
 def _book(ctx: Context, number: int, product: Product, more: int) -> None:
-    cost = account_key(ADDRESS_OF, INTEREST_COST, product.asset, number)
-    owed = account_key(ADDRESS_OF, INTEREST_PAYABLE, product.asset, number)
+    cost = account_key(ADDRESS_OF, Chart.INTEREST_COST, product.asset, number)
+    owed = account_key(ADDRESS_OF, Chart.INTEREST_PAYABLE, product.asset, number)
     for name in (cost, owed):
         open_account(ctx.view, name)
     if more > 0:
-        leg(ctx, cost, owed, more, CODE_EARNED)
+        leg(ctx, cost, owed, more, PostingCode.SAVINGS_ACCRUED)
     elif more < 0:
-        leg(ctx, owed, cost, -more, CODE_EARNED_BACK)
+        leg(ctx, owed, cost, -more, PostingCode.SAVINGS_ACCRUED_BACK)
 
 
 def credit(ctx: Context, number: int, account: Account, product: Product) -> Account:
@@ -374,7 +367,7 @@ def _pay_interest(
     amount = mul_div(max(earned, 0), 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
     if not amount:
         return 0, 0
-    owed = account_key(ADDRESS_OF, INTEREST_PAYABLE, product.asset, account.product)
+    owed = account_key(ADDRESS_OF, Chart.INTEREST_PAYABLE, product.asset, account.product)
     row = get_total(view, account.product)
     booked = row.booked
     if amount > booked:  # the roundings of many accounts can be more than the sum has whole units
@@ -382,10 +375,10 @@ def _pay_interest(
         booked = amount
     tax = mul_div(amount, product.withholding_bp, WHOLE_BP, Rounding.HALF_EVEN)
     if tax:
-        kept = account_key(ADDRESS_OF, TAX_PAYABLE, product.asset)
+        kept = account_key(ADDRESS_OF, Chart.TAX_PAYABLE, product.asset)
         open_account(view, kept)
-        leg(ctx, owed, kept, tax, CODE_TAX)
+        leg(ctx, owed, kept, tax, PostingCode.SAVINGS_TAX)
     if amount > tax:
-        leg(ctx, owed, ledger_key(number, product), amount - tax, CODE_CREDIT)
+        leg(ctx, owed, ledger_key(number, product), amount - tax, PostingCode.SAVINGS_INTEREST)
     TOTALS.put(view, TOTALS.key(account.product), replace(row, booked=booked - amount))
     return amount, amount - tax

@@ -7,7 +7,8 @@ from collections.abc import Callable
 from typing import Annotated, Final
 
 from protocol.contracts import sched
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account, get_member
 from protocol.contracts.members.status import bind, unbind
@@ -59,9 +60,6 @@ from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Amount, Positive, Uint16, Uint32
-
-CODE_DEPOSIT: Final = 3010
-CODE_WITHDRAW: Final = 3012
 
 CREDIT_ITEMS: Final = 40
 CREDIT_GAS: Final = 500_000
@@ -361,8 +359,8 @@ def _pay_in(
     account = settle(ctx, number, account, product)
     before = find_balance(view, number, product)
     put_savings(view, number, change_balance(ctx, number, account, product, before, before + amount, amount))
-    source = account_key(owner, MEMBER_FREE, product.asset)
-    leg(ctx, source, ledger_key(number, product), amount, CODE_DEPOSIT)
+    source = account_key(owner, Chart.FREE_BALANCE, product.asset)
+    leg(ctx, source, ledger_key(number, product), amount, PostingCode.SAVINGS_IN)
     start_daily_job(ctx, account.product)
     note_deposit(view, account.member, ctx.environment.day)
     ctx.emit(Moved(number, account.member, paid_in=amount, paid_out=0))
@@ -374,9 +372,9 @@ def _pay_out(
     view = ctx.view
     before = find_balance(view, number, product)
     put_savings(view, number, change_balance(ctx, number, account, product, before, before - amount, -amount))
-    target = account_key(owner, MEMBER_FREE, product.asset)
+    target = account_key(owner, Chart.FREE_BALANCE, product.asset)
     open_account(view, target)
-    leg(ctx, ledger_key(number, product), target, amount, CODE_WITHDRAW)
+    leg(ctx, ledger_key(number, product), target, amount, PostingCode.SAVINGS_OUT)
     ctx.emit(Moved(number, account.member, paid_in=0, paid_out=amount))
 
 

@@ -3,6 +3,7 @@
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.savings.errors import SavingsError
 from protocol.elections.decision import WHOLE_BP
@@ -23,12 +24,6 @@ from protocol.vm.view import View
 
 ID: Final = ContractId(30)
 ADDRESS_OF: Final[Address] = compute_contract_address("savings")
-
-SAVINGS: Final = 2020
-TERM_DEPOSIT: Final = 2030
-INTEREST_PAYABLE: Final = 2060
-TAX_PAYABLE: Final = 2090
-INTEREST_COST: Final = 5010
 
 
 BANDS_MAX: Final = 6
@@ -315,7 +310,7 @@ def put_savings(view: View, number: int, account: Account) -> None:
 
 def ledger_key(number: int, product: Product) -> bytes:
     """Return the ledger account in which the money of an account lies."""
-    account_class = TERM_DEPOSIT if product.kind == ProductKind.FOR_A_TERM else SAVINGS
+    account_class = Chart.TERM_DEPOSITS if product.kind == ProductKind.FOR_A_TERM else Chart.SAVINGS
     return account_key(ADDRESS_OF, account_class, product.asset, number)
 
 

@@ -7,6 +7,7 @@ credited, the same on whichever day its part runs.
 from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.members.status import bind
 from protocol.contracts.members.take_over import get_old_member
@@ -29,7 +30,6 @@ from protocol.contracts.savings.records import (
     ADDRESS_OF,
     BY_MEMBER,
     ID,
-    INTEREST_PAYABLE,
     Account,
     AccountId,
     Basis,
@@ -96,7 +96,7 @@ def take_over(
         keep_own_rates(view, account, old, rates if rate_ppm is None else (rate_ppm,) * len(rates))
     open_account(view, ledger_key(account, terms))
     bring_in(ctx, ledger_key(account, terms), -balance)
-    bring_in(ctx, account_key(ADDRESS_OF, INTEREST_PAYABLE, terms.asset, product), -interest)
+    bring_in(ctx, account_key(ADDRESS_OF, Chart.INTEREST_PAYABLE, terms.asset, product), -interest)
     joined = join_total(ctx, account, old, terms)
     put_savings(view, account, skip_today(ctx, joined, terms) if is_paid and since == book.day else joined)
     bind(view, member, ID)

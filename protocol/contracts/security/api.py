@@ -5,9 +5,10 @@ when there will be none; `shrink` after each repayment; `mark_late` by the daily
 `call` to enforce; `pay_back` when a loss is recovered; `release` when the loan is over.
 """
 
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import get_member
-from protocol.contracts.security.auctions import CODE_COLLECT, begin_sales, end_sales
+from protocol.contracts.security.auctions import begin_sales, end_sales
 from protocol.contracts.security.collateral import compute_cover, give
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.guarantees import (
@@ -150,7 +151,13 @@ def collect(ctx: Context, loan: int, to_account: bytes) -> int:
     """Move what sales have brought to a ledger account that is open; returns it."""
     case = get_case(ctx.view, loan)
     if case.proceeds:
-        leg(ctx.enter(ID), escrow_key(loan, case.asset), to_account, case.proceeds, CODE_COLLECT)
+        leg(
+            ctx.enter(ID),
+            escrow_key(loan, case.asset),
+            to_account,
+            case.proceeds,
+            PostingCode.COLLATERAL_COLLECTED,
+        )
         put_case(ctx.view, loan, replace(case, owed=max(case.owed - case.proceeds, 0), proceeds=0))
     return case.proceeds
 

@@ -5,9 +5,8 @@ list of the loan, unsold. The money waits in class 2040 until lending collects i
 goes to the owner of the piece.
 """
 
-from typing import Final
-
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.security.collateral import find_value, give
 from protocol.contracts.security.errors import SecurityError
@@ -39,10 +38,6 @@ from protocol.vm.declare import method
 from protocol.vm.records import replace
 from protocol.vm.values import Amount
 
-CODE_SALE: Final = 3320
-CODE_SALE_REST: Final = 3322
-CODE_COLLECT: Final = 3324
-
 
 def find_price(piece: Collateral, time: int) -> int | None:
     """Return the price of a piece now, or None when it is not for sale."""
@@ -63,10 +58,16 @@ def bid(ctx: Context, buyer: Address, loan: LoanId, piece: PieceId, price_most: 
     if price > price_most:
         fail(SecurityError.PRICE, "security.price", price, price_most)
     kept = min(price, case.to_raise)
-    source = account_key(buyer, MEMBER_FREE, case.asset)
-    _move(ctx, source, escrow_key(loan, case.asset), kept, CODE_SALE)
+    source = account_key(buyer, Chart.FREE_BALANCE, case.asset)
+    _move(ctx, source, escrow_key(loan, case.asset), kept, PostingCode.COLLATERAL_SOLD)
     if record.owner != buyer:
-        _move(ctx, source, account_key(record.owner, MEMBER_FREE, case.asset), price - kept, CODE_SALE_REST)
+        _move(
+            ctx,
+            source,
+            account_key(record.owner, Chart.FREE_BALANCE, case.asset),
+            price - kept,
+            PostingCode.COLLATERAL_REST,
+        )
     if record.asset != PAPER:
         give(ctx, loan, record.asset, buyer, record.amount)
     delete_collateral(ctx, loan, piece)

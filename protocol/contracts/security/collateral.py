@@ -4,10 +4,11 @@ An asset lies in class 2040 of this contract under the number of the loan. What 
 is; the chain keeps the commitment to its papers. Who values it holds the role `valuer`.
 """
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts.assets.records import get_moving
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.registry.records import DECIDERS
@@ -54,10 +55,6 @@ from protocol.vm.declare import method
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Amount, AssetId, Hash, Positive
 from protocol.vm.view import View
-
-CODE_PLEDGE: Final = 3316
-CODE_GIVE_BACK: Final = 3318
-
 
 # --- methods
 
@@ -272,11 +269,11 @@ def _resize(ctx: Context, loan: int, number: int, piece: Collateral, amount: int
 def _keep(ctx: Context, owner: Address, loan: int, asset: int, amount: int) -> None:
     target = escrow_key(loan, asset)
     open_account(ctx.view, target)
-    leg(ctx, account_key(owner, MEMBER_FREE, asset), target, amount, CODE_PLEDGE)
+    leg(ctx, account_key(owner, Chart.FREE_BALANCE, asset), target, amount, PostingCode.COLLATERAL_PLEDGED)
 
 
 def give(ctx: Context, loan: int, asset: int, owner: Address, amount: int) -> None:
     """Give an amount that is kept for a loan to a free balance."""
-    target = account_key(owner, MEMBER_FREE, asset)
+    target = account_key(owner, Chart.FREE_BALANCE, asset)
     open_account(ctx.view, target)
-    leg(ctx.enter(ID), escrow_key(loan, asset), target, amount, CODE_GIVE_BACK)
+    leg(ctx.enter(ID), escrow_key(loan, asset), target, amount, PostingCode.COLLATERAL_BACK)

@@ -4,9 +4,10 @@ A promise is locked in the guarantor's savings as it is made, so nothing has to 
 called. The books keep what is promised as a memorandum, Dr 9010, Cr 9011.
 """
 
-from typing import Annotated, Final
+from typing import Annotated
 
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import (
     MemberId,
@@ -24,8 +25,6 @@ from protocol.contracts.security.events import Called, Holds, Replaced, Stood
 from protocol.contracts.security.records import (
     ADDRESS_OF,
     GUARANTEE,
-    GUARANTEES,
-    GUARANTEES_CONTRA,
     GUARANTEES_MAX,
     ID,
     SUB_MAX,
@@ -51,12 +50,6 @@ from protocol.vm.declare import method
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, Positive
 from protocol.vm.view import View
-
-CODE_PROMISE: Final = 3310
-CODE_PROMISE_OVER: Final = 3312
-CODE_CALL: Final = 3314
-CODE_PAY_BACK: Final = 3326
-
 
 # --- methods
 
@@ -257,7 +250,7 @@ def call_guarantees(ctx: Context, loan: int, amount: int, target: bytes) -> int:
     for (guarantor, guarantee), part in zip(active, parts, strict=True):
         if not part:
             continue
-        seize(ctx, guarantee.account, part, target, CODE_CALL)
+        seize(ctx, guarantee.account, part, target, PostingCode.GUARANTEE_CALLED)
         _note(ctx, get_case(ctx.view, loan), loan, -part)
         paid = replace(guarantee, held=guarantee.held - part, called=guarantee.called + part)
         put_guarantee(ctx.view, loan, guarantor, paid)
@@ -277,9 +270,9 @@ def pay_back_guarantors(ctx: Context, loan: int, case: Case, source: bytes, amou
     parts = split_by_weight(amount, tuple([g.called for _, g in called]))
     for (guarantor, guarantee), part in zip(called, parts, strict=True):
         if part:
-            target = account_key(get_member(ctx.view, guarantor).account, MEMBER_FREE, case.asset)
+            target = account_key(get_member(ctx.view, guarantor).account, Chart.FREE_BALANCE, case.asset)
             open_account(ctx.view, target)
-            leg(ctx, source, target, part, CODE_PAY_BACK, loan.to_bytes(5, "big"))
+            leg(ctx, source, target, part, PostingCode.GUARANTOR_REPAID, loan.to_bytes(5, "big"))
             put_guarantee(ctx.view, loan, guarantor, replace(guarantee, called=guarantee.called - part))
     return amount
 
@@ -300,11 +293,11 @@ def _note(ctx: Context, case: Case, loan: int, more: int) -> None:
     """Keep the memorandum of what is promised."""
     given, contra = (
         account_key(ADDRESS_OF, number, case.asset, loan & SUB_MAX)
-        for number in (GUARANTEES, GUARANTEES_CONTRA)
+        for number in (Chart.GUARANTEES, Chart.GUARANTEES_CONTRA)
     )
     for name in (given, contra):
         open_account(ctx.view, name)
     if more > 0:
-        leg(ctx.enter(ID), given, contra, more, CODE_PROMISE)
+        leg(ctx.enter(ID), given, contra, more, PostingCode.GUARANTEE_GIVEN)
     elif more < 0:
-        leg(ctx.enter(ID), contra, given, -more, CODE_PROMISE_OVER)
+        leg(ctx.enter(ID), contra, given, -more, PostingCode.GUARANTEE_ENDED)

@@ -3,6 +3,7 @@
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.records import AccountId
@@ -22,11 +23,8 @@ ID: Final = ContractId(33)
 ADDRESS_OF: Final[Address] = compute_contract_address("security")
 VALUER: Final = "valuer"
 
-ESCROW: Final = 2040
 SUB_MAX: Final = (1 << 32) - 1
 """The part of a loan's number that names its accounts: four billion loans come before two share one."""
-GUARANTEES: Final = 9010
-GUARANTEES_CONTRA: Final = 9011
 
 
 GUARANTEES_MAX: Final = 16
@@ -292,4 +290,4 @@ def get_limits(view: View) -> Limits:
 
 def escrow_key(loan: int, asset: int) -> bytes:
     """Return the ledger account in which the collateral and the proceeds of a loan lie."""
-    return account_key(ADDRESS_OF, ESCROW, asset, loan & SUB_MAX)
+    return account_key(ADDRESS_OF, Chart.ESCROW, asset, loan & SUB_MAX)

@@ -4,10 +4,10 @@ What makes it smaller is `queue.py`.
 """
 
 from collections.abc import Callable
-from typing import Final
 
 from protocol.contracts import auth
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account, get_member
 from protocol.contracts.members.status import set_shares_paid
@@ -16,7 +16,6 @@ from protocol.contracts.shares.records import (
     ADDRESS_OF,
     CLASSES,
     COUNTER,
-    ESCROW,
     ID,
     PLEDGES,
     ClassId,
@@ -42,10 +41,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Amount, Positive
 from protocol.vm.view import View
-
-CODE_BUY: Final = 2302
-CODE_INSTALMENT: Final = 2304
-CODE_INSTALMENT_BACK: Final = 2306
 
 
 @event(ID, 1, zh="已新设{class}")
@@ -119,7 +114,7 @@ def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Sh
     amount = check_amount(shares * row.par)
     capital = capital_key(member, row.asset)
     open_account(view, capital)
-    leg(ctx, account_key(from_, MEMBER_FREE, row.asset), capital, amount, CODE_BUY)
+    leg(ctx, account_key(from_, Chart.FREE_BALANCE, row.asset), capital, amount, PostingCode.SHARES_BOUGHT)
     _add(ctx, member, record, class_, row, holding, shares, holding.instalment)
     return holding.count + shares
 
@@ -130,9 +125,11 @@ def pay_instalment(ctx: Context, from_: Address, class_: ClassId, amount: Positi
     view = ctx.view
     member, record, row, holding = _find(view, from_, class_)
     _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par))
-    waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
+    waiting = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member)
     open_account(view, waiting)
-    leg(ctx, account_key(from_, MEMBER_FREE, row.asset), waiting, amount, CODE_INSTALMENT)
+    leg(
+        ctx, account_key(from_, Chart.FREE_BALANCE, row.asset), waiting, amount, PostingCode.SHARES_INSTALMENT
+    )
     return _add_instalment(ctx, member, record, class_, row, holding, amount)
 
 
@@ -152,7 +149,7 @@ def take_in(
         get_holding(view, member, class_),
     )
     _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par), is_kept)
-    waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
+    waiting = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member)
     open_account(view, waiting)
     pay(waiting)
     _add_instalment(ctx.enter(ID), member, record, class_, row, holding, amount)
@@ -162,13 +159,13 @@ def _add_instalment(
     ctx: Context, member: int, record: Member, class_: int, row: ShareClass, holding: Holding, amount: int
 ) -> int:
     """Make whole shares of an amount that has come into class 2040; returns how many."""
-    view, waiting = ctx.view, account_key(ADDRESS_OF, ESCROW, row.asset, member)
+    view, waiting = ctx.view, account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member)
     count, rest = divmod(holding.instalment + amount, row.par)
     ctx.emit(Instalment(member, class_, amount))
     if count:
         capital = capital_key(member, row.asset)
         open_account(view, capital)
-        leg(ctx, waiting, capital, check_amount(count * row.par), CODE_BUY)
+        leg(ctx, waiting, capital, check_amount(count * row.par), PostingCode.SHARES_BOUGHT)
     _add(ctx, member, record, class_, row, holding, count, rest)
     return count
 
@@ -181,8 +178,14 @@ def return_instalment(ctx: Context, from_: Address, class_: ClassId) -> Amount:
     amount = holding.instalment
     if not amount:
         fail(SharesError.NOTHING, "shares.instalment", 0, 0)
-    waiting = account_key(ADDRESS_OF, ESCROW, row.asset, member)
-    leg(ctx, waiting, account_key(from_, MEMBER_FREE, row.asset), amount, CODE_INSTALMENT_BACK)
+    waiting = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member)
+    leg(
+        ctx,
+        waiting,
+        account_key(from_, Chart.FREE_BALANCE, row.asset),
+        amount,
+        PostingCode.SHARES_INSTALMENT_BACK,
+    )
     put_holding(ctx, member, class_, holding, replace(holding, instalment=0))
     return amount
 

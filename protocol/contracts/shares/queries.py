@@ -5,6 +5,7 @@ from itertools import islice
 from typing import Annotated, Final
 
 from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import TIES, MemberId
 from protocol.contracts.shares.queue import compute_price
 from protocol.contracts.shares.records import (
@@ -13,7 +14,6 @@ from protocol.contracts.shares.records import (
     CLASSES,
     HOLDINGS,
     ID,
-    PAYABLE,
     PLEDGES,
     REQUESTS,
     YEARS,
@@ -186,7 +186,7 @@ def _walk_exit_plan(view: View, member: int) -> Iterator[ExitStep]:
         ]
     yield from sorted([found for found in steps if found.count or found.amount], key=lambda found: found.step)
     for asset in sorted({row.asset for _, row in CLASSES.scan(view)}):
-        payable = get_account(view, account_key(ADDRESS_OF, PAYABLE, asset, member))
+        payable = get_account(view, account_key(ADDRESS_OF, Chart.DUE_TO_MEMBERS, asset, member))
         if payable is not None and payable.credit_balance > 0:
             yield ExitStep(Step.AMOUNTS_TO_CLAIM, asset, amount=payable.credit_balance)
 

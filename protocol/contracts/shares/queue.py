@@ -9,12 +9,12 @@ from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import (
     CLOSED,
     FROZEN_IN,
-    MEMBER_FREE,
     account_key,
     get_account,
     open_account,
 )
 from protocol.contracts.ledger.books import compute_equity, find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import (
     Member,
@@ -32,12 +32,9 @@ from protocol.contracts.shares.records import (
     COUNTER,
     HOLDINGS,
     ID,
-    PAYABLE,
     QUEUE_JOBS,
     REDEEM_ITEMS_MAX,
     REQUESTS,
-    SHARE_CAPITAL,
-    SURPLUS,
     YEARS,
     ClassId,
     QueueJob,
@@ -62,18 +59,13 @@ from protocol.vm.records import replace
 from protocol.vm.values import Amount, AssetId, Uint48
 from protocol.vm.view import View
 
-CODE_REDEEM: Final = 2308
-CODE_LOSS: Final = 2310
-CODE_REFUND: Final = 2312
-CODE_CLAIM: Final = 2314
-
 DAILY_ITEMS: Final = 50
 """Requests that one day's run looks at."""
 
 EXACT_VERSION: Final = 2
 """From it on a payment is rounded once, and a yearly cap lets at least one share go."""
 
-DEPOSITS: Final = (2010, 2020, 2030)
+DEPOSITS: Final = (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS)
 
 
 @event(ID, 5, zh="{member}已申请退股{shares}股（{request}号申请）")
@@ -240,7 +232,7 @@ def _get_year(ctx: Context, number: int, share: ShareClass) -> tuple[bytes, Year
 def compute_price(view: View, share: ShareClass) -> Price:
     """Compute exactly what shares are worth: par, or less when equity is less than share capital."""
     balances = list_balances(view, share.asset)
-    equity, capital = compute_equity(balances), find_balance(balances, SHARE_CAPITAL)
+    equity, capital = compute_equity(balances), find_balance(balances, Chart.SHARE_CAPITAL)
     if equity >= capital:
         return Price(share.par)
     return Price(share.par * equity, capital) if equity > 0 else Price(0)
@@ -256,7 +248,7 @@ def _is_solvent(view: View, share: ShareClass, price: Price, count: int) -> bool
     balances = list_balances(view, share.asset)
     deposits = sum([find_balance(balances, account_class) for account_class in DEPOSITS])
     net = deposits + compute_equity(balances)
-    owed = deposits + find_balance(balances, SHARE_CAPITAL)
+    owed = deposits + find_balance(balances, Chart.SHARE_CAPITAL)
     return all(
         (net - price.compute_worth(paid)) * BASIS_POINTS
         >= share.terms.solvency_bp * (owed - share.par * paid)
@@ -270,11 +262,11 @@ def _pay(ctx: Context, member: int, number: int, share: ShareClass, price: Price
     capital = capital_key(member, asset)
     paid = price.compute_worth(count)
     if paid:
-        leg(ctx, capital, _find_payee(view, member, record, asset), paid, CODE_REDEEM)
+        leg(ctx, capital, _find_payee(view, member, record, asset), paid, PostingCode.SHARES_REDEEMED)
     if paid < par * count:
-        surplus = account_key(ADDRESS_OF, SURPLUS, asset)
+        surplus = account_key(ADDRESS_OF, Chart.SURPLUS, asset)
         open_account(view, surplus)
-        leg(ctx, capital, surplus, par * count - paid, CODE_LOSS)
+        leg(ctx, capital, surplus, par * count - paid, PostingCode.SHARES_LOSS)
     holding = get_holding(view, member, number)
     new = replace(holding, count=holding.count - count, queued=holding.queued - count)
     put_holding(ctx, member, number, holding, new)
@@ -310,13 +302,13 @@ def redeem_all(ctx: Context, member: MemberId) -> Shares:
 
 def _find_payee(view: View, member: int, record: Member, asset: int) -> bytes:
     """Return the member's free balance, or a payable when that takes nothing: nobody holds up the queue."""
-    free = account_key(record.account, MEMBER_FREE, asset)
+    free = account_key(record.account, Chart.FREE_BALANCE, asset)
     open_account(view, free)
     row = get_account(view, free)
     assert row is not None, "it was opened above"
     if not row.flags & (FROZEN_IN | CLOSED):
         return free
-    payable = account_key(ADDRESS_OF, PAYABLE, asset, member)
+    payable = account_key(ADDRESS_OF, Chart.DUE_TO_MEMBERS, asset, member)
     open_account(view, payable)
     waiting = get_account(view, payable)
     assert waiting is not None, "it was opened above"
@@ -330,12 +322,12 @@ def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
     """Take what could not be credited when shares were redeemed; returns the amount."""
     view = ctx.view
     member, _ = get_by_account(view, from_)
-    payable = account_key(ADDRESS_OF, PAYABLE, asset, member)
+    payable = account_key(ADDRESS_OF, Chart.DUE_TO_MEMBERS, asset, member)
     row = get_account(view, payable)
     amount = 0 if row is None else row.credit_balance
     if not amount:
         fail(SharesError.NOTHING, "shares.claim", 0, 0)
-    leg(ctx, payable, account_key(from_, MEMBER_FREE, asset), amount, CODE_CLAIM)
+    leg(ctx, payable, account_key(from_, Chart.FREE_BALANCE, asset), amount, PostingCode.SHARES_CLAIMED)
     unbind(view, member, ID)
     return amount
 
@@ -352,8 +344,8 @@ def refund(ctx: Context, from_: Address, class_: ClassId) -> Amount:
     if not count:
         fail(SharesError.NOTHING, "shares.refund", 0, 0)
     amount = count * share.par
-    payee = account_key(from_, MEMBER_FREE, share.asset)
-    leg(ctx, capital_key(member, share.asset), payee, amount, CODE_REFUND)
+    payee = account_key(from_, Chart.FREE_BALANCE, share.asset)
+    leg(ctx, capital_key(member, share.asset), payee, amount, PostingCode.SHARES_REFUNDED)
     put_holding(ctx, member, class_, holding, replace(holding, count=holding.pledged))
     if share.membership:
         set_shares_paid(ctx, member, record.shares_paid - amount)

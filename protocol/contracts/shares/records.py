@@ -3,6 +3,7 @@
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import HEIGHT_LAST, MemberId
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.shares.errors import SharesError
@@ -18,11 +19,6 @@ from protocol.vm.view import View
 
 ID: Final = ContractId(23)
 ADDRESS_OF: Final[Address] = compute_contract_address("shares")
-
-ESCROW: Final = 2040
-PAYABLE: Final = 2050
-SHARE_CAPITAL: Final = 3010
-SURPLUS: Final = 3050
 
 
 COUNT_MAX: Final = 1_000_000_000
@@ -223,4 +219,4 @@ def count_issued_at(view: View, number: int, height: int) -> int:
 
 def capital_key(member: int, asset: int) -> bytes:
     """Return the ledger account of a member's share capital."""
-    return account_key(ADDRESS_OF, SHARE_CAPITAL, asset, member)
+    return account_key(ADDRESS_OF, Chart.SHARE_CAPITAL, asset, member)

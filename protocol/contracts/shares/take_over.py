@@ -3,6 +3,7 @@
 from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId, put_member
 from protocol.contracts.members.take_over import get_old_member
 from protocol.contracts.open_book import (
@@ -16,7 +17,6 @@ from protocol.contracts.open_book import (
 )
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
-    ESCROW,
     ID,
     ClassId,
     Holding,
@@ -55,5 +55,5 @@ def take_over(
     if row.membership:
         put_member(view, member, replace(record, shares_paid=check_amount(record.shares_paid + capital)))
     bring_in(ctx, capital_key(member, row.asset), -capital)
-    bring_in(ctx, account_key(ADDRESS_OF, ESCROW, row.asset, member), -instalment)
+    bring_in(ctx, account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member), -instalment)
     return shares

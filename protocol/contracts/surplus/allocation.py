@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Annotated, Final
 
-from protocol.contracts.shares.records import PAYABLE
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.surplus.records import (
     LINES_MAX,
@@ -18,7 +18,6 @@ from protocol.contracts.surplus.records import (
 )
 from protocol.contracts.surplus.rows import WHOLE_PPM, count_samples
 from protocol.contracts.treasury.general import GeneralClass
-from protocol.contracts.treasury.records import COST_CLOSED, FUND_RESERVE, SURPLUS
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, mul_div
 from protocol.vm.context import fail
@@ -123,12 +122,16 @@ def list_entries(terms: Terms, sums: Sequence[Sums], steps: Steps) -> tuple[Entr
     entries = [_to_fund(share) for share in steps.reserves]
     for line, of_line in zip(terms.lines, sums, strict=True):
         if line.cost:
-            entries.append(Entry(INTEREST_COST, PAYABLE, of_line.gross))
-        entries.append(Entry(SURPLUS, COST_CLOSED if line.cost else PAYABLE, of_line.gross))
+            entries.append(Entry(INTEREST_COST, Chart.DUE_TO_MEMBERS, of_line.gross))
+        entries.append(
+            Entry(Chart.SURPLUS, Chart.COST_CLOSED if line.cost else Chart.DUE_TO_MEMBERS, of_line.gross)
+        )
         entries.append(_to_fund(FundShare(0, compute_amount(line, of_line) - of_line.gross)))
     entries += [_to_fund(share) for share in terms.funds]
     return tuple([entry for entry in entries if entry.amount])
 
 
 def _to_fund(share: FundShare) -> Entry:
-    return Entry(SURPLUS, FUND_RESERVE if share.fund else GeneralClass.RESERVES, share.amount, share.fund)
+    return Entry(
+        Chart.SURPLUS, Chart.FUNDS if share.fund else GeneralClass.RESERVES, share.amount, share.fund
+    )

@@ -11,11 +11,11 @@ from typing import Annotated, Final
 from protocol.contracts import auth, sched
 from protocol.contracts.ledger.accounts import (
     FROZEN_OUT,
-    MEMBER_FREE,
     account_key,
     default_flags,
     open_account,
 )
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account, get_member
 from protocol.contracts.savings import methods as savings
@@ -24,11 +24,6 @@ from protocol.contracts.shares.records import CLASS, get_class
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.surplus.records import (
     CLAIMS,
-    CODE_CLAIMED,
-    CODE_KEPT,
-    CODE_LAPSED,
-    CODE_PAID,
-    CODE_TAX,
     DESTINATIONS,
     FREE_GAS,
     ID,
@@ -139,11 +134,11 @@ def _pay_row(ctx: Context, number: int, plan: Plan, row: Row) -> None:
 
     if row.tax:
         open_general(view, general_key(GeneralClass.TAX, asset))
-        move(CODE_TAX, row.tax, general_key(GeneralClass.TAX, asset))
-    rest, keep = row.kept + row.paid, partial(move, CODE_KEPT, row.kept)
+        move(PostingCode.SURPLUS_TAX, row.tax, general_key(GeneralClass.TAX, asset))
+    rest, keep = row.kept + row.paid, partial(move, PostingCode.SURPLUS_KEPT, row.kept)
     if row.kept and takes(lambda: shares.take_in(ctx, row.member, plan.kept_class, row.kept, keep, True)):
         rest = row.paid
-    hand_over = partial(move, CODE_PAID, rest)
+    hand_over = partial(move, PostingCode.SURPLUS_PAID, rest)
     chosen = DESTINATIONS.get(view, DESTINATIONS.key(row.member))
     if rest and chosen is not None:
         take_in = savings.take_in if chosen.where == Where.SAVINGS else shares.take_in
@@ -162,9 +157,9 @@ def _pay_row(ctx: Context, number: int, plan: Plan, row: Row) -> None:
 
 def _open_free_balance(view: View, member: Member, asset: int) -> bytes:
     """Return the free balance of a member; a new one is frozen like the rest until an estate is opened."""
-    account = account_key(member.account, MEMBER_FREE, asset)
+    account = account_key(member.account, Chart.FREE_BALANCE, asset)
     is_frozen = member.status == MemberStatus.DECEASED and member.until
-    open_account(view, account, default_flags(MEMBER_FREE) | (FROZEN_OUT if is_frozen else 0))
+    open_account(view, account, default_flags(Chart.FREE_BALANCE) | (FROZEN_OUT if is_frozen else 0))
     return account
 
 
@@ -192,8 +187,8 @@ def choose(ctx: Context, from_: Address, destination: Inline[Destination]) -> bo
 @method(ID, 8, Owner("from"), gas=40, pause_seconds_max=0, zh="把待领的盈余返还领到可用余额")
 def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
     """Fetch into the free balance all that waits; returns the amount."""
-    target = account_key(from_, MEMBER_FREE, asset)
-    return _settle_claims(ctx, _list_claims(ctx.view, from_, asset), target, CODE_CLAIMED)
+    target = account_key(from_, Chart.FREE_BALANCE, asset)
+    return _settle_claims(ctx, _list_claims(ctx.view, from_, asset), target, PostingCode.SURPLUS_CLAIMED)
 
 
 @method(ID, 9, Signed(), GOV, gas=40, zh="按规则转出{member}逾期未领的盈余返还")
@@ -207,9 +202,9 @@ def lapse(ctx: Context, member: MemberId, asset: AssetId) -> Amount:
     if rules.then.account is None:
         target = open_fund(view, rules.then.fund, asset)
     else:
-        target = account_key(rules.then.account, MEMBER_FREE, asset)
+        target = account_key(rules.then.account, Chart.FREE_BALANCE, asset)
     lapsed = [one for one, end in zip(claims, ends, strict=True) if end <= today]
-    return _settle_claims(ctx, lapsed, target, CODE_LAPSED)
+    return _settle_claims(ctx, lapsed, target, PostingCode.SURPLUS_LAPSED)
 
 
 def _list_claims(view: View, account: Address, asset: int) -> list[tuple[bytes, Claim]]:
@@ -225,7 +220,7 @@ def _settle_claims(ctx: Context, claims: list[tuple[bytes, Claim]], target: byte
         _, asset, plan = CLAIMS.parts(key)
         leg(ctx, payable_key(plan, asset), target, row.amount, code, make_ref(plan, row.member))
         CLAIMS.delete(ctx.view, key)
-        ctx.emit(Claimed(plan, row.member, row.amount, has_lapsed=code == CODE_LAPSED))
+        ctx.emit(Claimed(plan, row.member, row.amount, has_lapsed=code == PostingCode.SURPLUS_LAPSED))
     return sum([row.amount for _, row in claims])
 
 

@@ -6,12 +6,13 @@ from protocol import codec, crypto
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.open_book import check_no_open_book
 from protocol.contracts.registry.epochs import check_own_key
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.savings.records import get_product
-from protocol.contracts.shares.records import PAYABLE, SHARE_CAPITAL, ClassId, get_class
+from protocol.contracts.shares.records import ClassId, get_class
 from protocol.contracts.surplus.allocation import (
     INTEREST_COST,
     Books,
@@ -25,7 +26,6 @@ from protocol.contracts.surplus.notes import check_noted, find_changed
 from protocol.contracts.surplus.paying import begin_paying
 from protocol.contracts.surplus.records import (
     ADDRESS_OF,
-    CODE_DECLARED,
     CONFIRMATIONS,
     COUNTER,
     DECLARATIONS,
@@ -52,7 +52,7 @@ from protocol.contracts.surplus.records import (
 from protocol.contracts.treasury.closing import post_closed
 from protocol.contracts.treasury.funds import Funded, fund_balance, open_fund
 from protocol.contracts.treasury.general import GeneralClass
-from protocol.contracts.treasury.records import BY_BOARD, COST_CLOSED, YEARS, get_fund, surplus_key
+from protocol.contracts.treasury.records import BY_BOARD, YEARS, get_fund, surplus_key
 from protocol.contracts.treasury.years import (
     YEARS_VERSION,
     find_newest_closed,
@@ -178,7 +178,7 @@ def read_books(view: View, terms: Terms) -> Books:
         days=calendar.compute_first_day(year + 1) - calendar.compute_first_day(year),
         result=closed.result,
         carried=find_retained(view, asset) - closed.result,
-        capital=max(-find_year_end(view, asset, SHARE_CAPITAL, year), 0),
+        capital=max(-find_year_end(view, asset, Chart.SHARE_CAPITAL, year), 0),
         rules=rules,
         reserves=tuple([_find_reserve(view, asset, reserve.fund) for reserve in rules.reserves]),
         caps_ppm=tuple([_find_cap(view, asset, line) for line in terms.lines]),
@@ -282,16 +282,28 @@ def declare(
 
 def _post_entry(ctx: Context, plan: int, terms: Terms, entry: Entry) -> None:
     view, asset = ctx.view, terms.asset
-    if entry.debit == INTEREST_COST or entry.credit == COST_CLOSED:
+    if entry.debit == INTEREST_COST or entry.credit == Chart.COST_CLOSED:
         note_late(ctx, asset, entry.debit, entry.credit, entry.amount, terms.year)
-    if entry.credit == COST_CLOSED:
-        post_closed(ctx, asset, COST_CLOSED, -entry.amount)
+    if entry.credit == Chart.COST_CLOSED:
+        post_closed(ctx, asset, Chart.COST_CLOSED, -entry.amount)
         return
     is_cost = entry.debit == INTEREST_COST
     debit = account_key(ADDRESS_OF, INTEREST_COST, asset) if is_cost else surplus_key(asset)
-    credit = payable_key(plan, asset) if entry.credit == PAYABLE else open_fund(view, entry.fund, asset)
+    credit = (
+        payable_key(plan, asset)
+        if entry.credit == Chart.DUE_TO_MEMBERS
+        else open_fund(view, entry.fund, asset)
+    )
     open_account(view, debit)
     open_account(view, credit)
-    post(view, ctx.environment, debit, credit, entry.amount, CODE_DECLARED, plan.to_bytes(4, "big"))
-    if entry.credit != PAYABLE:
+    post(
+        view,
+        ctx.environment,
+        debit,
+        credit,
+        entry.amount,
+        PostingCode.SURPLUS_DECLARED,
+        plan.to_bytes(4, "big"),
+    )
+    if entry.credit != Chart.DUE_TO_MEMBERS:
         ctx.emit(Funded(entry.fund, entry.amount))

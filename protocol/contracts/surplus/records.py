@@ -4,8 +4,9 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId
-from protocol.contracts.shares.records import PAYABLE, ClassId
+from protocol.contracts.shares.records import ClassId
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.treasury.records import FundId, Name, Year
 from protocol.elections.decision import WHOLE_BP
@@ -35,12 +36,6 @@ ID: Final = ContractId(24)
 ADDRESS_OF: Final[Address] = compute_contract_address("surplus")
 RECORDER: Final = "recorder"
 
-CODE_DECLARED: Final = 2402
-CODE_TAX: Final = 2404
-CODE_KEPT: Final = 2406
-CODE_PAID: Final = 2408
-CODE_CLAIMED: Final = 2410
-CODE_LAPSED: Final = 2412
 
 LINES_MAX: Final = 12
 FUNDS_MAX: Final = 16
@@ -396,7 +391,7 @@ def check_undeclared(view: View, year: int, *asset: int) -> None:
 
 def payable_key(plan: int, asset: int) -> bytes:
     """Return the ledger account of what a plan still owes."""
-    return account_key(ADDRESS_OF, PAYABLE, asset, plan)
+    return account_key(ADDRESS_OF, Chart.DUE_TO_MEMBERS, asset, plan)
 
 
 def make_ref(plan: int, member: int, line: int = 0) -> bytes:

@@ -7,11 +7,11 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth, sched
 from protocol.contracts.ledger.accounts import (
-    MEMBER_FREE,
     account_key,
     get_account,
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.treasury.errors import TreasuryError
@@ -43,7 +43,6 @@ from protocol.vm.tables import Index, Table
 from protocol.vm.values import After, AssetId, Hash, Page, Positive, Time, Uint16, Uint32, Uint48
 from protocol.vm.view import View
 
-CODE_BOOKED: Final = 2018
 _EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
 _CLAIMS: Final = (GeneralClass.INVESTMENTS, GeneralClass.OTHER_CLAIMS)
 _DEBTS: Final = (GeneralClass.TAX, GeneralClass.PAYABLES, GeneralClass.BORROWINGS)
@@ -113,7 +112,7 @@ def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
     view, actor = ctx.view, ctx.actor
     assert actor is not None, "the capability asks for an actor"
     debit, credit = _find_key(view, entry.asset, entry.debit), _find_key(view, entry.asset, entry.credit)
-    if debit == credit or entry.debit.class_ == entry.credit.class_ == MEMBER_FREE:
+    if debit == credit or entry.debit.class_ == entry.credit.class_ == Chart.FREE_BALANCE:
         fail(TreasuryError.CLASS, "treasury.two_accounts", None, entry.credit.class_)
     if entry.debit.holder is None and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.requester", TREASURER, actor)
@@ -181,11 +180,11 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
 def _find_key(view: View, asset: int, side: Side) -> bytes:
     if side.holder is None:
         return general_key(side.class_, asset, side.sub)
-    if side.class_ != MEMBER_FREE or side.sub:
-        fail(TreasuryError.CLASS, "treasury.holder", MEMBER_FREE, side.class_)
+    if side.class_ != Chart.FREE_BALANCE or side.sub:
+        fail(TreasuryError.CLASS, "treasury.holder", Chart.FREE_BALANCE, side.class_)
     if not auth.is_open(view, side.holder):
         fail(Code.NO_ACCOUNT, "treasury.payee", None, side.holder)
-    return account_key(side.holder, MEMBER_FREE, asset)
+    return account_key(side.holder, Chart.FREE_BALANCE, asset)
 
 
 def _check_now(ctx: Context, entry: Entry) -> None:
@@ -216,7 +215,7 @@ def _post(ctx: Context, number: int, row: Booking) -> int:
     debit, credit = _find_key(view, entry.asset, entry.debit), _find_key(view, entry.asset, entry.credit)
     open_general(view, debit)
     open_general(view, credit)
-    post(view, ctx.environment, debit, credit, entry.amount, CODE_BOOKED, number.to_bytes(6, "big"))
+    post(view, ctx.environment, debit, credit, entry.amount, PostingCode.BOOKED, number.to_bytes(6, "big"))
     if entry.year:
         note_late(ctx, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     return _put(ctx, number, replace(row, state=PaymentState.PAID))

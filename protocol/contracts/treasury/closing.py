@@ -8,17 +8,16 @@ from typing import Annotated, Final
 
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.books import find_balance, sum_leading
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.open_book import check_no_open_book
 from protocol.contracts.treasury.errors import TreasuryError
-from protocol.contracts.treasury.funds import CODE_CLOSE, YearClosed
+from protocol.contracts.treasury.funds import YearClosed
 from protocol.contracts.treasury.queries import bound_balance
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
     BY_BOARD,
-    COST_CLOSED,
     ID,
-    INCOME_CLOSED,
     YEARS,
     ClosedYear,
     Year,
@@ -75,8 +74,8 @@ def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
     results = list_results(view, asset, year, year)
     income, cost = sum_leading(results, 4), sum_leading(results, 5)
     check_amount(abs(income - cost))
-    post_closed(ctx, asset, INCOME_CLOSED, income)
-    post_closed(ctx, asset, COST_CLOSED, -cost)
+    post_closed(ctx, asset, Chart.INCOME_CLOSED, income)
+    post_closed(ctx, asset, Chart.COST_CLOSED, -cost)
     for key, _ in list(RELEASED.scan(view, asset)):
         if RELEASED.parts(key)[1] <= year:
             RELEASED.delete(view, key)
@@ -93,7 +92,7 @@ def post_closed(ctx: Context, asset: int, account_class: int, gain: int) -> None
     if gain:
         open_account(ctx.view, closed)
         debit, credit = (closed, surplus) if gain > 0 else (surplus, closed)
-        leg(ctx.enter(ID), debit, credit, check_amount(abs(gain)), CODE_CLOSE)
+        leg(ctx.enter(ID), debit, credit, check_amount(abs(gain)), PostingCode.YEAR_CLOSED)
 
 
 def _find_oldest_open(view: View, asset: int, year: int) -> int:

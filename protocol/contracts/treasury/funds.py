@@ -5,8 +5,9 @@ What leaves it is `spending.py`; version 2 closes in `closing.py`.
 
 from typing import Annotated, Final, TypeAlias
 
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account, open_account
+from protocol.contracts.ledger.accounts import account_key, get_account, open_account
 from protocol.contracts.ledger.books import compute_result, find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import RoleName
 from protocol.contracts.treasury.errors import TreasuryError
@@ -20,7 +21,6 @@ from protocol.contracts.treasury.records import (
     FUNDS,
     ID,
     LINES,
-    SURPLUS,
     TIERS,
     YEARS,
     Carry,
@@ -50,13 +50,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Amount, AssetId, Balance, Positive
 from protocol.vm.view import View
-
-CODE_APPROPRIATE: Final = 2002
-CODE_GIFT: Final = 2004
-CODE_TRANSFER: Final = 2006
-CODE_CLOSE: Final = 2008
-CODE_LOSS: Final = 2014
-CODE_LOSS_BACK: Final = 2016
 
 FIRST_ASSET: Final = 1
 
@@ -120,12 +113,12 @@ def appropriate(ctx: Context, fund: FundId, amount: Positive, deficit: Deficit) 
         surplus = find_retained(view, asset)
     else:
         balances = list_balances(view, asset)
-        surplus = find_balance(balances, SURPLUS) + compute_result(balances)
+        surplus = find_balance(balances, Chart.SURPLUS) + compute_result(balances)
     if amount > surplus and not deficit:
         fail(TreasuryError.NO_SURPLUS, "treasury.surplus", max(0, surplus), amount)
     if not fund:
         open_account(view, surplus_key(asset))
-    leg(ctx, surplus_key(asset), open_fund(view, fund, asset), amount, CODE_APPROPRIATE)
+    leg(ctx, surplus_key(asset), open_fund(view, fund, asset), amount, PostingCode.FUND_APPROPRIATED)
     ctx.emit(Funded(fund, amount))
     return amount
 
@@ -143,8 +136,8 @@ def open_fund(view: View, fund: int, asset: int) -> bytes:
 def contribute(ctx: Context, from_: Address, fund: FundId, amount: Positive) -> Amount:
     """Give to a fund from the free balance; returns the amount."""
     row = get_fund(ctx.view, fund)
-    source = account_key(from_, MEMBER_FREE, row.asset)
-    leg(ctx, source, reserve_key(fund, row.asset), amount, CODE_GIFT)
+    source = account_key(from_, Chart.FREE_BALANCE, row.asset)
+    leg(ctx, source, reserve_key(fund, row.asset), amount, PostingCode.FUND_GIFT)
     ctx.emit(Funded(fund, amount))
     return amount
 
@@ -156,7 +149,13 @@ def transfer(ctx: Context, source: FundId, target: FundId, amount: Positive) -> 
     giver, taker = get_fund(view, source), get_fund(view, target)
     if giver.restricted:
         fail(TreasuryError.RESTRICTED, "treasury.restricted", None, source)
-    leg(ctx, reserve_key(source, giver.asset), reserve_key(target, taker.asset), amount, CODE_TRANSFER)
+    leg(
+        ctx,
+        reserve_key(source, giver.asset),
+        reserve_key(target, taker.asset),
+        amount,
+        PostingCode.FUND_TRANSFER,
+    )
     _check_allotted(view, source, giver, False)
     ctx.emit(Funded(target, amount))
     return amount
@@ -170,7 +169,13 @@ def bear_loss(ctx: Context, number: int, amount: int) -> int:
     fund = get_fund(ctx.view, number)
     part = min(amount, max(fund_balance(ctx.view, number, fund) - fund.allotted, 0))
     if part:
-        leg(ctx.enter(ID), reserve_key(number, fund.asset), surplus_key(fund.asset), part, CODE_LOSS)
+        leg(
+            ctx.enter(ID),
+            reserve_key(number, fund.asset),
+            surplus_key(fund.asset),
+            part,
+            PostingCode.FUND_LOSS,
+        )
         note_released(ctx, fund.asset, part)
     return part
 
@@ -181,7 +186,13 @@ def restore_loss(ctx: Context, number: int, amount: int) -> None:
     Called by lending: `bear_loss` the other way.
     """
     fund = get_fund(ctx.view, number)
-    leg(ctx.enter(ID), surplus_key(fund.asset), reserve_key(number, fund.asset), amount, CODE_LOSS_BACK)
+    leg(
+        ctx.enter(ID),
+        surplus_key(fund.asset),
+        reserve_key(number, fund.asset),
+        amount,
+        PostingCode.FUND_LOSS_BACK,
+    )
     note_released(ctx, fund.asset, -amount)
     ctx.emit(Funded(number, amount))
 
@@ -302,7 +313,7 @@ def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
         closing = account_key(ADDRESS_OF, account_class, asset, CLOSING_SUB)
         open_account(view, closing, 0)
         debit, credit = (closing, surplus) if is_income == (balance > 0) else (surplus, closing)
-        leg(ctx, debit, credit, check_amount(abs(balance)), CODE_CLOSE)
+        leg(ctx, debit, credit, check_amount(abs(balance)), PostingCode.YEAR_CLOSED)
     result = compute_result(balances)
     check_amount(abs(result))
     YEARS.put(view, key, ClosedYear(result))

@@ -3,8 +3,9 @@
 from typing import Final
 
 from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury.errors import TreasuryError
-from protocol.contracts.treasury.records import ADDRESS_OF, SURPLUS
+from protocol.contracts.treasury.records import ADDRESS_OF
 from protocol.types import Address
 from protocol.vm.context import fail
 from protocol.vm.contract import compute_contract_address
@@ -15,29 +16,29 @@ from protocol.vm.view import View
 class GeneralClass(Choice):
     """The classes that a treasurer books to. No contract keeps a sum of their accounts."""
 
-    INVESTMENTS: Final = 1410
-    EQUIPMENT: Final = 1510
-    OTHER_CLAIMS: Final = 1610
-    TAX: Final = 2090
-    PAYABLES: Final = 2110
-    BORROWINGS: Final = 2120
-    SUSPENSE: Final = 2190
-    RESERVES: Final = 3020
-    SURPLUS: Final = 3050
-    INTEREST_INCOME: Final = 4010
-    FEES: Final = 4020
-    PENALTIES: Final = 4030
-    RECOVERIES: Final = 4040
-    OTHER_INCOME: Final = 4090
-    INTEREST_COST: Final = 5010
-    EXPENSES: Final = 5020
-    PROVISIONS: Final = 5030
+    INVESTMENTS: Final = Chart.INVESTMENTS
+    EQUIPMENT: Final = Chart.EQUIPMENT
+    OTHER_CLAIMS: Final = Chart.OTHER_CLAIMS
+    TAX: Final = Chart.TAX_PAYABLE
+    PAYABLES: Final = Chart.PAYABLES
+    BORROWINGS: Final = Chart.BORROWINGS
+    SUSPENSE: Final = Chart.SUSPENSE
+    RESERVES: Final = Chart.RESERVES
+    SURPLUS: Final = Chart.SURPLUS
+    INTEREST_INCOME: Final = Chart.INTEREST_INCOME
+    FEES: Final = Chart.FEE_INCOME
+    PENALTIES: Final = Chart.PENALTY_INCOME
+    RECOVERIES: Final = Chart.RECOVERIES
+    OTHER_INCOME: Final = Chart.OTHER_INCOME
+    INTEREST_COST: Final = Chart.INTEREST_COST
+    EXPENSES: Final = Chart.EXPENSES
+    PROVISIONS: Final = Chart.PROVISIONS
 
 
 GENERAL_CLASSES: Final = tuple(GeneralClass.words())
 _OWNER: Final = compute_contract_address("ledger")
 _OWNERS: Final[dict[int, Address]] = {
-    SURPLUS: ADDRESS_OF,
+    Chart.SURPLUS: ADDRESS_OF,
     GeneralClass.TAX: compute_contract_address("savings"),
 }
 """Of the classes whose account 0 a contract books to as well."""

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Final
 
-from protocol.contracts.ledger.accounts import CASHIER_FLOAT, CUSTODY, account_key, get_account
+from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.books import (
     compute_equity,
     compute_result,
@@ -10,11 +10,11 @@ from protocol.contracts.ledger.books import (
     list_balances,
     sum_leading,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.months import MONTH, find_closing, list_changes, month_before
 from protocol.contracts.treasury.funds import fund_balance
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
-    COST,
     FUNDS,
     ID,
     LINES,
@@ -47,8 +47,7 @@ from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Inline, Record
 from protocol.vm.values import After, Amount, AssetId, Balance, Page, Uint16
 
-CASH: Final = (CUSTODY, CASHIER_FLOAT)
-SHARE_CAPITAL: Final = 3010
+CASH: Final = (Chart.BANK, Chart.CASH)
 
 _AFTER_OR_0: Final = "the last of the previous page; 0: from the start"
 
@@ -229,7 +228,7 @@ def query_cash_flow(
     changes = list_changes(ctx.view, asset, before, last)
     cash = [find_closing(ctx.view, asset, c, before) for c in CASH]
     opening = sum([closing.debit_balance for closing in cash])
-    capital = find_balance(changes, SHARE_CAPITAL)
+    capital = find_balance(changes, Chart.SHARE_CAPITAL)
     results = sum([sum_leading(changes, leading) for leading in (3, 4, 5)]) - capital
     change = -sum([find_balance(changes, account_class) for account_class in CASH])
     others = sum_leading(changes, 1) + change
@@ -254,7 +253,7 @@ def query_actuals(ctx: QueryContext, fund: FundId, after: Annotated[LineId, _AFT
     asset = 0 if not page else get_fund(ctx.view, fund).asset
     found = []
     for (line,), row in page:
-        cost = get_account(ctx.view, account_key(ADDRESS_OF, COST, asset, line))
+        cost = get_account(ctx.view, account_key(ADDRESS_OF, Chart.EXPENSES, asset, line))
         actual = 0 if cost is None else cost.debit_balance
         left = row.amount - row.committed - actual
         found.append(Actual(line, row.name, row.year, row.amount, row.committed, actual, left))

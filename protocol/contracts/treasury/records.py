@@ -4,6 +4,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import BOARD, RoleName
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code
@@ -21,12 +22,6 @@ ID: Final = ContractId(20)
 ADDRESS_OF: Final[Address] = compute_contract_address("treasury")
 TREASURER: Final = "treasurer"
 
-FUND_RESERVE: Final = 3030
-SURPLUS: Final = 3050
-COST: Final = 5020
-INCOME_CLOSED: Final = 4990
-COST_CLOSED: Final = 5990
-"""With 4990: what closed years have moved into the surplus, beside the classes, which go on (version 2)."""
 CLOSING_SUB: Final = (1 << 32) - 1
 """`sub` of the account that takes a class to zero when a year is closed."""
 
@@ -180,12 +175,12 @@ def get_line(view: View, number: int) -> Line:
 
 def reserve_key(fund: int, asset: int) -> bytes:
     """Return the ledger account of a fund."""
-    return account_key(ADDRESS_OF, FUND_RESERVE, asset, fund)
+    return account_key(ADDRESS_OF, Chart.FUNDS, asset, fund)
 
 
 def surplus_key(asset: int) -> bytes:
     """Return the treasury's part of the surplus of the year."""
-    return account_key(ADDRESS_OF, SURPLUS, asset)
+    return account_key(ADDRESS_OF, Chart.SURPLUS, asset)
 
 
 def holds_any(ctx: Context, *roles: str) -> bool:

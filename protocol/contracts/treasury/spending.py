@@ -6,7 +6,8 @@ Funds and lines are `funds.py`.
 from typing import Annotated, Final
 
 from protocol.contracts import auth, sched
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.members.roles import is_active
@@ -15,7 +16,6 @@ from protocol.contracts.treasury.records import (
     ADDRESS_OF,
     BY_ANYBODY,
     BY_BOARD,
-    COST,
     COUNTER,
     FUNDS,
     ID,
@@ -51,9 +51,6 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, Hash, Positive, Time
 from protocol.vm.view import View
-
-CODE_PAY: Final = 2010
-CODE_FREE: Final = 2012
 
 PAY_DUE_GAS: Final = 100_000
 
@@ -213,13 +210,13 @@ def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
     line = get_line(view, number)
     fund = get_fund(view, line.fund)
     asset = fund.asset
-    cost = account_key(ADDRESS_OF, COST, asset, number)
-    claim = account_key(payee, MEMBER_FREE, asset)
+    cost = account_key(ADDRESS_OF, Chart.EXPENSES, asset, number)
+    claim = account_key(payee, Chart.FREE_BALANCE, asset)
     open_account(view, cost)
     open_account(view, claim)
-    leg(ctx, reserve_key(line.fund, asset), surplus_key(asset), amount, CODE_FREE)
+    leg(ctx, reserve_key(line.fund, asset), surplus_key(asset), amount, PostingCode.FUND_USED)
     note_released(ctx, asset, amount)
-    leg(ctx, cost, claim, amount, CODE_PAY)
+    leg(ctx, cost, claim, amount, PostingCode.COOP_PAID)
     LINES.put(
         view, LINES.key(number), replace(line, spent=line.spent + amount, committed=line.committed - amount)
     )

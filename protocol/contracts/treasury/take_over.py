@@ -3,10 +3,10 @@
 from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.members.records import RoleName
 from protocol.contracts.open_book import (
-    CODE_BROUGHT_IN,
     bring_in,
     check_asset,
     get_open_book,
@@ -15,7 +15,6 @@ from protocol.contracts.open_book import (
 from protocol.contracts.treasury.general import general_key, open_general
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
-    COST,
     COUNTER,
     FUNDS,
     ID,
@@ -84,10 +83,13 @@ def take_over_line(
     LINES.put(view, LINES.key(number), line)
     FUNDS.put(view, FUNDS.key(fund), replace(row, allotted=check_amount(row.allotted + line.left)))
     if spent:
-        cost, general = account_key(ADDRESS_OF, COST, row.asset, number), general_key(COST, row.asset)
+        cost, general = (
+            account_key(ADDRESS_OF, Chart.EXPENSES, row.asset, number),
+            general_key(Chart.EXPENSES, row.asset),
+        )
         open_account(view, cost)
         open_general(view, general)
-        post(view, ctx.environment, cost, general, spent, CODE_BROUGHT_IN)
+        post(view, ctx.environment, cost, general, spent, PostingCode.BROUGHT_IN)
     return number
 
 

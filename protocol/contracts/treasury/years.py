@@ -10,14 +10,12 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import TOTAL, account_key, get_account
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.months import Balances, find_closing
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
     CLOSING_SUB,
-    COST_CLOSED,
     ID,
-    INCOME_CLOSED,
-    SURPLUS,
     YEARS,
 )
 from protocol.money import check_amount, date_from_days, days_from_date
@@ -159,7 +157,7 @@ def list_classes(view: View, asset: int) -> list[int]:
 
 def is_income_or_cost(account_class: int) -> bool:
     """Return whether a class counts for the result of a year."""
-    return account_class // 1_000 in (4, 5) and account_class not in (INCOME_CLOSED, COST_CLOSED)
+    return account_class // 1_000 in (4, 5) and account_class not in (Chart.INCOME_CLOSED, Chart.COST_CLOSED)
 
 
 def list_results(view: View, asset: int, first: int, last: int) -> Balances:
@@ -208,4 +206,4 @@ def note_released(ctx: Context, asset: int, amount: int) -> None:
 def find_retained(view: View, asset: int) -> int:
     """Return what closed years have left in class 3050; below 0: their losses."""
     released = sum([row.balance for _, row in RELEASED.scan(view, asset)])
-    return find_balance(list_balances(view, asset), SURPLUS) - released
+    return find_balance(list_balances(view, asset), Chart.SURPLUS) - released

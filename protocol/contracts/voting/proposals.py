@@ -8,7 +8,8 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol import codec, crypto
 from protocol.codec import Value
-from protocol.contracts.ledger.accounts import FEE_INCOME, MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MemberId, MemberStatus, find_by_account, get_by_account
 from protocol.contracts.members.roles import grant_role
@@ -28,7 +29,6 @@ from protocol.contracts.voting.records import (
     BY_PROPOSER,
     COUNTER,
     DEPOSITS,
-    ESCROW,
     EXACT_VERSION,
     FROZEN,
     ID,
@@ -91,10 +91,6 @@ from protocol.vm.kinds import Data
 from protocol.vm.program import Call
 from protocol.vm.records import AtMost, Inline, replace
 from protocol.vm.values import Hash, Time, Uint8, Uint32
-
-CODE_DEPOSIT: Final = 2202
-CODE_DEPOSIT_BACK: Final = 2204
-CODE_DEPOSIT_LOST: Final = 2206
 
 RETRY_SECONDS: Final = 3_600
 AFTERWARDS_GAS: Final = 20_000
@@ -354,10 +350,10 @@ def _check_program(ctx: Context, proposal_type: int, policy: Policy, program: by
 
 
 def _take_deposit(ctx: Context, number: int, account: Address, policy: Policy) -> None:
-    kept = account_key(ADDRESS_OF, ESCROW, policy.deposit_asset, number)
+    kept = account_key(ADDRESS_OF, Chart.ESCROW, policy.deposit_asset, number)
     open_account(ctx.view, kept)
-    source = account_key(account, MEMBER_FREE, policy.deposit_asset)
-    leg(ctx, source, kept, policy.deposit, CODE_DEPOSIT)
+    source = account_key(account, Chart.FREE_BALANCE, policy.deposit_asset)
+    leg(ctx, source, kept, policy.deposit, PostingCode.PROPOSAL_DEPOSIT)
     DEPOSITS.put(
         ctx.view, DEPOSITS.key(number), Deposit(account, policy.deposit_asset, amount=policy.deposit)
     )
@@ -529,11 +525,17 @@ def _give_deposit_back(ctx: Context, number: int, *, is_lost: bool) -> None:
     row = DEPOSITS.get(view, DEPOSITS.key(number))
     if row is None:
         return
-    kept = account_key(ADDRESS_OF, ESCROW, row.asset, number)
-    owner, class_ = (ADDRESS_OF, FEE_INCOME) if is_lost else (row.account, MEMBER_FREE)
+    kept = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, number)
+    owner, class_ = (ADDRESS_OF, Chart.FEE_INCOME) if is_lost else (row.account, Chart.FREE_BALANCE)
     target = account_key(owner, class_, row.asset)
     open_account(view, target)
-    leg(ctx, kept, target, row.amount, CODE_DEPOSIT_LOST if is_lost else CODE_DEPOSIT_BACK)
+    leg(
+        ctx,
+        kept,
+        target,
+        row.amount,
+        PostingCode.PROPOSAL_DEPOSIT_LOST if is_lost else PostingCode.PROPOSAL_DEPOSIT_BACK,
+    )
     DEPOSITS.delete(view, DEPOSITS.key(number))
 
 

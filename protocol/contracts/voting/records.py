@@ -18,7 +18,6 @@ from protocol.vm.view import View
 
 ID: Final = ContractId(22)
 ADDRESS_OF: Final[Address] = compute_contract_address("voting")
-ESCROW: Final = 2040
 
 
 class ProposalState(Choice):

@@ -14,6 +14,7 @@ from typing import Annotated, Any, Concatenate, Final, ParamSpec, TypeAlias, Typ
 
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.treasury.general import GeneralClass
@@ -24,7 +25,6 @@ from protocol.plugin.v2.reading import QueryCtx
 from protocol.plugin.v2.tables import NUMBER_MAX, Kept, Lookup, Setting, Table
 from protocol.plugin.v2.words import INTERFACE_WORDS, Movement, Words, decode_reference
 from protocol.plugin.v2.writing import Ctx
-from protocol.plugin.world import ESCROW
 from protocol.types import ContractId
 from protocol.vm import declare as core
 from protocol.vm.context import Context, QueryContext, fail
@@ -190,7 +190,7 @@ class Module(Contract):
 
     def _walk_filled(self, view: View) -> Iterator[bytes]:
         for key, _ in self.kept.filled.table.scan(view):
-            yield account_key(self.address, ESCROW, *self.kept.filled.table.parts(key))
+            yield account_key(self.address, Chart.ESCROW, *self.kept.filled.table.parts(key))
         for key, _ in ACCOUNT.scan(view, self.address, GeneralClass.BORROWINGS):
             yield key.removeprefix(ACCOUNT.prefix)
 

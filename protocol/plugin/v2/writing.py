@@ -13,13 +13,13 @@ from protocol.contracts.assets.payments import find_claim
 from protocol.contracts.assets.records import get_asset, get_moving
 from protocol.contracts.ledger.accounts import (
     HOLDS,
-    MEMBER_FREE,
     NONNEG_CREDIT,
     AccountName,
     account_key,
     get_account,
     open_account,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.periods import Period, Unit
 from protocol.contracts.treasury import records as treasury
@@ -284,7 +284,7 @@ class Ctx(QueryCtx):
             return 0
         cap, free = (
             row.terms.caps[0],
-            get_account(self._view, account_key(row.terms.grantor, MEMBER_FREE, asset)),
+            get_account(self._view, account_key(row.terms.grantor, Chart.FREE_BALANCE, asset)),
         )
         part = min(amount, cap.per_call, cap.per_period - row.spent[0], 0 if free is None else free.available)
         return part if part > 0 and self.try_collect(mandate, asset, part, purse, why) else 0
@@ -382,7 +382,7 @@ class Ctx(QueryCtx):
         """Keep the list of purses that hold something in step with those which this call has touched."""
         filled = self._module.kept.filled
         for key in sorted(self._purses):
-            row = get_account(self._view, account_key(self.address, world.ESCROW, *key))
+            row = get_account(self._view, account_key(self.address, Chart.ESCROW, *key))
             is_filled = row is not None and row.credit_balance + row.credits_pending > 0
             if not is_filled:
                 self.delete(filled, *key)
@@ -403,7 +403,7 @@ class Ctx(QueryCtx):
 
     def _purse(self, asset: int, purse: int) -> bytes:
         self._purses[world._typed(ASSET, asset), world._typed(U32, purse)] = None
-        return account_key(self.address, world.ESCROW, asset, purse)
+        return account_key(self.address, Chart.ESCROW, asset, purse)
 
     def _collect(
         self, ctx: Context, owner: Address, asset: int, amount: int, purse: int, why: Movement
@@ -412,7 +412,7 @@ class Ctx(QueryCtx):
             own = self._purse(asset, purse)
             get_moving(self._view, asset)
             self._acting.open(asset, purse)
-            self._leg(ctx, account_key(owner, MEMBER_FREE, asset), own, amount, purse, why)
+            self._leg(ctx, account_key(owner, Chart.FREE_BALANCE, asset), own, amount, purse, why)
 
     def _leg(self, ctx: Context, debit: bytes, credit: bytes, amount: int, purse: int, why: Movement) -> None:
         if world._typed(AMOUNT, amount):

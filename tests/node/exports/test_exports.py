@@ -21,12 +21,13 @@ from node.exports.report_table import safe_text
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from node.store.journal import by_place, walk_moves
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 from protocol.params import AMOUNT_MAX, ASSET_DECIMALS_MAX
 from tests.node.job_chain import make_job_chain
 
-ADA = account_key(demo_address("ada"), MEMBER_FREE, CURRENCY_NUMBER)
+ADA = account_key(demo_address("ada"), Chart.FREE_BALANCE, CURRENCY_NUMBER)
 NS = {"c": camt053.NAMESPACE}
 
 
@@ -195,7 +196,7 @@ def test_camt_tells_accounts_periods_co_ops_and_entries_apart(books: Books) -> N
     def names(path: str, export: AccountExport, place: Place = books.place) -> list[str | None]:
         return [one.text for one in ET.fromstring(camt053.write_account(export, place)).findall(path, NS)]
 
-    kinds = ((MEMBER_FREE, 1, 0), (3010, 1, 0), (MEMBER_FREE, 2, 0), (MEMBER_FREE, 1, 1))
+    kinds = ((Chart.FREE_BALANCE, 1, 0), (3010, 1, 0), (Chart.FREE_BALANCE, 2, 0), (Chart.FREE_BALANCE, 1, 1))
     exports = [AccountExport(account_key(demo_address("ada"), *kind), 0, ()) for kind in kinds]
     assert len({names(".//c:Acct//c:Othr/c:Id", export)[0] for export in exports}) == len(kinds)
     marks = [names(".//c:MsgId", export)[0] for export in (*exports, AccountExport(ADA, 0, (), Days(1, 2)))]

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-import protocol.contracts
 from node.cli.operator.export import write_books
+from node.exports.class_names import CLASS_NAMES
 from node.exports.model import Place
 from node.exports.postings import Posting
 from node.exports.wording import CODES, describe
@@ -14,17 +14,17 @@ from node.localnet.demo_genesis import demo_address
 from node.messages.translation import speak
 from node.store.store import Store
 from protocol.addresses import HRP_TEST
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.vm.contract import compute_contract_address
 from tests.released.stored_books import ARCHIVES, unpack_books
 
-FREE = account_key(demo_address("ada"), MEMBER_FREE, 1)
+FREE = account_key(demo_address("ada"), Chart.FREE_BALANCE, 1)
 
 
-def test_every_code_of_a_contract_has_its_words() -> None:
-    sources = "".join(path.read_text("utf-8") for path in Path(protocol.contracts.__path__[0]).rglob("*.py"))
-    codes = {int(code) for code in re.findall(r"^CODE_\w+: Final = (\d+)", sources, re.MULTILINE)}
-    assert codes == set(CODES), "name them in node/exports/wording.py"
+def test_every_posting_code_and_class_has_its_words() -> None:
+    assert PostingCode.words().keys() == CODES.keys(), "name them in node/exports/wording.py"
+    assert Chart.words().keys() == CLASS_NAMES.keys(), "name them in node/exports/class_names.py"
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,8 @@ from node.localnet.demo_genesis import demo_address
 from node.oversight.indicators import Limit
 from protocol.builtins import LATEST
 from protocol.contracts import sched
-from protocol.contracts.ledger.accounts import FROZEN_IN, MEMBER_FREE
+from protocol.contracts.ledger.accounts import FROZEN_IN
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.savings.records import ADDRESS_OF as SAVINGS
 from protocol.contracts.surplus.records import Line, Terms
 from protocol.params import JOB_RETRY_SECONDS
@@ -82,7 +83,7 @@ def test_a_job_in_quarantine_is_told_to_its_owner_and_that_of_a_contract_to_oper
 def test_a_surplus_that_is_paid_and_a_claim_that_waits(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    frozen = call("ledger.freeze", (address_of(2), MEMBER_FREE, ASSET, 0), FROZEN_IN)
+    frozen = call("ledger.freeze", (address_of(2), Chart.FREE_BALANCE, ASSET, 0), FROZEN_IN)
     chain = YearChain(tmp_path / "store", "2040-12-01", more=[frozen])
     chain.commit()
     for gateway in open_gateway(chain):

@@ -20,13 +20,14 @@ from node.store.store import Store
 from node.sync.snapshot_files import SnapshotFolder
 from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
 from protocol.addresses import HRP_TEST, format_address
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 from tests.node.job_chain import make_job_chain
 from tests.node.rpc.conftest import Caller, open_gateway
 
 ADA = format_address(demo_address("ada"), HRP_TEST)
-ACCOUNT = account_key(demo_address("ada"), MEMBER_FREE, CURRENCY_NUMBER)
+ACCOUNT = account_key(demo_address("ada"), Chart.FREE_BALANCE, CURRENCY_NUMBER)
 
 
 @pytest.fixture

@@ -8,9 +8,10 @@ import pytest
 
 from node.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings.errors import SavingsError
-from protocol.contracts.savings.records import ADDRESS_OF, SAVINGS
+from protocol.contracts.savings.records import ADDRESS_OF
 from tests.node.rpc.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import savings
@@ -47,7 +48,7 @@ def test_a_member_sees_what_is_saved_and_what_of_it_is_free(gateway: Caller) -> 
 def test_a_statement_is_that_of_the_ledger(gateway: Caller) -> None:
     whole = gateway.call("savings_getStatement", account=1)
     owner = format_address(ADDRESS_OF, HRP_TEST)
-    assert whole == gateway.call("member_getStatement", address=owner, accountClass=SAVINGS, sub=1)
+    assert whole == gateway.call("member_getStatement", address=owner, accountClass=Chart.SAVINGS, sub=1)
     assert [(row["side"], row["amount"], row["balance"]) for row in whole["rows"]] == [
         ("credit", "50000", "50000"),
         ("debit", "10000", "40000"),

@@ -14,7 +14,8 @@ from node.store.journal import by_place, find_journal_faults, walk_moves, walk_p
 from node.store.packing import pack_list, unpack_list
 from node.store.store import Store
 from node.store.tables import JOURNAL, JOURNAL_RUNS
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 from tests.node.job_chain import make_job_chain
 from tests.node.small_chain import SmallChain
@@ -79,7 +80,7 @@ def test_each_damage_of_the_journal_is_told(chain: SmallChain, name: str) -> Non
 
 def test_one_record_proves_a_whole_statement(chain: SmallChain) -> None:
     for name in MEMBERS:
-        account = account_key(demo_address(name), MEMBER_FREE, CURRENCY_NUMBER)
+        account = account_key(demo_address(name), Chart.FREE_BALANCE, CURRENCY_NUMBER)
         with chain.store.view() as state:
             record = read_record(account, state.get(ACCOUNT.prefix + account))
         raws = [row.row for row in chain.store.journal(account)][::-1]

@@ -22,8 +22,8 @@ from node.year import list_maker, list_sender
 from node.year.list_file import ListFile, ListMissing
 from node.year.listing import compute_list
 from node.year.plan_states import find_said, list_plans
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.surplus.records import (
-    CODE_PAID,
     PLANS,
     Line,
     Measure,
@@ -218,6 +218,10 @@ async def test_nodes_that_are_killed_while_paying_pay_each_row_once(
         await net.until(lambda: read_plan(net)[0].state == PlanState.PAID)
         assert read_plan(net)[0].parts_paid == parts == 8
         with net.nodes[0].store.peek() as peek:
-            postings = [one for one, _ in walk_postings(peek) if one.code == CODE_PAID and one.is_credit]
+            postings = [
+                one
+                for one, _ in walk_postings(peek)
+                if one.code == PostingCode.SURPLUS_PAID and one.is_credit
+            ]
     came = Counter((one.account[:20], one.amount) for one in postings)
     assert came == Counter((address_of(row.member), row.paid) for row in planned.payout.rows)

@@ -25,7 +25,8 @@ from protocol import codec, crypto
 from protocol.builtins import LATEST
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.validators import EngineKind
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.queries import query_offer
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.surplus import notes, paying, plans
@@ -193,7 +194,7 @@ class YearChain(SmallChain):
             return {TOTAL.parts(key)[1]: row.credits_posted - row.debits_posted for key, row in rows}
 
     def free(self, member: int) -> int:
-        return self.read(ACCOUNT, address_of(member), MEMBER_FREE, ASSET, 0).credit_balance
+        return self.read(ACCOUNT, address_of(member), Chart.FREE_BALANCE, ASSET, 0).credit_balance
 
     def close_year(self, year: int, result: int) -> None:
         self.book_result(year, result)

@@ -4,6 +4,7 @@ from typing import Any
 
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.posting import OWN_CLASSES
 from protocol.contracts.lending.product_records import DecidedBy, get_product
@@ -159,7 +160,7 @@ class Lender(Coop):
         return find_balance(self, account_class, number)
 
     def books(self, number: int = 1) -> dict[int, int]:
-        return {c: self.balance(c, number) for c in (*OWN_CLASSES, l.FEE_INCOME, l.RECOVERIES)}
+        return {c: self.balance(c, number) for c in (*OWN_CLASSES, Chart.FEE_INCOME, Chart.RECOVERIES)}
 
 
 def find_balance(world: World, account_class: int, number: int) -> int:
@@ -217,9 +218,13 @@ def check_sums(world: World, number: int = 1) -> None:
         total.advances,
         total.loans,
     )
-    assert find_balance(world, l.PRINCIPAL, number) == principal
-    assert find_balance(world, l.INTEREST_RECEIVABLE, number) == total.booked == max(exact // ACCRUAL_UNIT, 0)
-    assert find_balance(world, l.PENALTY_RECEIVABLE, number) == penalties
-    assert find_balance(world, l.ADVANCES, number) == -advances
-    assert find_balance(world, l.UNEARNED, number) == -total.fees == -fees
-    assert find_balance(world, l.ALLOWANCE, number) == -allowances - total.floor_allowance
+    assert find_balance(world, Chart.LOANS, number) == principal
+    assert (
+        find_balance(world, Chart.INTEREST_RECEIVABLE, number)
+        == total.booked
+        == max(exact // ACCRUAL_UNIT, 0)
+    )
+    assert find_balance(world, Chart.PENALTIES_RECEIVABLE, number) == penalties
+    assert find_balance(world, Chart.ESCROW, number) == -advances
+    assert find_balance(world, Chart.UNEARNED_FEES, number) == -total.fees == -fees
+    assert find_balance(world, Chart.LOSS_ALLOWANCE, number) == -allowances - total.floor_allowance

@@ -9,6 +9,7 @@ from protocol.contracts.assets.cash import CashedIn
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.payments import Transferred
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 from protocol.params import (
     AMOUNT_MAX,
@@ -300,7 +301,7 @@ def test_transfer_many_at_the_limit_and_one_beyond() -> None:
 
 
 def test_frozen_account(world: World) -> None:
-    name = (0, ALICE.address, ledger.MEMBER_FREE, COOP, 0)
+    name = (0, ALICE.address, Chart.FREE_BALANCE, COOP, 0)
     freeze = program(calls.ledger.open(name, flags=None), calls.ledger.freeze(name, ledger.FROZEN_OUT))
     world = World((*founding(), freeze))
     world.ok(world.cash_in(ALICE, 100))
@@ -330,7 +331,7 @@ def test_lists_are_bounded() -> None:
     last = first[-1]
     rest = world.ask("assets", "assets", last.asset)
     assert isinstance(rest, tuple) and len(rest) == 2
-    names = [(0, ALICE.address, ledger.MEMBER_FREE, n + 1, 0) for n in range(QUERY_ITEMS_MAX + 1)]
+    names = [(0, ALICE.address, Chart.FREE_BALANCE, n + 1, 0) for n in range(QUERY_ITEMS_MAX + 1)]
     opened = [program(calls.ledger.open(name, flags=None)) for name in names]
     world = World((*founding(), *opened))
     for contract, query in (("assets", "balances"), ("ledger", "accounts")):

@@ -14,10 +14,10 @@ from node.store.journal import load_record
 from protocol.addresses import HRP_TEST
 from protocol.contracts.credit.records import SCORE_MAX
 from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, compute_balance
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.events import ChargedOff, Classed, Enforced, FellDue, Noticed
 from protocol.contracts.lending.records import LoanStatus
-from protocol.contracts.treasury.records import SURPLUS
 from protocol.money import date_from_days
 from tests.protocol.calls import lending, savings, treasury
 from tests.protocol.contracts.coop_world import BOARD1, DAY, check_books
@@ -145,12 +145,12 @@ def test_the_books_of_the_year_balance_for_a_real_reader_before_and_after_they_a
     year = date_from_days(bank.day)[0] - 1
     before = bank.classes()
     result = -sum(minor for number, minor in before.items() if number // 1_000 in (INCOME, COST))
-    assert before[l.INTEREST_INCOME] < 0 < before[l.PROVISIONS] and before[l.RECOVERIES] == -5_000
+    assert before[Chart.INTEREST_INCOME] < 0 < before[Chart.PROVISIONS] and before[Chart.RECOVERIES] == -5_000
     _read(bank)
     assert bank.do(BOARD1, treasury.close_year(COOP, year)) == (result,)
     after = bank.classes()
     assert not any(minor for number, minor in after.items() if number // 1_000 in (INCOME, COST))
-    assert after[SURPLUS] == before[SURPLUS] - result
+    assert after[Chart.SURPLUS] == before[Chart.SURPLUS] - result
     assert sum(after.values()) == 0
     check_books(bank)
     check_lending(bank)

@@ -10,7 +10,6 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     HOLDS,
-    MEMBER_FREE,
     NONNEG_CREDIT,
     NONNEG_DEBIT,
     Account,
@@ -18,6 +17,7 @@ from protocol.contracts.ledger.accounts import (
     HoldState,
     account_key,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.invariants import (
     are_books_balanced,
     are_flags_kept,
@@ -38,14 +38,14 @@ THIEF = ContractId(901)
 
 
 def _print_money(ctx: Context, owner: Address, amount: int) -> Value:
-    key = ACCOUNT.prefix + account_key(owner, MEMBER_FREE, COOP)
+    key = ACCOUNT.prefix + account_key(owner, Chart.FREE_BALANCE, COOP)
     row: Any = ACCOUNT.get(ctx.view, key)
     ACCOUNT.put(ctx.view, key, replace(row, credits_posted=row.credits_posted + amount))
     return True
 
 
 def _erase(ctx: Context, owner: Address, amount: int) -> Value:
-    ACCOUNT.delete(ctx.view, ACCOUNT.prefix + account_key(owner, MEMBER_FREE, COOP))
+    ACCOUNT.delete(ctx.view, ACCOUNT.prefix + account_key(owner, Chart.FREE_BALANCE, COOP))
     return True
 
 
@@ -92,9 +92,9 @@ def account(
     )
 
 
-KEY = ACCOUNT.prefix + account_key(ALICE.address, MEMBER_FREE, COOP)
-OTHER = ACCOUNT.prefix + account_key(BOB.address, MEMBER_FREE, COOP)
-FOREIGN = ACCOUNT.prefix + account_key(BOB.address, MEMBER_FREE, 2)
+KEY = ACCOUNT.prefix + account_key(ALICE.address, Chart.FREE_BALANCE, COOP)
+OTHER = ACCOUNT.prefix + account_key(BOB.address, Chart.FREE_BALANCE, COOP)
+FOREIGN = ACCOUNT.prefix + account_key(BOB.address, Chart.FREE_BALANCE, 2)
 
 
 @pytest.mark.parametrize(

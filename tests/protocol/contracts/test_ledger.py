@@ -9,6 +9,7 @@ from protocol.codec import Value, decode
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger import holds, legs
 from protocol.contracts.ledger.accounts import Total
+from protocol.contracts.ledger.chart import Chart
 from protocol.errors import CallFailed, Code
 from protocol.params import (
     AMOUNT_MAX,
@@ -29,7 +30,7 @@ from tests.protocol.answers import name_fields
 from tests.protocol.calls import auth
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, World, founding, program
 
-A, B, C = (ledger.account_key(p.address, ledger.MEMBER_FREE, 1) for p in (ALICE, BOB, CAROL))
+A, B, C = (ledger.account_key(p.address, Chart.FREE_BALANCE, 1) for p in (ALICE, BOB, CAROL))
 NOW = 1_000_000
 
 
@@ -152,8 +153,8 @@ def test_largest_journal_row_fits() -> None:
 
 def test_order_of_checks() -> None:
     book = Book()
-    other = ledger.account_key(ALICE.address, ledger.MEMBER_FREE, 2)
-    nobody = ledger.account_key(ALICE.address, ledger.MEMBER_FREE, 1, 5)
+    other = ledger.account_key(ALICE.address, Chart.FREE_BALANCE, 2)
+    nobody = ledger.account_key(ALICE.address, Chart.FREE_BALANCE, 1, 5)
     ledger.open_account(book.view, other, 63)
     assert book.run(leg(nobody, other, 1)).code == Code.NO_ACCOUNT
     assert book.run(leg(A, other, 1)).code == Code.ASSET  # though closed and frozen

@@ -17,6 +17,7 @@ from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.accounts import TOTAL
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.holds import expire_holds
 from protocol.errors import Code
 from protocol.params import AMOUNT_MAX
@@ -73,11 +74,11 @@ class Ledger:
 
     def account(self, step: dict[str, Any]) -> None:
         flags = sum(FLAGS[flag] for flag in step["flags"])
-        name = (owner(step["id"]), ledger.MEMBER_FREE, ASSET, 0)
+        name = (owner(step["id"]), Chart.FREE_BALANCE, ASSET, 0)
         assert self.run(calls.ledger.open(account=(0, *name), flags=flags)).code == Code.OK
 
     def setup(self, step: dict[str, Any]) -> None:
-        key = ledger.ACCOUNT.key(owner(step["id"]), ledger.MEMBER_FREE, ASSET, 0)
+        key = ledger.ACCOUNT.key(owner(step["id"]), Chart.FREE_BALANCE, ASSET, 0)
         row = ledger.ACCOUNT.peek(self.view, key)
         assert row is not None
         counters = {f.name: int(step[f.name]) for f in TOTAL.fields}
@@ -88,7 +89,7 @@ class Ledger:
         expire_holds(self.view, self.time)
 
     def lookup_account(self, step: dict[str, Any]) -> None:
-        row = ledger.get_account(self.view, ledger.account_key(owner(step["id"]), ledger.MEMBER_FREE, ASSET))
+        row = ledger.get_account(self.view, ledger.account_key(owner(step["id"]), Chart.FREE_BALANCE, ASSET))
         assert row is not None
         for counter in TOTAL.fields:
             assert getattr(row, counter.name) == int(step[counter.name]), step
@@ -116,7 +117,7 @@ class Ledger:
             return calls.ledger.capture(pending, amount=None if step["amount"] == "MAX" else amount)
         asset = 0 if step["ledger"] == "L0" else ASSET
         names: list[Value] = [
-            (0, owner(step[side]), ledger.MEMBER_FREE, asset, 0) for side in ("debit", "credit")
+            (0, owner(step[side]), Chart.FREE_BALANCE, asset, 0) for side in ("debit", "credit")
         ]
         if "PEN" in flags:
             expires = self.time + step["timeout"] if step["timeout"] else 0

@@ -6,6 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_referral, find_refusal
 from protocol.contracts.lending.errors import LendingError
@@ -34,8 +35,8 @@ def test_a_loan_is_asked_for_decided_accepted_and_paid_out_in_one_block() -> Non
     assert bank.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
     assert bank.accept(ALICE, loan) == 120_000 - 500 - 1_200
     assert bank.free(ALICE) == before + 120_000 - 1_700
-    assert bank.balance(l.PRINCIPAL) == 120_000 and bank.balance(l.FEE_INCOME) == -1_700
-    assert bank.balance(l.ALLOWANCE) == -1_200 == -bank.balance(l.PROVISIONS)
+    assert bank.balance(Chart.LOANS) == 120_000 and bank.balance(Chart.FEE_INCOME) == -1_700
+    assert bank.balance(Chart.LOSS_ALLOWANCE) == -1_200 == -bank.balance(Chart.PROVISIONS)
     rows = bank.rows_of(loan)
     assert [row.principal + row.interest for row in rows[:-1]] == [10_662] * 11
     assert sum(row.principal for row in rows) == 120_000
@@ -218,8 +219,8 @@ def test_every_instalment_on_its_day_closes_the_loan() -> None:
         bank.pay(ALICE, loan, row.principal + row.interest)
         check_lending(bank)
     assert bank.loan(loan).status == LoanStatus.CLOSED
-    assert -bank.balance(l.INTEREST_INCOME) == bank.loan(loan).interest
-    assert all(not bank.balance(c) for c in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.ALLOWANCE))
+    assert -bank.balance(Chart.INTEREST_INCOME) == bank.loan(loan).interest
+    assert all(not bank.balance(c) for c in (Chart.LOANS, Chart.INTEREST_RECEIVABLE, Chart.LOSS_ALLOWANCE))
     assert bank.code(ALICE, lending.repay(ALICE, loan, amount=1)) == LendingError.STATUS
 
 
@@ -227,7 +228,7 @@ def test_interest_is_income_every_day() -> None:
     bank = Lender(day_count=int(DayCount.ACT_360), rate_ppm=360_000)
     bank.borrow(ALICE, 100_000, 1)
     bank.days(10)
-    assert bank.balance(l.INTEREST_RECEIVABLE) in (900, 1_000)
+    assert bank.balance(Chart.INTEREST_RECEIVABLE) in (900, 1_000)
     check_lending(bank)
 
 
@@ -238,7 +239,7 @@ def test_too_much_pays_it_off_and_the_rest_goes_back(rule: FutureRule) -> None:
     bank.days(40)
     payoff = bank.now(loan).payoff
     assert bank.pay(BOB, loan, payoff + 77) == 0
-    assert bank.loan(loan).status == LoanStatus.CLOSED and bank.balance(l.ADVANCES) == -77
+    assert bank.loan(loan).status == LoanStatus.CLOSED and bank.balance(Chart.ESCROW) == -77
     check_lending(bank)
     before = bank.free(ALICE)
     assert bank.do(ALICE, lending.refund(ALICE, loan)) == (77,)
@@ -252,9 +253,9 @@ def test_what_is_paid_early_waits_for_the_next_row() -> None:
     loan = bank.borrow(ALICE)
     rows = bank.rows_of(loan)
     bank.pay(ALICE, loan, 11_000)
-    assert bank.balance(l.ADVANCES) == -11_000
+    assert bank.balance(Chart.ESCROW) == -11_000
     bank.days(rows[0].due_day - bank.day)
-    assert bank.now(loan).due == 0 and bank.balance(l.ADVANCES) == -(
+    assert bank.now(loan).due == 0 and bank.balance(Chart.ESCROW) == -(
         11_000 - rows[0].principal - rows[0].interest
     )
     check_lending(bank)
@@ -302,10 +303,10 @@ def test_classes_follow_the_days_and_what_is_set_aside_follows_the_classes() -> 
     loan = bank.borrow(ALICE)
     first = bank.rows_of(loan)[0].due_day
     bank.days(first - bank.day + 30)
-    assert (bank.stored(loan).loan_class, bank.balance(l.ALLOWANCE)) == (0, -1_200)
+    assert (bank.stored(loan).loan_class, bank.balance(Chart.LOSS_ALLOWANCE)) == (0, -1_200)
     for late, bp in ((31, 500), (61, 2_500), (91, 5_000), (181, 7_500)):
         bank.days(first + late - bank.day)
-        assert bank.balance(l.ALLOWANCE) == -120_000 * bp // 10_000
+        assert bank.balance(Chart.LOSS_ALLOWANCE) == -120_000 * bp // 10_000
         check_lending(bank)
     assert bank.now(loan).days_late == 181
 
@@ -314,10 +315,10 @@ def test_the_floor_sets_more_aside_than_the_classes_do() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day + 31)
-    assert bank.balance(l.ALLOWANCE) == -42_000
+    assert bank.balance(Chart.LOSS_ALLOWANCE) == -42_000
     bank.pay(ALICE, loan, bank.now(loan).due)
     bank.days(1)
-    assert bank.balance(l.ALLOWANCE) > -1_200
+    assert bank.balance(Chart.LOSS_ALLOWANCE) > -1_200
     check_lending(bank)
 
 
@@ -325,14 +326,14 @@ def test_interest_is_no_income_from_substandard_on_until_it_is_paid() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day + 61)
-    earned = bank.balance(l.INTEREST_INCOME)
+    earned = bank.balance(Chart.INTEREST_INCOME)
     bank.days(100)
-    assert bank.balance(l.INTEREST_INCOME) == earned
+    assert bank.balance(Chart.INTEREST_INCOME) == earned
     bank.pay(ALICE, loan, bank.now(loan).due)
-    assert bank.balance(l.INTEREST_INCOME) < earned
-    now = bank.balance(l.INTEREST_INCOME)
+    assert bank.balance(Chart.INTEREST_INCOME) < earned
+    now = bank.balance(Chart.INTEREST_INCOME)
     bank.days(5)
-    assert bank.balance(l.INTEREST_INCOME) < now
+    assert bank.balance(Chart.INTEREST_INCOME) < now
     check_lending(bank)
 
 
@@ -363,7 +364,7 @@ def test_penalties_are_forgiven_within_a_limit() -> None:
     assert bank.code(OFFICER, lending.waive(loan, of_interest=False, amount=1_001)) == LendingError.TOO_MUCH
     assert bank.do(OFFICER, lending.waive(loan, of_interest=False, amount=1_000)) == (500,)
     assert bank.code(OFFICER, lending.waive(loan, of_interest=False, amount=501)) == LendingError.TOO_MUCH
-    assert bank.balance(l.PENALTY_INCOME) == -500
+    assert bank.balance(Chart.PENALTY_INCOME) == -500
     check_lending(bank)
 
 

@@ -4,6 +4,7 @@ from typing import Any
 
 import pytest
 
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.book_2 import PAYOFF_LATE_DAYS
 from protocol.contracts.lending.contract import CONTRACT, VERSION_2
@@ -167,7 +168,7 @@ def test_nothing_beyond_the_cap_is_income() -> None:
     bank = Borrowed(2, is_daily=True, cap_bp=725, suspend_days=366)
     for day in range(15):
         bank.go(7, day)
-        assert -bank.balance(l.INTEREST_INCOME) == min(8_400 + 40 * day, 8_700)
+        assert -bank.balance(Chart.INTEREST_INCOME) == min(8_400 + 40 * day, 8_700)
 
 
 @by_version(135_142, 129_600)

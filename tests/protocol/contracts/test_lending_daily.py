@@ -8,7 +8,8 @@ from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Event
 from protocol.contracts.credit import records as c
 from protocol.contracts.credit.errors import CreditError
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.events import FellDue, PutOff
@@ -62,7 +63,7 @@ def multiply(bank: Lender, loan: int, count: int) -> None:
     ctx = Context(view, REGISTRY, environment, REGISTRY.by_id[l.ID], None)
     names = ("principal_out", "accrued", "undue", "slope", "allowance")
     all_of_them = replace(state, **{name: getattr(state, name) * count for name in names})
-    free = account_key(ALICE.address, MEMBER_FREE, COOP)
+    free = account_key(ALICE.address, Chart.FREE_BALANCE, COOP)
     product, principal = get_product(view, made.product), made.principal * count
     nothing = l.State(principal_out=0, as_of=bank.day)
     post_change(ctx, made.product, product, nothing, all_of_them, free, -principal, loan)

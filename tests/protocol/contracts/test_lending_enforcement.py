@@ -4,6 +4,7 @@ from typing import Any
 
 from protocol.builtins import REGISTRY
 from protocol.contracts.credit import api as credit
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.daily_job import LOAN_GAS_MAX
 from protocol.contracts.lending.errors import LendingError
@@ -180,14 +181,19 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     claim = bank.ask("lending", "claim", loan)
     assert type(claim.owed) is int and claim.owed >= owed and claim.recovered == 0
-    for account_class in (l.PRINCIPAL, l.INTEREST_RECEIVABLE, l.PENALTY_RECEIVABLE, l.ALLOWANCE):
+    for account_class in (
+        Chart.LOANS,
+        Chart.INTEREST_RECEIVABLE,
+        Chart.PENALTIES_RECEIVABLE,
+        Chart.LOSS_ALLOWANCE,
+    ):
         assert bank.balance(account_class) == 0
-    assert bank.balance(l.PROVISIONS) == 120_000
-    assert bank.balance(l.INTEREST_INCOME) == bank.balance(l.PENALTY_INCOME) == 0
+    assert bank.balance(Chart.PROVISIONS) == 120_000
+    assert bank.balance(Chart.INTEREST_INCOME) == bank.balance(Chart.PENALTY_INCOME) == 0
     check_lending(bank)
     assert bank.code(ALICE, lending.repay(ALICE, loan, amount=1)) == LendingError.STATUS
     assert bank.do(BOB, lending.recover(BOB, loan, amount=50_000)) == (50_000,)
-    assert bank.balance(l.RECOVERIES) == -50_000
+    assert bank.balance(Chart.RECOVERIES) == -50_000
     bank.do(ALICE, members.exit(ALICE))
     bank.do(ALICE, savings.close(ALICE, bank.savings[ALICE]))
     assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
@@ -202,11 +208,11 @@ def test_the_journal_of_a_default_is_that_of_the_table() -> None:
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with()
     bank.wait_late(loan, 31)
-    assert bank.balance(l.ALLOWANCE) == -42_000  # the floor: 35 %
+    assert bank.balance(Chart.LOSS_ALLOWANCE) == -42_000  # the floor: 35 %
     bank.wait_late(loan, 91)
-    assert bank.balance(l.ALLOWANCE) == -60_000 == -bank.balance(l.PROVISIONS)
+    assert bank.balance(Chart.LOSS_ALLOWANCE) == -60_000 == -bank.balance(Chart.PROVISIONS)
     bank.wait_late(loan, 121)
-    assert bank.balance(l.ALLOWANCE) == 0 and bank.balance(l.PROVISIONS) == 120_000
+    assert bank.balance(Chart.LOSS_ALLOWANCE) == 0 and bank.balance(Chart.PROVISIONS) == 120_000
 
 
 def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_borrower() -> None:
@@ -219,7 +225,7 @@ def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_
     owed = bank.lost(loan)
     before = {who: bank.free(who) for who in (BOB, CAROL)}
     assert bank.do(ALICE, lending.recover(ALICE, loan, owed)) == (owed,)
-    assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == LoanStatus.CHARGED_OFF
+    assert bank.balance(Chart.RECOVERIES) == -owed and bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert {who: bank.free(who) for who in (BOB, CAROL)} == before
     half = sum(paid.values()) // 2
     assert bank.do(ALICE, lending.recover(ALICE, loan, half)) == (half,)
@@ -228,7 +234,7 @@ def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert bank.do(ALICE, lending.recover(ALICE, loan, amount=500_000)) == (sum(paid.values()) - half,)
     assert {who: bank.free(who) - before[who] for who in (BOB, CAROL)} == paid
-    assert bank.balance(l.RECOVERIES) == -owed and bank.loan(loan).status == LoanStatus.RECOVERED
+    assert bank.balance(Chart.RECOVERIES) == -owed and bank.loan(loan).status == LoanStatus.RECOVERED
     assert s.get_savings(View(bank.state), bank.savings[BOB]).locked == 0
     check_books(bank)
 
@@ -273,7 +279,7 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
     assert due < 60_000 and 86_000 < sum(paid.values()) <= 90_000 and abs(paid[BOB] - 2 * paid[CAROL]) <= 2
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     assert 0 <= bank.lost(loan) - (payoff - sum(paid.values())) < 50, "a day of interest"
-    assert bank.balance(l.PRINCIPAL) == bank.balance(l.ADVANCES) == 0
+    assert bank.balance(Chart.LOANS) == bank.balance(Chart.ESCROW) == 0
     rows = bank.rows_of(loan)
     assert sum(row.principal for row in rows) == 120_000
     assert rows[-1].principal == rows[-1].interest == 0

@@ -7,6 +7,7 @@ import pytest
 from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
 from protocol.contracts.lending.decisions import find_referral
@@ -177,14 +178,14 @@ def test_a_daily_loan_is_the_same_whoever_looks_and_after_a_reversal() -> None:
 def test_a_fee_that_is_spread_is_income_row_after_row() -> None:
     bank = Lender(fee_flat=1_000, spreads_fee=True)
     loan = bank.borrow(ALICE, rows=3)
-    assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (0, -1_000)
+    assert (bank.balance(Chart.FEE_INCOME), bank.balance(Chart.UNEARNED_FEES)) == (0, -1_000)
     left = []
     for row in bank.rows_of(loan):
         bank.days(row.due_day - bank.day)
         bank.run(seconds=DAY // 2)
-        left.append(-bank.balance(l.UNEARNED))
+        left.append(-bank.balance(Chart.UNEARNED_FEES))
         check_lending(bank)
-    assert left == [667, 334, 0] and bank.balance(l.FEE_INCOME) == -1_000
+    assert left == [667, 334, 0] and bank.balance(Chart.FEE_INCOME) == -1_000
 
 
 @pytest.mark.parametrize("ends", ["paid off", "charged off", "rescheduled"])
@@ -193,20 +194,22 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
     loan = bank.borrow(ALICE)
     if ends == "paid off":
         bank.pay(ALICE, loan, bank.now(loan).payoff)
-        assert bank.balance(l.FEE_INCOME) == -1_000
+        assert bank.balance(Chart.FEE_INCOME) == -1_000
         bank.do(OFFICER, lending.reverse(loan, event=1))
-        assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (0, -1_000), "as if not paid"
+        assert (bank.balance(Chart.FEE_INCOME), bank.balance(Chart.UNEARNED_FEES)) == (0, -1_000), (
+            "as if not paid"
+        )
     elif ends == "charged off":
         bank.wait_late(loan, 120)
         assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
-        assert (bank.balance(l.FEE_INCOME), bank.balance(l.UNEARNED)) == (-1_000, 0)
+        assert (bank.balance(Chart.FEE_INCOME), bank.balance(Chart.UNEARNED_FEES)) == (-1_000, 0)
     else:
         bank.wait_late(loan, 1)
         bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=4))
         bank.do(COMMITTEE1, lending.reschedule(loan))
-        assert bank.balance(l.UNEARNED) == -917 == -bank.stored(loan).fee_left
+        assert bank.balance(Chart.UNEARNED_FEES) == -917 == -bank.stored(loan).fee_left
         bank.days(bank.rows_of(loan)[0].due_day + 1 - bank.day)
-        assert bank.balance(l.UNEARNED) == -(917 - 917 // 4)
+        assert bank.balance(Chart.UNEARNED_FEES) == -(917 - 917 // 4)
     check_lending(bank)
 
 
@@ -219,7 +222,7 @@ def test_a_fund_bears_what_is_lost_as_far_as_it_reaches(given: int, borne: int) 
     loan = bank.borrow(ALICE, number=2)
     surplus = find_books(list_balances(View(bank.state), COOP), 3050)
     bank.wait_late(loan, 120)
-    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF and bank.balance(l.PROVISIONS, 2) == 120_000
+    assert bank.loan(loan).status == LoanStatus.CHARGED_OFF and bank.balance(Chart.PROVISIONS, 2) == 120_000
     balances = list_balances(View(bank.state), COOP)
     assert find_books(balances, 3030) == given - borne
     assert find_books(balances, 3050) == surplus + borne

@@ -1,5 +1,6 @@
 """lending: another schedule for what is still owed, with the borrower's word and the committee's."""
 
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
 from protocol.vm.view import View
@@ -18,11 +19,11 @@ def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
     assert bank.code(ALICE, lending.ask_plan(ALICE, loan, rows=61)) == LendingError.TERMS
     bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=24))
     assert bank.code(ALICE, lending.reschedule(loan)) == LendingError.COMMITTEE
-    owed, income = bank.now(loan).payoff, bank.balance(l.INTEREST_INCOME)
+    owed, income = bank.now(loan).payoff, bank.balance(Chart.INTEREST_INCOME)
     assert bank.do(COMMITTEE1, lending.reschedule(loan)) == (24,)
     assert (
         pick(bank.now(loan), "days_late", "due", "payoff") == (0, 0, owed)
-        and bank.balance(l.INTEREST_INCOME) == income
+        and bank.balance(Chart.INTEREST_INCOME) == income
     )
     assert bank.stored(loan).loan_class == 2 and bank.stored(loan).is_suspended
     rows = bank.rows_of(loan)

@@ -2,6 +2,7 @@
 
 from protocol.contracts.ledger.books import find_balance as find_books
 from protocol.contracts.ledger.books import list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.queries import query_claim
@@ -25,12 +26,12 @@ def test_interest_that_is_due_is_forgiven_within_a_limit_and_is_income_no_more()
     assert bank.code(OFFICER, forgive(loan, 1)) == LendingError.TOO_MUCH, "nothing is due"
     bank.days(bank.rows_of(loan)[1].due_day - bank.day)
     interest = sum(row.interest for row in bank.rows_of(loan)[:2])
-    income, due = bank.balance(l.INTEREST_INCOME), bank.now(loan).due
+    income, due = bank.balance(Chart.INTEREST_INCOME), bank.now(loan).due
     assert bank.code(ALICE, forgive(loan, 1)) == Code.ROLE
     assert bank.code(OFFICER, forgive(loan, 2_001)) == LendingError.TOO_MUCH
     assert bank.do(OFFICER, forgive(loan, 1_500)) == (interest - 1_500,)
-    assert bank.balance(l.INTEREST_INCOME) == income + 1_500
-    assert bank.now(loan).due == due - 1_500 and bank.balance(l.PRINCIPAL) == 120_000
+    assert bank.balance(Chart.INTEREST_INCOME) == income + 1_500
+    assert bank.now(loan).due == due - 1_500 and bank.balance(Chart.LOANS) == 120_000
     assert [row.interest_paid for row in bank.rows_of(loan)[:2]] == [1_200, 300], "of the oldest row first"
     assert bank.code(OFFICER, forgive(loan, interest - 1_499)) == LendingError.TOO_MUCH
     check_lending(bank)
@@ -47,11 +48,11 @@ def test_interest_that_was_no_income_yet_is_forgiven_without_a_loss() -> None:
     bank.days(bank.rows_of(loan)[0].due_day + 100 - bank.day, 5)
     assert bank.stored(loan).is_suspended
     books, due = bank.books(), sum(row.interest for row in bank.rows_of(loan)[: bank.stored(loan).due_n])
-    receivable = books[l.INTEREST_RECEIVABLE]
+    receivable = books[Chart.INTEREST_RECEIVABLE]
     assert 0 < receivable < due
     bank.do(OFFICER, forgive(loan, due))
-    assert bank.balance(l.INTEREST_RECEIVABLE) == 0
-    assert bank.balance(l.INTEREST_INCOME) == books[l.INTEREST_INCOME] + receivable
+    assert bank.balance(Chart.INTEREST_RECEIVABLE) == 0
+    assert bank.balance(Chart.INTEREST_INCOME) == books[Chart.INTEREST_INCOME] + receivable
     check_lending(bank)
 
 
@@ -102,7 +103,7 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
         assert find_books(balances, 3050) == surplus - (held[-1] - before)
         check_books(bank)
     assert held == [30_000, 49_999, 50_000, 50_000]
-    assert bank.balance(l.RECOVERIES, 2) == -(30_000 + 19_999 + 2 + 40_000), "all of it is income"
+    assert bank.balance(Chart.RECOVERIES, 2) == -(30_000 + 19_999 + 2 + 40_000), "all of it is income"
     bank.do(BOB, lending.recover(BOB, loan, amount=500_000))
     assert bank.loan(loan).status == LoanStatus.RECOVERED
     check_lending(bank, 2)

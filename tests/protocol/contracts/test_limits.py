@@ -14,6 +14,7 @@ from protocol.codec import Value
 from protocol.contracts import documents, policies
 from protocol.contracts.credit import records as credit
 from protocol.contracts.ledger import accounts
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import product_records as loan_product
 from protocol.contracts.lending import records as lending
 from protocol.contracts.multisig.records import TIERS_MAX
@@ -127,7 +128,7 @@ def test_an_argument_at_its_limit_and_one_above(limit: int, method: str, argumen
 @pytest.mark.parametrize(
     ("limit", "kept", "make"),
     [
-        (accounts.TAILS_KEPT_MAX, accounts._account_tail, lambda n: (accounts.MEMBER_FREE, 1, n)),
+        (accounts.TAILS_KEPT_MAX, accounts._account_tail, lambda n: (Chart.FREE_BALANCE, 1, n)),
         (accounts.TAILS_KEPT_MAX, accounts._is_debit_side, lambda n: (n.to_bytes(2, "big"),)),
         (pauses.PAUSE_KEYS_MAX, pauses._pause_key, lambda n: (n, 1)),
         (policies.DERIVED_ADDRESSES_MAX, policies.address_of_key, lambda n: (n.to_bytes(33, "big"),)),

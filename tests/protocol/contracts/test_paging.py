@@ -7,7 +7,8 @@ import pytest
 from protocol.builtins import BUILTINS
 from protocol.codec import Value
 from protocol.contracts import auth, grants, sched
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, Account
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import OFFICES, TIES
 from protocol.contracts.multisig import contract as multisig
 from protocol.contracts.multisig.records import BY_ACCOUNT, PENDINGS
@@ -140,11 +141,11 @@ def test_the_balances_of_an_account_are_listed_in_pages() -> None:
         view = View(MemoryState())
         for asset in range(1, count + 1):
             view.put(
-                ACCOUNT.key(OWNER, MEMBER_FREE, asset, 0),
+                ACCOUNT.key(OWNER, Chart.FREE_BALANCE, asset, 0),
                 ACCOUNT.write(Account(0, credits_posted=asset, sequence=1, journal_hash=b"")),
             )
             view.put(
-                ACCOUNT.key(OWNER, MEMBER_FREE + 1, asset, 0),
+                ACCOUNT.key(OWNER, Chart.FREE_BALANCE + 1, asset, 0),
                 ACCOUNT.write(Account(0, credits_posted=9, sequence=1, journal_hash=b"")),
             )
         page = ask(contract, "balances", view, OWNER, None)

@@ -9,7 +9,8 @@ from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
 from protocol.contracts import retirement
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.errors import RegistryError
@@ -113,7 +114,7 @@ def _move(world: World, amount: int) -> None:
     """Pay into the jar's account, or out of it, past every rule."""
     view, keys = (
         View(world.state),
-        [account_key(a, MEMBER_FREE, COOP) for a in (ALICE.address, _jar(1).address)],
+        [account_key(a, Chart.FREE_BALANCE, COOP) for a in (ALICE.address, _jar(1).address)],
     )
     for key in keys:
         open_account(view, key)
@@ -177,7 +178,7 @@ def test_more_accounts_than_are_looked_at(world: World, monkeypatch: pytest.Monk
     monkeypatch.setattr(retirement, "RETIREMENT_ACCOUNTS_MAX", 2)
     for sub, code in ((1, Code.OK), (2, Code.OK), (3, RegistryError.STILL_HOLDS)):
         view = View(world.state)
-        open_account(view, account_key(_jar(1).address, MEMBER_FREE, COOP, sub))
+        open_account(view, account_key(_jar(1).address, Chart.FREE_BALANCE, COOP, sub))
         world.state.apply(view.collect_writes())
         assert _decide(world, RETIRED).code == code
         _one(world, calls.registry.cancel_upgrade(JAR))

@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members import records as m
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberKind
@@ -198,7 +199,7 @@ def test_tax_is_kept_back_and_rounding_is_half_even() -> None:
     account = bank.open(ALICE, 100_000)
     bank.days(35)
     # The first of January to the first of February: 833.33 at the cent, a quarter of it kept back.
-    tax = get_account(View(bank.state), account_key(s.ADDRESS_OF, s.TAX_PAYABLE, COOP))
+    tax = get_account(View(bank.state), account_key(s.ADDRESS_OF, Chart.TAX_PAYABLE, COOP))
     assert tax is not None and tax.credits_posted == 208
     assert bank.balance(account) == 100_000 + 833 - 208
     check_books(bank)
@@ -410,8 +411,8 @@ def test_interest_does_not_ask_on_which_days_there_were_blocks(kind: str, months
         assert daily.balance(account) == rare.balance(account)
         assert daily.exact(account) == rare.exact(account)
     assert replace(find_total(daily), job=0) == replace(find_total(rare), job=0)
-    for account_class in (s.INTEREST_COST, s.INTEREST_PAYABLE, s.TAX_PAYABLE):
-        number = 0 if account_class == s.TAX_PAYABLE else 1
+    for account_class in (Chart.INTEREST_COST, Chart.INTEREST_PAYABLE, Chart.TAX_PAYABLE):
+        number = 0 if account_class == Chart.TAX_PAYABLE else 1
         key = account_key(s.ADDRESS_OF, account_class, COOP, number)
         first, second = (get_account(View(bank.state), key) for bank in banks)
         assert first is not None and second is not None and first.credit_balance == second.credit_balance

@@ -5,7 +5,8 @@ from bisect import bisect_left
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.ledger.accounts import ACCOUNT, CLOSED, MEMBER_FREE, account_key, get_account
+from protocol.contracts.ledger.accounts import ACCOUNT, CLOSED, account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.savings import exits
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.errors import SavingsError
@@ -103,7 +104,7 @@ def test_who_cannot_be_paid_holds_up_nobody() -> None:
     bank, accounts = short_bank()
     for who in (ALICE, BOB):
         bank.do(who, savings.queue_exit(who, accounts[who], amount=300))
-    key = account_key(ALICE.address, MEMBER_FREE, COOP)
+    key = account_key(ALICE.address, Chart.FREE_BALANCE, COOP)
     row = get_account(View(bank.state), key)
     assert row is not None
     view = View(bank.state)

@@ -5,10 +5,11 @@ from random import Random
 
 import pytest
 
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.savings import records as s
 from protocol.contracts.savings.contract import VERSION_2
-from protocol.contracts.savings.methods import CODE_WITHDRAW, lock, seize
+from protocol.contracts.savings.methods import lock, seize
 from protocol.contracts.savings.records import ProductKind
 from protocol.vm.program import literal
 from protocol.vm.view import View
@@ -78,7 +79,13 @@ def test_accounts_and_books_agree_with_a_plain_model(seed: int) -> None:
             part = bank.balance(number) // 3
             with bank.open_context() as ctx:
                 lock(ctx, number, part)
-                seize(ctx, number, part, account_key(BOB.address, MEMBER_FREE, COOP), CODE_WITHDRAW)
+                seize(
+                    ctx,
+                    number,
+                    part,
+                    account_key(BOB.address, Chart.FREE_BALANCE, COOP),
+                    PostingCode.SAVINGS_OUT,
+                )
         elif step == "end" and earned:
             number = chance.choice(list(earned))
             back = bank.balance(number) + round(earned.pop(number))

@@ -8,13 +8,13 @@ from hypothesis import strategies as st
 
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import (
-    MEMBER_FREE,
     AccountName,
     account_key,
     get_account,
     open_account,
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import get_savings
 from protocol.contracts.security import api
@@ -45,7 +45,7 @@ from tests.protocol.ledger_world import (
 DAN, EVE, VALUER1, VALUER2 = (person(name) for name in ("dan", "eve", "valuer1", "valuer2"))
 GOLD = 2
 LOAN = 7
-PAID_TO = account_key(person("lending").address, MEMBER_FREE, COOP)
+PAID_TO = account_key(person("lending").address, Chart.FREE_BALANCE, COOP)
 
 
 def offer(who: Person, account: int, amount: int, loan: int = LOAN) -> Value:
@@ -110,10 +110,10 @@ class Vault(Coop):
         return row.credit_balance
 
     def memorandum(self) -> int:
-        return find_balance(list_balances(View(self.state), COOP), r.GUARANTEES)
+        return find_balance(list_balances(View(self.state), COOP), Chart.GUARANTEES)
 
     def gold(self, who: Person) -> int:
-        row = get_account(View(self.state), account_key(who.address, MEMBER_FREE, GOLD))
+        row = get_account(View(self.state), account_key(who.address, Chart.FREE_BALANCE, GOLD))
         return 0 if row is None else row.credit_balance
 
 

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import bind, unbind
@@ -203,7 +204,7 @@ def test_holding_at_the_limit_and_one_beyond(coop: Coop) -> None:
     assert (receipt.reason.limit, receipt.reason.actual) == (20, 21)
     assert coop.do(ALICE, shares.buy(ALICE, class_=1, shares=20)) == (20,)
     assert coop.code(ALICE, shares.pay_instalment(ALICE, class_=1, amount=1)) == SharesError.MAX_HOLDING
-    assert coop.free(ALICE) == 0 and total(coop, s.SHARE_CAPITAL) == 1_000
+    assert coop.free(ALICE) == 0 and total(coop, Chart.SHARE_CAPITAL) == 1_000
 
 
 def test_who_buys(coop: Coop) -> None:
@@ -224,9 +225,9 @@ def test_price_beyond_an_amount(coop: Coop) -> None:
 
 def test_instalments_become_shares_when_they_are_whole(coop: Coop) -> None:
     assert coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=PAR - 1)) == (0,)
-    assert (total(coop, s.ESCROW), total(coop, s.SHARE_CAPITAL)) == (PAR - 1, 0)
+    assert (total(coop, Chart.ESCROW), total(coop, Chart.SHARE_CAPITAL)) == (PAR - 1, 0)
     assert coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=PAR + 2)) == (2,)
-    assert (total(coop, s.ESCROW), total(coop, s.SHARE_CAPITAL)) == (1, 2 * PAR)
+    assert (total(coop, Chart.ESCROW), total(coop, Chart.SHARE_CAPITAL)) == (1, 2 * PAR)
     assert coop.member(1).shares_paid == 2 * PAR
     assert coop.do(ALICE, shares.return_instalment(ALICE, class_=1)) == (1,)
     assert coop.code(ALICE, shares.return_instalment(ALICE, class_=1)) == SharesError.NOTHING
@@ -286,7 +287,7 @@ def test_first_come_first_served(coop: Coop) -> None:
     assert coop.do(CAROL, redeem()) == (3,)
     assert coop.code(CAROL, redeem()) == SharesError.NO_REQUEST
     assert coop.code(CAROL, shares.redeem(class_=9, items=1)) == SharesError.UNKNOWN_CLASS
-    assert total(coop, s.SHARE_CAPITAL) == 13 * PAR
+    assert total(coop, Chart.SHARE_CAPITAL) == 13 * PAR
     check_books(coop)
 
 
@@ -370,8 +371,8 @@ def test_par_less_losses_reserves_first(coop: Coop) -> None:
     assert coop.ask("shares", "price", 1) == 33
     coop.do(CAROL, redeem())
     assert coop.free(BOB) == 500 + 99
-    assert total(coop, s.SURPLUS) == 3 * (PAR - 33)
-    assert total(coop, s.SHARE_CAPITAL) == 17 * PAR
+    assert total(coop, Chart.SURPLUS) == 3 * (PAR - 33)
+    assert total(coop, Chart.SHARE_CAPITAL) == 17 * PAR
     assert coop.ask("shares", "price", 1) == 33  # who stays is not worse off
     check_books(coop)
 
@@ -460,8 +461,8 @@ def check_shares(coop: Coop) -> None:
     """Check holdings against capital, escrow, the class's sums, requests, pledges and ties."""
     view = View(coop.state)
     held = {s.HOLDINGS.parts(key): row for key, row in s.HOLDINGS.scan(view)}
-    assert sum(row.count for row in held.values()) * PAR == total(coop, s.SHARE_CAPITAL)
-    assert sum(row.instalment for row in held.values()) == total(coop, s.ESCROW)
+    assert sum(row.count for row in held.values()) * PAR == total(coop, Chart.SHARE_CAPITAL)
+    assert sum(row.instalment for row in held.values()) == total(coop, Chart.ESCROW)
     share = s.get_class(view, 1)
     assert share.count == sum(row.count for row in held.values())
     requests = [row for _, row in s.REQUESTS.scan(view)]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.contracts.shares import records as s
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.shares.contract import VERSION_2
 from protocol.contracts.shares.errors import SharesError
 from tests.protocol.calls import shares
@@ -58,7 +58,7 @@ def test_a_payment_after_a_loss_is_rounded_once(par: int, count: int, paid: int,
     coop.take(VERSION_2)
     done = coop.do(BOB, redeem()) if is_queued else coop.gov(shares.redeem_all(member=1))
     assert (done, coop.free(ALICE)) == ((count,), paid)
-    assert total(coop, s.SHARE_CAPITAL) == (1_000 - count) * par
+    assert total(coop, Chart.SHARE_CAPITAL) == (1_000 - count) * par
     check_books(coop)
 
 

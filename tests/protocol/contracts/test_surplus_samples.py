@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from protocol.contracts.ledger.accounts import FROZEN_IN, AccountName
-from protocol.contracts.shares.methods import CODE_BUY
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.shares.records import get_holding
 from protocol.contracts.surplus import paying, plans, queries
 from protocol.contracts.surplus.allocation import (
@@ -17,9 +17,6 @@ from protocol.contracts.surplus.allocation import (
 )
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.surplus.records import (
-    CODE_DECLARED,
-    CODE_KEPT,
-    CODE_PAID,
     Destination,
     Line,
     PlanState,
@@ -32,7 +29,6 @@ from protocol.contracts.surplus.records import (
 )
 from protocol.contracts.surplus.rows import Payout, count_samples, make_payout
 from protocol.contracts.treasury import closing
-from protocol.contracts.treasury.funds import CODE_CLOSE
 from protocol.errors import CallFailed
 from protocol.vm.program import NO_ACTOR, acted_by
 from protocol.vm.records import to_value
@@ -125,9 +121,9 @@ def test_a_chain_books_and_pays_what_the_example_says(case: dict[str, Any]) -> N
     world = found_coop(example, payout)
     assert plans.read_books(View(world.state), example.terms) == example.get_books()
     plan, kept = world.prepare(example.terms, payout), world.create_class()
-    before, closed = world.trial_balance(), world.list_legs(CODE_CLOSE)
+    before, closed = world.trial_balance(), world.list_legs(PostingCode.YEAR_CLOSED)
     world.gov(plans.declare.instruction(plan, kept))
-    legs = Counter(world.list_legs(CODE_DECLARED, CODE_CLOSE)) - Counter(closed)
+    legs = Counter(world.list_legs(PostingCode.SURPLUS_DECLARED, PostingCode.YEAR_CLOSED)) - Counter(closed)
     found = [[str(dr.class_), name_class(cr.class_, cr.sub), amount] for dr, cr, amount, _ in legs.elements()]
     assert sorted(found) == sorted(expect["entries"])
     check_steps(
@@ -193,7 +189,7 @@ def test_years_from_july_close_with_their_own_months_and_late_bills(case: dict[s
     for expected in case["expect"]:
         question, done = (
             closing.query_year.question(COOP, expected["year"] + later),
-            world.list_legs(CODE_CLOSE),
+            world.list_legs(PostingCode.YEAR_CLOSED),
         )
         before = world.read(question)
         assert world.do(BOARD1, treasury.close_year(COOP, expected["year"] + later)) == (expected["result"],)
@@ -201,7 +197,7 @@ def test_years_from_july_close_with_their_own_months_and_late_bills(case: dict[s
         assert [one for one in world.read(question).classes if one.closing] == [
             one for one in before.classes if one.closing
         ]
-        legs = [leg for leg in world.list_legs(CODE_CLOSE) if leg not in done]
+        legs = [leg for leg in world.list_legs(PostingCode.YEAR_CLOSED) if leg not in done]
         assert [[str(dr.class_), str(cr.class_), amount] for dr, cr, amount, _ in legs] == expected["entries"]
 
 
@@ -243,14 +239,20 @@ def test_each_row_is_paid_as_the_member_chose_or_waits(case: dict[str, Any]) -> 
     world.close(result=gross)
     plan = world.prepare(Terms(COOP, 2026, (Line("Refund", HOURS, pool=gross),)), payout)
     world.gov(plans.declare.instruction(plan, given["kept_class"]))
-    bought = Counter(world.list_legs(CODE_BUY))
+    bought = Counter(world.list_legs(PostingCode.SHARES_BOUGHT))
     world.pay_part(plan, payout)
 
     def name(member: int, debit: AccountName, credit: AccountName, amount: int) -> list[Any]:
         return [member, str(debit.class_), str(credit.class_), amount]
 
-    found = [name(read_member(ref), *leg) for *leg, ref in world.list_legs(CODE_KEPT, CODE_PAID)]
-    found += [name(leg[1].sub, *leg) for *leg, _ in (Counter(world.list_legs(CODE_BUY)) - bought).elements()]
+    found = [
+        name(read_member(ref), *leg)
+        for *leg, ref in world.list_legs(PostingCode.SURPLUS_KEPT, PostingCode.SURPLUS_PAID)
+    ]
+    found += [
+        name(leg[1].sub, *leg)
+        for *leg, _ in (Counter(world.list_legs(PostingCode.SHARES_BOUGHT)) - bought).elements()
+    ]
     assert sorted(found) == sorted(expect["entries"])
     claims = [
         one for who in world.people.values() for one in world.read(queries.query_claims.question(who.address))

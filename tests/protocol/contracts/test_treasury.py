@@ -6,6 +6,7 @@ from hypothesis import strategies as st
 
 from protocol.codec import Value
 from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import records as t
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import PaymentState
@@ -157,7 +158,7 @@ def test_one_approval_up_to_the_first_tier(coop: Coop) -> None:
     assert coop.ask("treasury", "waiting", PaymentState.REQUESTED) == (coop.ask("treasury", "payment", 1),)
     assert coop.do(T1, treasury.approve(payment=1)) == (PaymentState.PAID,)
     assert coop.free(BOB) == 100 and line(coop) == (600, 100, 0) and fund(coop) == (500, 900)
-    assert (total(coop, t.COST), total(coop, t.SURPLUS)) == (100, 100)
+    assert (total(coop, Chart.EXPENSES), total(coop, Chart.SURPLUS)) == (100, 100)
     assert coop.code(T2, treasury.approve(payment=1)) == TreasuryError.STATE
     assert coop.code(T2, treasury.pay(payment=1)) == TreasuryError.STATE
     assert coop.code(T2, treasury.reject(payment=1)) == TreasuryError.STATE
@@ -416,7 +417,7 @@ def test_a_year_is_closed_once_and_when_it_is_over(coop: Coop) -> None:
         before.liabilities,
         before.equity,
     ) and pick(after, "income", "cost", "result", "is_balanced") == (0, 0, 0, True)
-    assert total(coop, t.SURPLUS) == 100 - 80
+    assert total(coop, Chart.SURPLUS) == 100 - 80
     assert coop.ask("treasury", "closed_year", COOP, YEAR) == -80
     assert coop.ask("treasury", "closed_year", COOP, YEAR - 1) is None
     check_books(coop)
@@ -516,7 +517,7 @@ def check_treasury(coop: Coop) -> None:
     for payment in payments:
         assert payment.requester not in payment.approvals and payment.payee not in payment.approvals
         assert len(payment.approvals) == len(set(payment.approvals))
-    assert sum(row.spent for row in lines.values()) == total(coop, t.COST)
+    assert sum(row.spent for row in lines.values()) == total(coop, Chart.EXPENSES)
     report = coop.ask("treasury", "report", COOP)
     assert report.is_balanced is True
 

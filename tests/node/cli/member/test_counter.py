@@ -5,7 +5,8 @@ import json
 import pytest
 
 from node.localnet.demo_genesis import demo_address, demo_key
-from protocol.contracts.ledger.accounts import MEMBER_FREE, account_key, get_account
+from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account
 from protocol.vm.view import View
 
@@ -22,7 +23,7 @@ def letter(typed):
 def free_balance(typed, letter):
     with typed.chain.store.view() as state:
         row = get_account(
-            View(state), account_key(typed.home.find_address(letter["address"]), MEMBER_FREE, 1)
+            View(state), account_key(typed.home.find_address(letter["address"]), Chart.FREE_BALANCE, 1)
         )
     return row.credit_balance, row.debits_pending
 

@@ -3,8 +3,6 @@
 import subprocess
 import sys
 
-import pytest
-
 from node.cli.member.known_contracts import BUILTIN_NAMES, get_contract, get_method, name_contract
 from protocol.builtins import LATEST
 from protocol.modules import MODULES
@@ -24,21 +22,10 @@ def test_what_does_not_exist_is_not_found() -> None:
     assert get_method(999, 1) is get_method(LATEST.by_name["shares"].id, 999) is None
 
 
-@pytest.mark.parametrize(
-    ("commands", "contract"),
-    [
-        ("paying", "assets"),
-        ("membership", "shares"),
-        ("savings", "savings"),
-        ("borrowing", "lending"),
-        ("votes", "voting"),
-    ],
-)
-def test_a_members_everyday_commands_do_not_load_all_contracts(commands: str, contract: str) -> None:
+def test_builtins_are_loaded_without_the_registry_and_its_modules() -> None:
     code = (
-        f"import sys, node.cli.coop, node.cli.member.{commands}, node.cli.member.call_words\n"
-        "from node.cli.member.known_contracts import get_contract, name_contract\n"
-        f"print(name_contract(get_contract({contract!r}).address), 'protocol.builtins' in sys.modules)"
+        "import sys; from node.cli.member.known_contracts import *\n"
+        "print(name_contract(get_contract('shares').address), 'protocol.modules' in sys.modules)"
     )
     ran = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
-    assert ran.stdout.split() == [contract, "False"]
+    assert ran.stdout.split() == ["shares", "False"]

@@ -5,11 +5,12 @@ import pytest
 from node.cli.operator.money_check import find_money_faults
 from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, make_genesis, make_operators
 from protocol import codec
-from protocol.contracts.ledger.accounts import ACCOUNT, MEMBER_FREE, TOTAL, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.transition import apply_genesis
 from protocol.vm.view import MemoryState
 
-KEY = ACCOUNT.prefix + account_key(demo_address("ada"), MEMBER_FREE, CURRENCY_NUMBER)
+KEY = ACCOUNT.prefix + account_key(demo_address("ada"), Chart.FREE_BALANCE, CURRENCY_NUMBER)
 
 
 @pytest.fixture

@@ -1,0 +1,135 @@
+"""The chart of accounts, and the codes that say why money was posted.
+
+*Source*: docs/internals/ledger.md#books.
+"""
+
+from typing import Final
+
+from protocol.vm.kinds import Choice
+
+
+class Chart(Choice):
+    """Classes of accounts: 1xxx assets, 2xxx debts, 3xxx equity, 4xxx income, 5xxx cost, 9xxx memoranda."""
+
+    BANK: Final = 1010
+    CASH: Final = 1020
+    LOANS: Final = 1110
+    INTEREST_RECEIVABLE: Final = 1120
+    PENALTIES_RECEIVABLE: Final = 1130
+    LOSS_ALLOWANCE: Final = 1190
+    INVESTMENTS: Final = 1410
+    EQUIPMENT: Final = 1510
+    OTHER_CLAIMS: Final = 1610
+
+    FREE_BALANCE: Final = 2010
+    SAVINGS: Final = 2020
+    TERM_DEPOSITS: Final = 2030
+    ESCROW: Final = 2040
+    """Money set aside in a contract: instalments, advances, deposits, and all of a plugin's."""
+    DUE_TO_MEMBERS: Final = 2050
+    INTEREST_PAYABLE: Final = 2060
+    UNEARNED_FEES: Final = 2080
+    TAX_PAYABLE: Final = 2090
+    PAYABLES: Final = 2110
+    BORROWINGS: Final = 2120
+    SUSPENSE: Final = 2190
+
+    SHARE_CAPITAL: Final = 3010
+    RESERVES: Final = 3020
+    FUNDS: Final = 3030
+    SURPLUS: Final = 3050
+    OPENING_BALANCE: Final = 3990
+
+    INTEREST_INCOME: Final = 4010
+    FEE_INCOME: Final = 4020
+    PENALTY_INCOME: Final = 4030
+    RECOVERIES: Final = 4040
+    OTHER_INCOME: Final = 4090
+    INCOME_CLOSED: Final = 4990
+    """With `COST_CLOSED`: what closed years have moved into the surplus; the other classes go on."""
+
+    INTEREST_COST: Final = 5010
+    EXPENSES: Final = 5020
+    PROVISIONS: Final = 5030
+    COST_CLOSED: Final = 5990
+
+    GUARANTEES: Final = 9010
+    GUARANTEES_CONTRA: Final = 9011
+
+
+class PostingCode(Choice):
+    """Why a leg was posted; its hundreds are the number of the contract. A plugin posts under its number."""
+
+    GAS_FEE: Final = 201
+
+    CASH_IN: Final = 1602
+    CASH_OUT: Final = 1604
+    PAYMENT: Final = 1606
+    CASH_TO_BANK: Final = 1608
+    CASH_FROM_BANK: Final = 1610
+    ESCROW_PAID: Final = 1612
+
+    ENTRY_FEE: Final = 1702
+    ENTRY_FEE_BACK: Final = 1704
+
+    FUND_APPROPRIATED: Final = 2002
+    FUND_GIFT: Final = 2004
+    FUND_TRANSFER: Final = 2006
+    YEAR_CLOSED: Final = 2008
+    COOP_PAID: Final = 2010
+    FUND_USED: Final = 2012
+    FUND_LOSS: Final = 2014
+    FUND_LOSS_BACK: Final = 2016
+    BOOKED: Final = 2018
+
+    PROPOSAL_DEPOSIT: Final = 2202
+    PROPOSAL_DEPOSIT_BACK: Final = 2204
+    PROPOSAL_DEPOSIT_LOST: Final = 2206
+
+    SHARES_BOUGHT: Final = 2302
+    SHARES_INSTALMENT: Final = 2304
+    SHARES_INSTALMENT_BACK: Final = 2306
+    SHARES_REDEEMED: Final = 2308
+    SHARES_LOSS: Final = 2310
+    SHARES_REFUNDED: Final = 2312
+    SHARES_CLAIMED: Final = 2314
+
+    SURPLUS_DECLARED: Final = 2402
+    SURPLUS_TAX: Final = 2404
+    SURPLUS_KEPT: Final = 2406
+    SURPLUS_PAID: Final = 2408
+    SURPLUS_CLAIMED: Final = 2410
+    SURPLUS_LAPSED: Final = 2412
+
+    SAVINGS_ACCRUED: Final = 3002
+    SAVINGS_ACCRUED_BACK: Final = 3004
+    SAVINGS_INTEREST: Final = 3006
+    SAVINGS_TAX: Final = 3008
+    SAVINGS_IN: Final = 3010
+    SAVINGS_OUT: Final = 3012
+    SAVINGS_OUT_QUEUED: Final = 3014
+
+    LOAN_ACCRUED: Final = 3102
+    LOAN_ACCRUED_BACK: Final = 3104
+    LOAN_MOVED: Final = 3106
+    LOAN_PENALTY: Final = 3108
+    LOAN_ALLOWANCE: Final = 3110
+    GENERAL_ALLOWANCE: Final = 3112
+    LOAN_FEE_DEFERRED: Final = 3114
+    LOAN_FEE_EARNED: Final = 3116
+    LOAN_FEE: Final = 3122
+    LOAN_SET_OFF: Final = 3130
+    LOAN_RECOVERED: Final = 3132
+    LOAN_PROCEEDS_REST: Final = 3134
+
+    GUARANTEE_GIVEN: Final = 3310
+    GUARANTEE_ENDED: Final = 3312
+    GUARANTEE_CALLED: Final = 3314
+    COLLATERAL_PLEDGED: Final = 3316
+    COLLATERAL_BACK: Final = 3318
+    COLLATERAL_SOLD: Final = 3320
+    COLLATERAL_REST: Final = 3322
+    COLLATERAL_COLLECTED: Final = 3324
+    GUARANTOR_REPAID: Final = 3326
+
+    BROUGHT_IN: Final = 4902

@@ -8,7 +8,8 @@ from node.cli.operator.year_standing import load_standing
 from node.cli.terminal import Failure
 from node.config import Config
 from node.store.store import Store
-from tests.node.year.year_chain import ASSET, CLERK, SHOP, address_of
+from tests.node.year.lived_samples import write_address
+from tests.node.year.year_chain import ASSET, CLERK, SHOP, TILL, address_of
 
 
 @pytest.fixture
@@ -52,3 +53,22 @@ def test_only_the_next_year_is_closed(unclosed, load):
         with pytest.raises(Failure) as raised:
             load(year)
         assert why in raised.value.why
+
+
+def test_a_statement_is_compared_with_the_books_of_its_time(unclosed, load, terminal):
+    def attest(amount):
+        """The till brings 10.00 between the time of the statement and its attestation."""
+        as_of = unclosed.now
+        unclosed.own(SHOP, "assets.settle", address_of(TILL), ASSET, 1_000, b"%d" % as_of)
+        unclosed.own(SHOP, "assets.attest", ASSET, amount, bytes(32), as_of)
+        return [one.kind for one in load().missing if one.kind != "depreciation"]
+
+    unclosed.own(SHOP, "assets.settle", address_of(TILL), ASSET, 5_000, b"first")
+    assert attest(6_000) == ["differs"]
+    assert (
+        f"{write_address(SHOP)} had 60.00 on 2027-02-10 by its statement, and 50.00 by" in load().describe()
+    )
+    assert attest(6_000) == ["short"]
+    assert attest(6_999) == ["short", "differs"]
+    terminal.language = "zh"
+    assert "对账单余额为 69.99，账面为 70.00" in load().describe()

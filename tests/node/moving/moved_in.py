@@ -185,12 +185,10 @@ class LocalChain(SmallChain):
         with self.store.view() as view:
             return view.height, MemoryState(dict(view.items()))
 
-    def do(self, *calls, key=None):
+    def do(self, *calls, key=None, gas=200_000):
         """Run calls as the founder, or with another key; returns the receipt."""
         key = key or self.sitting.own
-        tx = build_transaction(
-            self.genesis, address_of_key(key.public_key), calls, 200_000, self.read_clock()
-        )
+        tx = build_transaction(self.genesis, address_of_key(key.public_key), calls, gas, self.read_clock())
         signed = sign_transaction(self.genesis, tx, key)
         self.gateway.daemon.commit(signed)
         return decode_receipt(self.store.receipt(signed.id)[2])

@@ -3,47 +3,57 @@
 ./scripts/bench year [MEMBERS]
 
 Each member has 100 journal rows: 32 deposits, 12 purchases of shares and 6 payments to a shop, each on both
-sides. Members and rows are written as a store has them; plan, vote and payment are executed. The limits for
-100,000 members: 5 minutes and 1 GB for the list, an hour for the payment, 500,000 gas a part.
+sides. Members and rows are written as a store has them; plan, vote and payment are executed. The list is
+made three times: by a node's worker, by `coopd year try`, and by the third of three real nodes, which began
+with a snapshot and fetches the rows. Memory is what a process and its children have beside the mapped store.
+The limits for 100,000 members: 5 minutes and 1 GB for a list, an hour for the payment, 500,000 gas a part.
 """
 
-import os
+import json
+import resource
+import shutil
 import subprocess
 import sys
 import tempfile
 import time
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from node.exports.postings import roll
 from node.store.store import Store
-from node.year.fetched_rows import PAGE_ROWS_MAX
+from node.transactions.executor import Executor
 from node.year.list_file import ListFile
 from node.year.list_sender import PARTS_UNDER_WAY, PAUSE_SECONDS
-from node.year.measures import list_prefixes
-from node.year.peer_journal import find_page
 from protocol import codec
-from protocol.contracts.ledger.accounts import Side, account_key, open_account
+from protocol.contracts.ledger.accounts import ACCOUNT, Side, account_key, open_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
-from protocol.contracts.surplus.records import PLANS, Line, Measure, PlanState, Sample, Source, Terms
+from protocol.contracts.surplus.records import PLANS, PlanState
 from protocol.merkle.tree import StateTree
 from protocol.transition import apply_genesis
 from protocol.vm import records
 from protocol.vm.view import MemoryState, View
+from tests.bench.measure import read_cpu_seconds
+from tests.cluster.real_cluster import wait_until
+from tests.cluster.year_cluster import NODES, hand_over
 from tests.node.store.chain_maker import address
+from tests.node.year.lived_samples import read_terms, write_address
 from tests.node.year.year_chain import ASSET, SHOP, YearChain, address_of, pay, send_confirmations, vote_for
 
 WEEKS_OF_SAVING, WEEKS_OF_SHARES, WEEKS = 32, 44, 50
-BLOCK_MEMBERS, PAGES_TIMED = 1_000, 50
+WEEK_SECONDS, BLOCK_MEMBERS = 7 * 86_400, 1_000
 SHOP_BALANCE = account_key(address_of(SHOP), Chart.FREE_BALANCE, ASSET)
-LINES = (
-    Line("interest", Measure(Source.SAVINGS, 0, Sample.LOWEST_OF_MONTH), 20_000, tax_bp=1_500, cost=True),
-    Line("bonus", Measure(Source.SAVINGS, 0, Sample.DAILY), 5_000, tax_bp=1_500),
-    Line("dividend", Measure(Source.SHARES, 1, Sample.MONTH_END), 50_000, tax_bp=500, stay=True),
-    Line("refund", Measure(Source.PAID_TO, account=address_of(SHOP)), pool=10**9, kept_bp=5_000),
-)
+PLAN = f"""year = 2040
+line = [
+  {{ name = "interest", points = "savings, lowest of month", rate = "2 %", tax = "15 %", cost = true }},
+  {{ name = "bonus", points = "savings, daily", rate = "0.5 %", tax = "15 %" }},
+  {{ name = "dividend", points = "shares 1, month end", rate = "5 %", tax = "5 %", stay = true }},
+  {{ name = "refund", points = "paid to {write_address(SHOP)}", pool = "10,000,000.00", kept = "50 %" }},
+]
+"""
 
 
 def list_accounts(member):
@@ -71,61 +81,115 @@ class LargeChain(YearChain):
             shares.HELD_AT.put(view, shares.HELD_AT.key(n, 1, HEIGHT_LAST), shares.Held(5_000 + n))
             for account in list_accounts(n):
                 open_account(view, account)
+        self._note_rows(view)
         items = state.items() | view.collect_writes()
         Store.create(path, self.genesis, items, StateTree.build(self.genesis.tree_bits, items.items()).root)
+
+    def _note_rows(self, view):
+        """Let the first state have the rolling hashes of the rows to come, which vouch for fetched ones."""
+        ends = {}
+        for _, rows in self._walk_blocks():
+            for key, row in rows:
+                ends[key[:-6]] = key[-6:], roll(ends.get(key[:-6], (0, bytes(32)))[1], row)
+        for account, (sequence, rolled) in ends.items():
+            key, number = ACCOUNT.prefix + account, int.from_bytes(sequence, "big")
+            ACCOUNT.put(
+                view, key, records.replace(ACCOUNT.get(view, key), sequence=number, journal_hash=rolled)
+            )
 
     def _add_rows(self, commit):
         rows, self.rows = self.rows, ()
         return replace(commit, journal=(*commit.journal, *rows))
 
     def write_journal(self):
-        accounts = [(n, *list_accounts(n)) for n in self.members]
+        for when, rows in self._walk_blocks():
+            self.rows = rows
+            self.commit_later(when - self.now)
+
+    def _walk_blocks(self):
+        """Walk the time and the rows of each block."""
+        accounts, height = [(n, *list_accounts(n)) for n in self.members], 0
         for week in range(WEEKS):
-            self.commit_later(7 * 86_400)
             for first in range(0, len(accounts), BLOCK_MEMBERS):
-                self.rows = list(self._list_rows(week, accounts[first : first + BLOCK_MEMBERS]))
-                self.commit()
+                height += 1
+                when = self.genesis.time_ms // 1_000 + (week + 1) * WEEK_SECONDS + height
+                yield when, list(self._list_rows(week, when, height, accounts[first : first + BLOCK_MEMBERS]))
 
-    def _list_rows(self, week, accounts):
-        when, height, turn = self.now + 1, self.executor.head.height + 1, (week + 1).to_bytes(6, "big")
+    def _list_rows(self, week, when, height, accounts):
         for n, free, saved, capital in accounts:
-            other, sequence = saved if week < WEEKS_OF_SAVING else capital, turn
-            if week >= WEEKS_OF_SHARES:
-                other, sequence = SHOP_BALANCE, (week * self.members.stop + n).to_bytes(6, "big")
+            if week < WEEKS_OF_SAVING:
+                other, sequence = saved, week + 1
+            elif week < WEEKS_OF_SHARES:
+                other, sequence = capital, week - WEEKS_OF_SAVING + 1
+            else:
+                other, sequence = SHOP_BALANCE, (week - WEEKS_OF_SHARES) * len(self.members) + n - 1
             rest = (5_000 + n, 3010, b"", (5_000 + n) * (week + 1))
-            yield free + turn, codec.encode((when, height, 0, other, Side.DEBIT, *rest))
-            yield other + sequence, codec.encode((when, height, 0, free, Side.CREDIT, *rest))
+            yield (
+                free + (week + 1).to_bytes(6, "big"),
+                codec.encode((when, height, 0, other, Side.DEBIT, *rest)),
+            )
+            yield (
+                other + sequence.to_bytes(6, "big"),
+                codec.encode((when, height, 0, free, Side.CREDIT, *rest)),
+            )
 
 
-def measure_list(chain, folder, number):
-    command = [sys.executable, "-m", "node.year.worker", str(chain.path), str(folder), str(number), "0"]
-    own_kb = 0
-    with subprocess.Popen(command) as worker:
-        while not (ended := os.wait4(worker.pid, os.WNOHANG))[0]:
-            status = Path(f"/proc/{worker.pid}/status").read_text().partition("RssAnon:")[2].split()
-            own_kb = max(own_kb, int(status[0]) if status else 0)
-            time.sleep(0.05)
-    assert ended[1] == 0
-    file, members = ListFile(folder, number, chain.read(PLANS, number)), len(chain.members)
-    print(
-        f"list of {members:,} members, {2 * WEEKS * members:,} journal rows: "
-        f"{ended[2].ru_utime + ended[2].ru_stime:.1f} s of CPU, at most {own_kb / 1e3:,.0f} MB beside the "
-        f"mapped store, a file of {file.path.stat().st_size / 1e6:,.1f} MB",
-        flush=True,
-    )
-    return file
+def read_own_mb(pid):
+    """Return the memory of a process and its children, without mapped files."""
+    with suppress(OSError, IndexError):
+        own_kb = int(Path(f"/proc/{pid}/status").read_text().partition("RssAnon:")[2].split()[0])
+        children = " ".join(file.read_text() for file in Path(f"/proc/{pid}/task").glob("*/children"))
+        return own_kb / 1e3 + sum(map(read_own_mb, children.split()))
+    return 0
 
 
-def measure_serving(chain):
-    """A node that began with a snapshot asks a peer for the rows; this times the peer, on the first pages."""
-    prefix = start = list_prefixes(LINES[0].points, ASSET)[0]
-    began, pages = time.process_time(), 0
-    while start and pages < PAGES_TIMED:
-        start, pages = find_page(chain.store, prefix, start, chain.executor.head.height)[1], pages + 1
-    seconds, rows = (time.process_time() - began) / pages, WEEKS * len(chain.members)
-    print(
-        f"serving {rows:,} rows to a peer: {seconds * rows / PAGE_ROWS_MAX:,.1f} s of CPU, by {pages} pages"
-    )
+def watch_memory(pid, is_done):
+    """Return the most memory that a process has until something is done."""
+    seen = []
+    wait_until(lambda: seen.append(read_own_mb(pid)) or is_done(), "the list", 0.1)
+    return max(seen)
+
+
+def measure_command(name, module, *arguments):
+    """Return what it has printed."""
+    began = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    with subprocess.Popen(
+        [sys.executable, "-m", module, *map(str, arguments)], stdout=subprocess.PIPE
+    ) as one:
+        most, said = watch_memory(one.pid, lambda: one.poll() is not None), one.stdout.read()
+    assert one.returncode == 0, said
+    seconds = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - began
+    print(f"{name}: {seconds:.1f} s of CPU, at most {most:,.0f} MB", flush=True)
+    return said
+
+
+def measure_nodes(chain, file, number):
+    """n1 and n2 are given the list, so that they only serve rows."""
+    plan, summary = chain.read(PLANS, number), file.load_summary()
+
+    def give_lists(operators):
+        for node in NODES[:2]:
+            shutil.copytree(file.path.parent, operators.config(node).lists_path)
+        (toml := chain.home / "plan.toml").write_text(PLAN)
+        line = ("year", "try", toml, "--json", "--home", operators.home / "n1")
+        assert (
+            json.loads(measure_command("coopd year try", "node", *line))["root"] == f"0x{summary.root.hex()}"
+        )
+
+    with hand_over(chain, (), "en", give_lists) as operators:
+        began, fetched = time.monotonic(), ListFile(operators.config("n3").lists_path, number, plan)
+        *peers, late = (node.daemon.pid for node in operators.net.state.nodes)
+        most = watch_memory(late, fetched.path.exists)
+        assert fetched.load_summary() == summary
+        size = sum(one.stat().st_size for one in fetched.path.parent.glob("*.rows"))
+        print(
+            f"a node that began with a snapshot: {read_cpu_seconds(late):.1f} s of CPU since its start, at "
+            f"most {most:,.0f} MB; {size / 1e6:,.0f} MB of rows from its peers, who took "
+            f"{sum(map(read_cpu_seconds, peers)):.1f} s of CPU; {time.monotonic() - began:.0f} s in all",
+            flush=True,
+        )
+    chain.store = Store.open(chain.path)
+    chain.executor = Executor(chain.store)
 
 
 def measure_payment(chain, file, number):
@@ -144,15 +208,18 @@ def measure_payment(chain, file, number):
 
 def main(members=10_000):
     with tempfile.TemporaryDirectory() as name:
-        folder = Path(name)
-        chain = LargeChain(folder / "store", members)
+        (lists := Path(name, "lists")).mkdir()
+        chain = LargeChain(Path(name, "store"), members)
         chain.write_journal()
         chain.go_to("2041-01-02")
         chain.close_year(2040, 10**13)
-        number = chain.plan(Terms(ASSET, 2040, LINES))
-        print(f"built in {time.process_time():.0f} s of CPU", flush=True)
-        measure_serving(chain)
-        measure_payment(chain, measure_list(chain, folder, number), number)
+        number = chain.plan(read_terms(PLAN))
+        rows = 2 * WEEKS * members
+        print(f"{members:,} members, {rows:,} journal rows, built in {time.process_time():.0f} s", flush=True)
+        measure_command("the list on a node", "node.year.worker", chain.path, lists, number, 0)
+        file = ListFile(lists, number, chain.read(PLANS, number))
+        measure_nodes(chain, file, number)
+        measure_payment(chain, file, number)
         chain.store.close()
 
 

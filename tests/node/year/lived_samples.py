@@ -7,15 +7,20 @@ from functools import partial
 from pathlib import Path
 
 from node.founding.programs import call
-from protocol.addresses import HRP_TEST, format_address
+from node.terms.context import Coop, Currency
+from node.terms.surplus_files import read_plan
+from node.toml_file import TomlFile
+from protocol.addresses import HRP_TEST, format_address, parse_address
 from protocol.contracts.surplus import plans
-from protocol.contracts.surplus.records import Reserve, Rules
+from protocol.contracts.surplus.records import Reserve, Rules, Terms
 from protocol.vm.program import NO_ACTOR, acted_by
 from tests.node.year.year_chain import ASSET, CLERK, SHOP, TILL, YearChain, address_of
 
 ROW_NAMES = ("member", "line", "points", "gross", "tax", "kept", "paid")
 SAMPLED = {"day": "daily", "month end": "month end", "month low": "lowest of month"}
 KEPT_CLASS = 3
+FUNDS = {f"fund {n}": n for n in (1, 2, 3)}
+COOP = Coop("sacco", (Currency(ASSET, "CNY", 2),), 1, FUNDS, find_address=lambda text: parse_address(text)[1])
 
 
 def write_address(who: int | str) -> str:
@@ -55,6 +60,10 @@ def write_plan(given: dict) -> str:
             for fund, amount in given["plan"].get("funds", ())
         )
     )
+
+
+def read_terms(plan: str) -> Terms:
+    return read_plan(TomlFile("plan.toml", plan), COOP)
 
 
 def found(path: Path, given: dict, first_day: str, members: int) -> YearChain:

@@ -5,20 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from node.terms.context import Coop, Currency
-from node.terms.surplus_files import read_plan
-from node.toml_file import TomlFile
-from protocol.addresses import HRP_TEST, format_address, parse_address
+from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.shares.records import HOLDINGS, Holding
 from protocol.contracts.surplus.records import DECLARATIONS
 from tests.node.rpc.conftest import open_gateway
-from tests.node.year.lived_samples import KEPT_CLASS, ROW_NAMES, live, write_plan
+from tests.node.year.lived_samples import KEPT_CLASS, ROW_NAMES, live, read_terms, write_plan
 from tests.node.year.year_chain import ASSET, CLERK, address_of, confirm, pay, vote_for
 from tests.protocol.contracts.surplus_by_fractions import MEMBERS, compute_expected, draw_given
 from tests.protocol.contracts.surplus_samples import load_cases
 
-FUNDS = {f"fund {n}": n for n in (1, 2, 3)}
-COOP = Coop("sacco", (Currency(ASSET, "CNY", 2),), 1, FUNDS, find_address=lambda text: parse_address(text)[1])
 DRAWN = 20
 
 
@@ -44,7 +39,7 @@ def check_lived(given: dict, expect: dict, members: int, tmp_path: Path) -> None
     everybody, chain = range(1, members + 1), live(tmp_path / "store", given, members)
     assert chain.do(CLERK, "treasury.close_year", ASSET, given["year"]["name"]) == given["result"]
     chain.lists = tmp_path / "lists"
-    number = chain.plan(read_plan(TomlFile("plan.toml", write_plan(given)), COOP))
+    number = chain.plan(read_terms(write_plan(given)))
     file = confirm(chain, chain.lists, number)
     for gateway in open_gateway(chain):
         parts = {

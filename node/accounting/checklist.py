@@ -77,7 +77,7 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
     if not row.as_of or (books.store.base() and day <= books.first_day):
         return
     since = takewhile(
-        lambda one: one.time > row.as_of, books.walk_back(account_key(keeper, Chart.CUSTODY, asset))
+        lambda one: one.time > row.as_of, books.walk_back(account_key(keeper, Chart.BANK, asset))
     )
     booked = compute_books(books.view, keeper, asset) - sum(one.signed for one in since)
     if abs(row.attested - booked) > row.tolerance:

@@ -16,7 +16,9 @@ export async function loadPart({ calls, type, state }) {
 
 export function ownPart(part) {
   const money = (minor) => amount(minor, part.asset);
-  const all = (name) => price(total(part.rows.map((one) => one[name])), part.asset);
+  const inMoney = (one) => ({ ...one, kept: 0, paid: total([one.paid, one.kept]) });
+  const own = part.keptAsMoney ? part.rows.map(inMoney) : part.rows;
+  const all = (name) => price(total(own.map((one) => one[name])), part.asset);
   const line = (one) => {
     const { name, source, samples, ratePpm, pool, allPoints } = part.lines[one.line - 1];
     const points = source === 'noted' ? String : money;
@@ -34,7 +36,7 @@ export function ownPart(part) {
   return card(
     t('part.title', part),
     part.rows.length > 0 && h('p.effect', outcome),
-    rows(part.rows.map(line), t('part.none')),
+    rows(own.map(line), t('part.none')),
     hint(t('part.whole', { result: money(part.steps.result), all: ofAll, left: money(part.steps.left) })),
     hint(t('part.alike', { names: part.alike.join(', ') })),
   );

@@ -5,7 +5,7 @@ A board of two keys closes, one plan fails, and another is paid to members of ev
 
 import json
 import shlex
-from contextlib import closing, suppress
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
@@ -14,7 +14,6 @@ from node.cli.terminal import Exit, Failure
 from node.founding.programs import call
 from node.localnet import faults
 from node.localnet.demo_coop import decide
-from node.store.store import Store
 from node.terms.governance import VOTE
 from node.wallet.letters import letter_policy
 from protocol.contracts.ledger.accounts import ACCOUNT, FROZEN_IN
@@ -24,7 +23,6 @@ from protocol.contracts.policies import LeafTag, compute_address
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares.records import HOLDINGS
 from protocol.contracts.surplus.records import PLANS, PlanState
-from protocol.vm.view import View
 from tests.cluster.real_cluster import leader_of, wait_ready, wait_until
 from tests.cluster.year_cluster import LANGUAGES, NODES, Operators, hand_over
 from tests.node.year.lived_samples import write_address, write_money
@@ -180,32 +178,24 @@ def find_part(operators: Operators, member: int, node: str) -> dict | None:
     return None
 
 
-def read(operators: Operators, table, *key):
-    with (
-        closing(Store.open(operators.config("n1").store_path, readonly=True)) as store,
-        store.view() as state,
-    ):
-        return table.get(View(state), table.key(*key))
-
-
 def pay_under_kills(operators: Operators) -> None:
     """No node can keep a list when the vote runs; then n1 alone can, and waits for the others' parts."""
 
     def count_paid() -> int:
-        return read(operators, PLANS, 2).parts_paid
+        return operators.read(PLANS, 2).parts_paid
 
     folders = [operators.config(node).lists_path for node in NODES]
     for folder in folders:
         folder.rename(folder.with_suffix(".lost"))
         folder.touch()
     operators.advance(48)
-    assert (read(operators, PLANS, 2).state, count_paid()) == (PlanState.DECLARED, 0)
+    assert (operators.read(PLANS, 2).state, count_paid()) == (PlanState.DECLARED, 0)
     folders[0].unlink()
     wait_until(count_paid, "the first part", 0.02)
     for node in operators.net.state.nodes:
         faults.kill(node)
     paid = count_paid()
-    assert paid < read(operators, PLANS, 2).summary.parts
+    assert paid < operators.read(PLANS, 2).summary.parts
     operators.net.stop()
     operators.coopd("localnet up --detach")
     wait_until(lambda: count_paid() > paid, "another part", 0.02)
@@ -213,7 +203,7 @@ def pay_under_kills(operators: Operators) -> None:
     for folder in folders[1:]:
         folder.unlink()
     operators.coopd(f"localnet restart {leader.name} --no-gateway")
-    wait_until(lambda: read(operators, PLANS, 2).state == PlanState.PAID, "the last part")
+    wait_until(lambda: operators.read(PLANS, 2).state == PlanState.PAID, "the last part")
     for node in NODES:
         wait_ready(operators.net, node)
     operators.settle()
@@ -235,10 +225,14 @@ def check_payment(operators: Operators, parts: dict[int, dict], before: dict[int
     came |= {member: paid[member] + kept[member] for member in (HAS_LEFT, HAS_DIED)}
     waits = {IS_FROZEN: paid[IS_FROZEN]}
     assert list_free(operators) == {m: (before.get(m, (0,))[0] + came[m], waits.get(m, 0)) for m in MEMBERS}
-    held = {member: row.count for member in BUYERS if (row := read(operators, HOLDINGS, member, KEPT))}
+    held = {member: row.count for member in BUYERS if (row := operators.read(HOLDINGS, member, KEPT))}
     assert held == {member: kept[member] for member in BUYERS if member not in (HAS_LEFT, HAS_DIED)}
-    saved = read(operators, ACCOUNT, savings.ADDRESS_OF, Chart.SAVINGS, ASSET, SAVES)
+    saved = operators.read(ACCOUNT, savings.ADDRESS_OF, Chart.SAVINGS, ASSET, SAVES)
     assert saved.credit_balance == 10**6 + paid[SAVES]
+    for member in (HAS_LEFT, HAS_DIED):
+        slip, amount = operators.coop(member, "year"), write_money(came[member])
+        assert operators.pick(f"is {amount} CNY.", f"实付 {amount} CNY。") in slip, slip
+        assert parts[member]["keptAsMoney"] and operators.pick("as shares", "转为股金") not in slip
     assert "frozen" in operators.coop(HAS_DIED, f"pay {write_address(PLAIN)} 1", code=1)
     assert operators.classes()[2050] == paid[IS_FROZEN]
     return paid[IS_FROZEN]
@@ -270,6 +264,9 @@ def test_a_year_is_closed_planned_and_paid(language: str, tmp_path: Path) -> Non
         for member, place in ((SAVES, "savings 2"), (HAS_CLOSED, "savings 3"), (IS_FULL, f"shares {FEW}")):
             operators.coop(member, f"year into {place}")
         operators.coop(HAS_CLOSED, "savings close 3")
+        assert operators.pick("into your free balance", "转入您的可用余额") in operators.coop(
+            HAS_CLOSED, "year"
+        )
         wait_until(lambda: find_part(operators, PLAIN, "n2"), "the list that n2 makes of its peers' rows")
         parts = {member: find_part(operators, member, "n2") for member in BUYERS}
         operators.pass_votes(PLAIN, 1, 2)

@@ -6,7 +6,7 @@ import shutil
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from node.cli.operator.target_node import client_of
@@ -14,9 +14,11 @@ from node.config import CONSENSUS_KEY, NODE_KEY, Config, load
 from node.consensus.signer import Signer
 from node.localnet import cluster, time_travel
 from node.localnet.cluster import LocalNet, LocalState
+from node.store.store import Store
 from node.sync.snapshot_files import SnapshotFolder
 from node.sync.snapshots import create_snapshot
 from node.wallet.keyring import Keyring
+from protocol.vm.view import View
 from tests.cluster.real_cluster import coopd, own_port, wait_served, wait_until
 from tests.node.cli.member.typing_member import type_command
 from tests.node.year.year_chain import CLERK, SHOP, TILL, YearChain, key_of
@@ -47,6 +49,13 @@ class Operators:
 
     def pick(self, english: str, chinese: str) -> str:
         return english if self.language == "en" else chinese
+
+    def in_each_language(self) -> list["Operators"]:
+        return [replace(self, language=language) for language in LANGUAGES]
+
+    def read(self, table, *key, node: str = "n1"):
+        with closing(Store.open(self.config(node).store_path, readonly=True)) as store, store.view() as state:
+            return table.get(View(state), table.key(*key))
 
     def coopd(self, line: str, node: str = "", code: int = 0) -> str:
         done = coopd(*shlex.split(line), "--lang", self.language, "--yes", home=self.home / node, check=False)

@@ -15,8 +15,8 @@ from node.messages.message import join_messages
 from node.rpc.amounts import format_amount
 from node.rpc.values import kind_value
 from protocol.contracts.surplus.allocation import compute_amount
-from protocol.contracts.surplus.records import PlanState, Steps, Where
-from protocol.vm.records import from_value, shape_of
+from protocol.contracts.surplus.records import Plan, PlanState, Row, Steps, Where
+from protocol.vm.records import from_value, replace, shape_of
 
 
 def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
@@ -24,17 +24,17 @@ def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     plan, sums, asset = checked.plan, checked.summary.sums, actor.words.asset(checked.plan.terms.asset)
     money, lines = partial(format_amount, decimals=asset.decimals), plan.terms.lines
     days = plan.last_day - plan.first_day + 1
-    cells = [
-        tell_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, say)
-        for row in checked.rows
+    rows = [
+        replace(row, kept=0, paid=row.paid + row.kept) if part["keptAsMoney"] else row for row in checked.rows
     ]
+    cells = [tell_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, say) for row in rows]
     steps = from_value(
         Steps, kind_value(shape_of(Steps).kind, part["steps"], session.home.chain().hrp, "steps")
     )
     amounts = [(line.name, compute_amount(line, of_line)) for line, of_line in zip(lines, sums, strict=True)]
     told = (
         _say_state(actor, part, checked),
-        not part["refusal"] and _say_outcome(part, checked, partial(money, currency=asset.symbol)),
+        not part["refusal"] and _say_outcome(part, plan, rows, partial(money, currency=asset.symbol)),
         *[f"  {line}" for line in line_up(cells, right=(2, 4)).splitlines()],
         session.terminal.translate(tell_steps(steps, amounts, money)),
         *_say_checks(part, checked),
@@ -88,8 +88,8 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     )
 
 
-def _say_outcome(part: dict[str, Any], checked: Checked, money: Money) -> str:
-    rows, days = checked.rows, [row["paidDay"] for row in part["rows"]]
+def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money) -> str:
+    days = [row["paidDay"] for row in part["rows"]]
     if not rows:
         return say("It has nothing for you.", "这个方案中没有您的份额。")
     gross, tax, kept, paid = (
@@ -107,11 +107,13 @@ def _say_outcome(part: dict[str, Any], checked: Checked, money: Money) -> str:
         of_it = say(" and {kept} kept as shares", "，转为股金 {kept}", kept=kept) if has_kept else ""
         return slip + of_it + say(", is {paid}.", "，实付 {paid}。", paid=paid)
     where, number = part["destination"]["where"], part["destination"]["number"]
+    if where == Where.SAVINGS and number not in part["savings"]:
+        where = Where.FREE_BALANCE
     place = {
         Where.SAVINGS: say("savings account {n}", "{n} 号存款账户", n=number),
         Where.SHARES: say("shares of class {n}", "第 {n} 类股金", n=number),
     }.get(where, say("free balance", "可用余额"))
-    start = "" if checked.plan.state >= PlanState.DECLARED else say("If members say yes, ", "如果表决通过，")
+    start = "" if plan.state >= PlanState.DECLARED else say("If members say yes, ", "如果表决通过，")
     more = say(", and {kept} are kept as shares", "，另有 {kept} 转为股金", kept=kept) if has_kept else ""
     return say(
         "{start}{paid} come into your {place}{more}. Elsewhere: coop year into",

@@ -15,9 +15,10 @@ from node.rpc.values import choice_json, from_hex, read_address, record_json, to
 from node.year.list_file import ListFile, ListMissing
 from node.year.plan_states import find_refusal, find_said, find_votes, list_plans
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.members.records import find_by_account, find_member
+from protocol.contracts.members.records import find_by_account, find_member, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
+from protocol.contracts.shares.methods import may_buy
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.surplus.allocation import compute_steps
 from protocol.contracts.surplus.plans import read_books
@@ -90,7 +91,8 @@ class PartForm(Form):
     `steps` is the way of the year's result. `alike` and `differing` name operators by the list that they
     computed. `proposal` is the vote that would declare it, `refusal` the code with which that would fail
     today, or 0. `waits` is there to be claimed. `members` are the account's numbers as a member, `savings`
-    its open savings accounts.
+    its open savings accounts. `keptAsMoney`: shares take nothing of who has left or died, so `kept` of the
+    rows is paid with `paid`.
     """
 
     height: int
@@ -109,6 +111,7 @@ class PartForm(Form):
     waits: str
     members: list[int]
     savings: list[int]
+    kept_as_money: bool
 
 
 async def get_part(call: Call, params: PartParams) -> PartForm | None:
@@ -152,7 +155,17 @@ async def get_part(call: Call, params: PartParams) -> PartForm | None:
                 for one in members
                 for key in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, one)
             ],
+            any(_is_kept_as_money(view, plan, row) for row in rows),
         )
+
+
+def _is_kept_as_money(view: View, plan: Plan, row: OwnRow) -> bool:
+    if not int(row.kept):
+        return False
+    if row.paid_day is None:
+        return not may_buy(get_member(view, row.member), is_kept=True)
+    has_held = any(True for _ in shares.HELD_AT.scan(view, row.member, plan.kept_class))
+    return not has_held and not shares.get_holding(view, row.member, plan.kept_class).instalment
 
 
 def _list_lines(plan: Plan, summary: Summary) -> list[LineForm]:

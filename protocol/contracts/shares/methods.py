@@ -195,11 +195,16 @@ def _find(view: View, account: Address, number: int) -> tuple[int, Member, Share
     return member, record, get_class(view, number), get_holding(view, member, number)
 
 
+def may_buy(record: Member, is_kept: bool = False) -> bool:
+    """Return whether the standing of a member allows new shares."""
+    is_in = record.status in (MemberStatus.APPLICANT, MemberStatus.PROBATION, MemberStatus.ACTIVE)
+    return is_in or (is_kept and record.status == MemberStatus.SUSPENDED)
+
+
 def _check_buyer(
     record: Member, row: ShareClass, holding: Holding, count: int, is_kept: bool = False
 ) -> None:
-    may_buy = record.status in (MemberStatus.APPLICANT, MemberStatus.PROBATION, MemberStatus.ACTIVE)
-    if not (may_buy or (is_kept and record.status == MemberStatus.SUSPENDED)):
+    if not may_buy(record, is_kept):
         fail(SharesError.STANDING, "shares.buy", None, record.status)
     if holding.count + count > row.terms.maximum:
         fail(SharesError.MAX_HOLDING, "shares.maximum", row.terms.maximum, holding.count + count)

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from protocol import codec, crypto
+from protocol.contracts.shares.records import COUNT_MAX
 from protocol.contracts.surplus.errors import SurplusError
 from protocol.contracts.surplus.records import PART_ROWS_MAX, Line, Row, Sample, Summary, Sums
 from protocol.elections.decision import WHOLE_BP
@@ -21,6 +22,8 @@ from protocol.vm.records import to_value
 
 WHOLE_PPM: Final = 1_000_000
 MONTHS: Final = 12
+KEPT_MAX: Final = COUNT_MAX
+"""Minor units that a plan keeps of one member: each becomes a share."""
 
 
 class Part(NamedTuple):
@@ -64,7 +67,8 @@ def compute_payout(
         left: members who had left by the last day of the year.
 
     Raises:
-        CallFailed: RULES for a tax above the whole, OVERFLOW for a sum that is no amount.
+        CallFailed: RULES for a tax above the whole, OVERFLOW for a sum that is no amount, CASH for a
+            member of whom more than KEPT_MAX would be kept.
     """
     rows: list[Row] = []
     sums: list[Sums] = []
@@ -78,7 +82,18 @@ def compute_payout(
         sums.append(Sums(whole, gross, sum([r.tax for r in paid]), sum([r.kept for r in paid]), len(paid)))
         rows += paid
     rows.sort(key=lambda row: row.member)
+    _check_kept(rows)
     return make_payout(tuple(rows), tuple(sums))
+
+
+def _check_kept(rows: Sequence[Row]) -> None:
+    """Shares would refuse more, and it would be paid in money, unlike the list."""
+    kept: dict[int, int] = {}
+    for row in rows:
+        kept[row.member] = kept.get(row.member, 0) + row.kept
+    most = max([kept[row.member] for row in rows], default=0)
+    if most > KEPT_MAX:
+        fail(SurplusError.CASH, "surplus.kept_of_one_member", KEPT_MAX, most)
 
 
 def make_payout(rows: tuple[Row, ...], sums: tuple[Sums, ...]) -> Payout:

@@ -27,7 +27,7 @@ from protocol.contracts.surplus.records import (
     Where,
     read_member,
 )
-from protocol.contracts.surplus.rows import Payout, count_samples, make_payout
+from protocol.contracts.surplus.rows import KEPT_MAX, Payout, compute_payout, count_samples, make_payout
 from protocol.contracts.treasury import closing
 from protocol.errors import CallFailed
 from protocol.vm.program import NO_ACTOR, acted_by
@@ -262,3 +262,12 @@ def test_each_row_is_paid_as_the_member_chose_or_waits(case: dict[str, Any]) -> 
         held = {one: get_holding(View(world.state), int(member), int(one)) for one in given["shares"]}
         assert {c: [h.count, h.instalment] for c, h in held.items() if h.count or h.instalment} == expected
     world.check_owed(plan, payout)
+
+
+def test_a_list_keeps_no_more_of_one_member_than_shares_take() -> None:
+    lines = [Line("Refund", HOURS, rate_ppm=1_000_000, kept_bp=10_000)] * 2
+    points = [{1: KEPT_MAX - 1, 2: KEPT_MAX}, {1: 1}]
+    assert sum(row.kept for row in compute_payout(lines, 365, points, {}, ()).rows) == 2 * KEPT_MAX
+    with pytest.raises(CallFailed) as raised:
+        compute_payout(lines, 365, [points[0], {1: 2}], {}, ())
+    assert (raised.value.code, raised.value.reason.actual) == (SurplusError.CASH, KEPT_MAX + 1)

@@ -222,6 +222,8 @@ class Words:
     def _integer(self, field: Field, kind: Integer, text: str, known: dict[str, Value]) -> int:
         if kind.name in AMOUNT_NAMES:
             asset = self.asset(known.get("asset"))
+            if field.name == "cap" and isinstance(decimals := known.get("decimals"), int):
+                asset = Asset(0, str(known.get("symbol", "")), decimals)  # The call creates it.
             return read_amount(text, asset.decimals, asset.symbol, may_be_zero=True)
         text = straighten(text)
         is_date = kind.name == "seconds" and re.fullmatch("20[2-9][0-9][01][0-9][0-3][0-9]", text)

@@ -115,6 +115,9 @@ def test_ratios_are_per_cent_and_a_code_is_a_sentence(words: Words) -> None:
 
 def test_the_cap_of_a_new_currency_is_of_that_currency(words: Words) -> None:
     assert "1,000 HRS" in describe_call(make_call("assets.create", "HRS", "Hours", 0, 1, 1_000), words)
+    assert "1,000 HRS" in describe_call(
+        words.read_call("assets.create", ["HRS", "Hours", "0", "1", "1000"], None), words
+    )
 
 
 def test_a_member_reads_what_it_costs_before_he_is_asked(typed: Village) -> None:

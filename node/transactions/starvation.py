@@ -161,13 +161,13 @@ class Room:
         self._txs = BLOCK_TXS_MAX - len(transactions)
         self._size_bytes = BODY_BYTES_MAX - sum([len(t.raw) for t in transactions])
         self._gas = BLOCK_GAS_MAX - sum([t.tx.gas_limit for t in transactions])
-        self._nonces = {(t.tx.nonce_holder, t.tx.lane, t.tx.sequence) for t in transactions}
+        self._nonces = {t.tx.nonce for t in transactions}
 
     def fits(self, signed: SignedTransaction) -> bool:
         """Return whether one more transaction fits."""
         tx = signed.tx
         has_space = self._txs > 0 and len(signed.raw) <= self._size_bytes and tx.gas_limit <= self._gas
-        return has_space and (tx.nonce_holder, tx.lane, tx.sequence) not in self._nonces
+        return has_space and tx.nonce not in self._nonces
 
 
 def payer_of(signed: SignedTransaction) -> Address:

@@ -65,12 +65,7 @@ def check_order(parent_id: BlockId, transactions: Iterable[SignedTransaction]) -
 
 def is_unordered_twin(first: SignedTransaction, second: SignedTransaction) -> bool:
     """Return whether two have one unordered nonce: both may run, but not in one block."""
-    one, other = first.tx, second.tx
-    return (
-        one.sequence == other.sequence
-        and one.lane == other.lane == UNORDERED
-        and one.nonce_holder == other.nonce_holder
-    )
+    return first.tx.lane == UNORDERED and first.tx.nonce == second.tx.nonce
 
 
 def _place_of(parent_id: BlockId, sender: Address) -> Hash32:

@@ -1,14 +1,14 @@
 """The schema of a contract as text: all of it that stored bytes, gas and receipts depend on.
 
-`python -m tests.released.schemas lending 2` prints one version.
+`python -m tests.released.schemas` records the versions that no release holds in `later_schemas.txt`.
 """
 
-import sys
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from protocol import codec
-from protocol.builtins import LATEST, REGISTRY
+from protocol.builtins import LATER_VERSIONS
 from protocol.codec import Value
 from protocol.vm.contract import Contract, Owner, Role, System
 from protocol.vm.keys import KeyField, KeyPart
@@ -131,6 +131,7 @@ def _make_value(kind: Kind, n: int) -> Value:
 
 
 if __name__ == "__main__":
-    found = REGISTRY.find(LATEST.by_name[sys.argv[1]].id, int(sys.argv[2]))
-    assert found is not None, "no such version"
-    sys.stdout.write(describe(found) + "\n")
+    here = Path(__file__).parent
+    released = {line for path in here.glob("*/schemas.txt") for line in path.read_text().splitlines()}
+    later = [text for text in map(describe, LATER_VERSIONS) if text.partition("\n")[0] not in released]
+    (here / "later_schemas.txt").write_text("\n".join(later))

@@ -1,5 +1,6 @@
 """The architecture page names every folder and contract, and a file of the node is found by its name."""
 
+import ast
 import re
 from collections import Counter
 from pathlib import Path
@@ -26,6 +27,16 @@ def test_the_paths_of_the_map_exist(root: Path, texts: dict[Path, str]) -> None:
     paths = re.findall(r"`(\w+/[\w/.]*)`", texts[PAGE])
     assert paths
     assert not [path for path in paths if not (root / path).exists()]
+
+
+def test_the_functions_of_the_payment_stand_where_the_map_says(
+    texts: dict[Path, str], trees: dict[Path, ast.Module]
+) -> None:
+    steps = re.findall(r"\| (`[\w.`, ]+`) \| `([\w/]+\.py)` \|$", texts[PAGE], re.MULTILINE)
+    assert steps
+    for functions, file in steps:
+        defined = {getattr(node, "name", "") for node in ast.walk(trees[Path(file)])}
+        assert set(re.findall(r"\w+", functions)) <= defined, file
 
 
 def test_no_two_modules_of_the_node_share_a_name(texts: dict[Path, str]) -> None:

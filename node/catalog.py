@@ -2,7 +2,7 @@
 
 One registry for node, JSON-RPC, command line and web page: what happened, why (with the numbers), what to do.
 Numbers and slugs never change meaning and are never reused. Placeholders in braces are filled from the
-parameters of the error. This file does not know who shows a message, nor when a rule is broken.
+parameters of the error.
 
 Ranges: negative as JSON-RPC 2.0 says; 100 our machine (`node.errors.OperationError`); 1000 chain and queries;
 1100 transactions; 1200 accounts and money; 1600 a contract without words; 1800 registry; 1900 what is not

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 from cyclopts import App, Parameter
 
 from node.cli.operator.next_epoch import (
-    ENGINES,
     choose_validators,
     list_chosen,
     list_obstacles,
@@ -24,6 +23,7 @@ from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import SIGN_AS_COUNCIL
+from protocol.chain.validators import EngineKind
 from protocol.types import PublicKey
 
 if TYPE_CHECKING:
@@ -166,7 +166,7 @@ def decide(
     if _is_return(answer, engine):
         call = epochs.return_to_raft.instruction(keys, at_height, not_before)
     else:
-        call = epochs.propose.instruction(ENGINES[engine], keys, at_height, not_before)
+        call = epochs.propose.instruction(EngineKind[engine.upper()].value, keys, at_height, not_before)
     receipt = send_as_council(client, place.genesis, council, call)
     seal = int(receipt["results"][0])
     decided = client.call("chain_getMigration")["pending"]
@@ -182,7 +182,7 @@ def decide(
 
 
 def _is_return(answer: dict[str, Any], engine: str) -> bool:
-    """Return whether a change leads from BFT back to Raft, which has a door of its own."""
+    """Return whether a change leads from BFT back to Raft, which has a method of its own."""
     return bool(answer["epoch"]["protocol"] == "bft") and engine == "raft"
 
 
@@ -206,7 +206,7 @@ def migrate_program(
     chosen = choose_validators(answer, engine, add, remove)
     keys = ",".join(f'"{key}"' for key in sorted(one["consensusKey"] for one in chosen))
     is_return = _is_return(answer, engine)
-    begin = "registry.return_to_raft" if is_return else f"registry.propose {ENGINES[engine]}"
+    begin = "registry.return_to_raft" if is_return else f"registry.propose {EngineKind[engine.upper()].value}"
     program = f"{begin} '[{keys}]' 0 0"
     session.terminal.show({"program": program}, program)
 

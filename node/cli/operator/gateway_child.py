@@ -1,7 +1,7 @@
 """The gateway beside a node: a child process that is started again when it ends, and ends with the node.
 
 The first one is forked by `coopd run` before the node has threads; later ones are started from nothing. What
-becomes of the gateway never touches the node. It does not know what a gateway does.
+becomes of the gateway never touches the node.
 
 A killed node can end nobody, so each gateway watches a pipe whose writing end the node alone has. The signal
 of `PR_SET_PDEATHSIG` would come already when the thread ends that started the child, and never when the node

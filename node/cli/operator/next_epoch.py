@@ -11,9 +11,6 @@ from node.messages.message import Bilingual, Template, join_messages
 from node.messages.stock_phrases import NOBODY
 from protocol.params import BFT_VALIDATORS_MIN
 
-ENGINES: Final = {"raft": 1, "bft": 2}
-DOORS: Final = (2, 10)
-"""The methods of the registry that decide an epoch: any, and the way back to Raft."""
 KEY_DIGITS_MIN: Final = 8
 """So many hexadecimal digits of a consensus key name it."""
 LEFT: Final = {
@@ -143,9 +140,11 @@ def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:
 
     Args:
         taken: methods of the registry in which the council has no part.
-        is_return: from BFT back to Raft, which has a door of its own.
+        is_return: from BFT back to Raft, which has a method of its own.
     """
-    if DOORS[is_return] not in taken:
+    from protocol.contracts.registry import epochs
+
+    if (epochs.return_to_raft if is_return else epochs.propose).id not in taken:
         return []
     return [
         Failure(

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
-from node.cli.operator.next_epoch import ENGINES
 from node.cli.session import say, session
 from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
 from node.errors import OperationError
 from node.messages.message import Bilingual
 from node.messages.stock_phrases import NAME_ONE, NOBODY
+from protocol.chain.validators import EngineKind
 
 if TYPE_CHECKING:
     from node.cli.rpc_client import RpcClient
@@ -228,7 +228,7 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     proof = crypto.sign(keys.load(key), compute_ready_digest(node.public_key, public_key))
     genesis = decode_genesis(config.genesis_path.read_bytes())
     address = address_of_key(node.public_key)
-    said = (config.operator, f"coopd {VERSION}", sum(ENGINES.values()), int(status["height"]))
+    said = (config.operator, f"coopd {VERSION}", sum(EngineKind), int(status["height"]))
     call = epochs.ready.instruction(address, node.public_key, public_key, proof, *said)
     receipt = send_call(client, genesis, address, call, lambda tx: sign_transaction(genesis, tx, node))
     return {"operator": config.operator, "height": receipt["height"], "consensusKey": "0x" + public_key.hex()}

@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 
 from node.cli.operator.next_epoch import (
-    DOORS,
     KEY_DIGITS_MIN,
     choose_validators,
     list_suspended,
@@ -140,7 +139,6 @@ def test_what_members_have_taken_over_is_refused_to_the_council_before_it_signs(
     change, way_back = (
         {method.name: method.id for method in CONTRACT.methods}[n] for n in ("propose", "return_to_raft")
     )
-    assert (change, way_back) == DOORS
     assert list_taken_over([], is_return=True) == list_taken_over([way_back], is_return=False) == []
     for taken, is_return in ((change, False), (way_back, True)):
         [refused] = list_taken_over([4, taken], is_return=is_return)

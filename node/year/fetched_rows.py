@@ -22,7 +22,8 @@ from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX
 from protocol.vm.view import StateReader
 
-PAGE_ROWS_MAX: Final = 2_000
+PAGE_ROWS_MAX: Final = 10_000
+"""About 1 MB. Finding the start of a page costs as much as 2,000 rows where the journal has 10 million."""
 PAGE_BYTES_MAX: Final = PAGE_ROWS_MAX * (JOURNAL_KEY_BYTES + JOURNAL_ROW_BYTES_MAX + 8)
 
 KeyedRow: TypeAlias = tuple[bytes, bytes]

@@ -17,7 +17,7 @@ from protocol import codec
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as lending
-from protocol.contracts.members.records import MEMBERS
+from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.surplus.notes import scan_noted
@@ -28,6 +28,7 @@ from protocol.vm.view import StateReader, View
 
 LIABILITIES: Final = range(2_000, 3_000)
 _SUB_BYTES: Final = 4
+_HEIGHT_BYTES: Final = 5
 
 Points: TypeAlias = dict[int, int]
 """By member."""
@@ -155,11 +156,21 @@ class Measures:
         par = shares.get_class(self._view, share_class).par
         for account, rows in self._walk(measure):
             member = AccountName.from_key(account).sub
-            held = (
-                (row.time, par * shares.count_held_at(self._view, member, share_class, row.height))
-                for row in rows
-            )
-            yield member, self._list_changes(held)
+            held = self._list_held(member, share_class, list(rows))
+            yield member, self._list_changes((time, par * count) for time, count in held)
+
+    def _list_held(self, member: int, share_class: int, rows: list[Row]) -> list[tuple[int, int]]:
+        """List, by one seek, the time of each row and the shares after its block, from the first share on."""
+        table, held = shares.HELD_AT, list[tuple[int, int]]()
+        if rows:
+            start = table.key(member, share_class, HEIGHT_LAST - rows[-1].height)
+            for key, record in table.scan(self._view, member, share_class, start=start):
+                since = HEIGHT_LAST - int.from_bytes(key[-_HEIGHT_BYTES:], "big")
+                while rows and rows[-1].height >= since:
+                    held.append((rows.pop().time, record.shares))
+                if not rows:
+                    break
+        return held[::-1]
 
     def _walk_savings(self, measure: Measure) -> Holdings:
         """Walk the savings in one product; 0: in all."""

@@ -32,7 +32,7 @@ from protocol.vm.view import View
 
 JOURNAL_VERSION: Final = 2
 """Of the messages between nodes, from which on they know these frames."""
-ANSWER_SECONDS_MAX: Final = 30.0
+ANSWER_SECONDS_MAX: Final = 60.0
 QUESTIONS_WAITING_MAX: Final = 16
 QUESTION_BYTES_MAX: Final = 128
 FRAME_BYTES_MAX: Final = PAGE_BYTES_MAX + 2 * QUESTION_BYTES_MAX

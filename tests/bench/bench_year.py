@@ -78,7 +78,9 @@ class LargeChain(YearChain):
         for n in self.members:
             MEMBERS.put(view, MEMBERS.key(n), records.replace(get_member(view, 1), account=address(n)))
             savings.ACCOUNTS.put(view, savings.ACCOUNTS.key(n), savings.Account(n, 1, *[0] * 9))
-            shares.HELD_AT.put(view, shares.HELD_AT.key(n, 1, HEIGHT_LAST), shares.Held(5_000 + n))
+            for bought, week in enumerate(range(WEEKS_OF_SAVING, WEEKS_OF_SHARES), 1):
+                key = shares.HELD_AT.key(n, 1, HEIGHT_LAST - self._find_height(week, n))
+                shares.HELD_AT.put(view, key, shares.Held(bought * (5_000 + n)))
             for account in list_accounts(n):
                 open_account(view, account)
         self._note_rows(view)
@@ -106,12 +108,15 @@ class LargeChain(YearChain):
             self.rows = rows
             self.commit_later(when - self.now)
 
+    def _find_height(self, week, member):
+        return week * -(-len(self.members) // BLOCK_MEMBERS) + self.members.index(member) // BLOCK_MEMBERS + 1
+
     def _walk_blocks(self):
         """Walk the time and the rows of each block."""
-        accounts, height = [(n, *list_accounts(n)) for n in self.members], 0
+        accounts = [(n, *list_accounts(n)) for n in self.members]
         for week in range(WEEKS):
             for first in range(0, len(accounts), BLOCK_MEMBERS):
-                height += 1
+                height = self._find_height(week, self.members[first])
                 when = self.genesis.time_ms // 1_000 + (week + 1) * WEEK_SECONDS + height
                 yield when, list(self._list_rows(week, when, height, accounts[first : first + BLOCK_MEMBERS]))
 

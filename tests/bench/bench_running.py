@@ -3,6 +3,7 @@
 ./scripts/bench running
 """
 
+import resource
 import time
 from pathlib import Path
 from statistics import median
@@ -22,6 +23,13 @@ def time_it(work):
     began = time.perf_counter()
     work()
     return time.perf_counter() - began
+
+
+def count_cpu(net, *words):
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    coop("--as", "ada", "--yes", *words, home=net.member_home)
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
 def show_rest(net, timers):
@@ -50,6 +58,10 @@ def show_calm():
             run_load(LocalNet.open(net.home), 1, 1, 1, 1, len)
 
         print(f"coop pay as a whole: {median(time_it(pay) for _ in range(9)):.2f} s")
+        for command in ("--help", "me", "pay bo 1", "shares buy 1"):
+            print(
+                f"CPU of coop {command}: {median(count_cpu(net, *command.split()) for _ in range(9)):.2f} s"
+            )
         net.stop()
         print(f"warm start to the first new block: {time_it(start):.1f} s")
         LocalNet.open(net.home).stop()

@@ -13,6 +13,11 @@ REFUSED = """async ({ loadPart, ownPart }) => {
   return ownPart({ ...(await loadPart({ calls })), refusal: 2405 }).textContent;
 }"""
 
+AS_MONEY = """async ({ loadPart, ownPart }) => {
+  const part = await loadPart({ type: 'surplus', state: 'executed' });
+  return ownPart({ ...part, rows: [{ ...part.rows[0], kept: '200' }], keptAsMoney: true }).textContent;
+}"""
+
 
 def test_the_own_part_beside_the_vote(village, phone, tmp_path):
     need_axe()
@@ -38,3 +43,5 @@ def test_the_own_part_beside_the_vote(village, phone, tmp_path):
     ada.go("home")
     ada.go("decide/1")
     ada.see("您的 2060 年度盈余", "已发给您 9.50")
+    slip = ada.call("surplus", AS_MONEY)
+    assert "已发给您 11.50" in slip and "转为股金" not in slip

@@ -14,7 +14,17 @@ from node.year.stored_journal import OwnJournal
 from protocol.contracts.savings.records import CLOSED
 from protocol.contracts.surplus.records import Line, Measure, Sample, Source, Terms
 from protocol.vm.view import MemoryState
-from tests.node.year.year_chain import ASSET, CLERK, SHOP, YearChain, address_of, year_from
+from tests.node.year.year_chain import (
+    ASSET,
+    CLERK,
+    SHOP,
+    YearChain,
+    address_of,
+    confirm,
+    pay,
+    vote_for,
+    year_from,
+)
 
 YEAR = year_from("2040-01-01")
 LAST_SECOND = 86_399
@@ -147,3 +157,16 @@ def test_who_leaves_after_the_last_day_has_stayed(chain: YearChain) -> None:
     chain.go_to("2041-02-01")
     chain.do(CLERK, "members.admit", chain.do(1, "members.apply", 1, address_of(1), bytes(32), None))
     assert count(chain, bought) == {1: 100, 2: 100, 3: 100}
+
+
+def test_who_is_late_with_a_loan_is_paid_like_all(chain: YearChain) -> None:
+    chain.borrow(1, 1_200_000)
+    chain.go_to("2040-02-01")
+    chain.note("hours", 2039, {1: 1, 2: 1})
+    chain.close_year(2039, 200)
+    number = chain.plan(Terms(ASSET, 2039, (Line("work", Measure(Source.NOTED, name="hours"), pool=200),)))
+    file = confirm(chain, chain.home / "lists", number)
+    chain.commit_later(vote_for(chain, number) - chain.now)
+    before = [chain.free(member) for member in (1, 2)]
+    pay(chain, file, number)
+    assert [chain.free(member) - 100 for member in (1, 2)] == before

@@ -76,6 +76,7 @@ from tests.protocol.contracts.surplus_world import (
     note,
     pay,
 )
+from tests.protocol.contracts.test_grants import grant_call
 from tests.protocol.ledger_world import ALICE, COOP, STRANGER
 
 LINE = Line("By hours", HOURS, pool=600)
@@ -399,6 +400,27 @@ def test_who_is_suspended_keeps_shares_and_buys_none(world: Sharing) -> None:
     world.do(BOARD1, members.suspend(1, HASH))
     share_out(world, kept=kept, kept_bp=3_000)
     assert (get_holding(View(world.state), 1, kept).count, world.free(who)) == (30, 70)
+
+
+def test_what_was_kept_is_paid_back_after_the_days_of_its_class(world: Sharing) -> None:
+    (kept,) = world.gov(shares.create_class("Kept", COOP, 1, False, 0, 10**9, 30, 10_000, 0, 0))
+    share_out(world, kept=kept, kept_bp=3_000)
+    who = world.people[1]
+    world.run(seconds=29 * DAY)
+    assert world.code(who, shares.request(who, kept, 30)) == SharesError.TOO_SOON
+    world.run(seconds=DAY)
+    world.do(who, shares.request(who, kept, 30))
+    world.do(BOARD1, shares.redeem(kept, 10))
+    assert (get_holding(View(world.state), 1, kept).count, world.free(who)) == (0, 100)
+
+
+def test_a_part_of_each_delivery_is_kept_under_a_grant(world: Sharing) -> None:
+    farmer, buyer, kept = world.people[1], world.give(2, 1_000), world.create_class(par=20)
+    world.do(farmer, grant_call(buyer, (shares.pay_instalment.key,), grantor=farmer))
+    pay_for = assets.transfer(buyer, farmer.address, COOP, 500, memo=None)
+    world.do(buyer, pay_for, shares.pay_instalment(farmer, kept, 50, actor=(0, 1)))
+    holding = get_holding(View(world.state), 1, kept)
+    assert (holding.count, holding.instalment, world.free(farmer)) == (2, 10, 450)
 
 
 def test_a_member_chooses_what_exists_and_is_theirs(world: Sharing) -> None:

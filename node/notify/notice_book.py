@@ -55,8 +55,10 @@ class Rank(IntEnum):
     """Which letters go first."""
 
     URGENT = 0
-    NOW = 1
-    BY_A_DAY = 2
+    WARNING = 1
+    """A limit is crossed."""
+    NOW = 2
+    BY_A_DAY = 3
 
 
 class Staleness(IntEnum):

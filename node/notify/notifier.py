@@ -25,6 +25,9 @@ from protocol.types import PublicKey
 
 ROUND_LETTERS: Final = 10
 """After so many letters a round ends, so that members who wait for an answer get theirs."""
+RATE_SECONDS: Final = 60
+BULK_SECONDS: Final = 30
+"""In so long, letters below a warning take half of the rate at most: a warning waits no longer for room."""
 
 
 class Gateway(Protocol):
@@ -116,15 +119,18 @@ class Notifier:
 
     def _send_next(self) -> bool:
         """Send the letter that is next, if the rate allows; returns whether to go on."""
-        if len(self._list_recent()) >= self._settings.letters_a_minute:
+        rate, last_rank = self._settings.letters_a_minute, self._last_rank
+        if len(self._list_recent()) >= rate:
             return False
-        subscriber = self._book.find_next(self._sender.now, self._last_rank)
+        if len(self._list_recent(BULK_SECONDS)) * RATE_SECONDS >= rate * BULK_SECONDS:
+            last_rank = min(last_rank, Rank.WARNING)
+        subscriber = self._book.find_next(self._sender.now, last_rank)
         return subscriber is not None and self._send(subscriber, *self._read_lists([subscriber]))
 
-    def _list_recent(self) -> list[int]:
-        """List when the letters of the last minute were tried."""
-        now = self._sender.now
-        return [time for time in json.loads(self._book.get_note("tried") or "[]") if now - 60 < time <= now]
+    def _list_recent(self, seconds: int = RATE_SECONDS) -> list[int]:
+        """List when the letters of the last seconds were tried."""
+        now, tried = self._sender.now, json.loads(self._book.get_note("tried") or "[]")
+        return [time for time in tried if now - seconds < time <= now]
 
     def _send(self, subscriber: Subscriber, items: dict[str, Any]) -> bool:
         """Send one letter with all that waits for an account and still counts; returns False if it failed."""
@@ -210,4 +216,6 @@ class Notifier:
 
 
 def _rank(item: dict[str, Any]) -> Rank:
-    return Rank.URGENT if item["isUrgent"] else Rank.BY_A_DAY if item["time"] else Rank.NOW
+    if item["isUrgent"]:
+        return Rank.URGENT
+    return Rank.WARNING if item["kind"] == "limit" else Rank.BY_A_DAY if item["time"] else Rank.NOW

@@ -5,11 +5,16 @@ from pathlib import Path
 
 import pytest
 
+from node.cli.operator.notify_commands import PAUSE_SECONDS
 from node.due.matter import OPERATORS, Moment
 from node.due.shared_matters import list_shared
 from node.founding.programs import call
+from node.localnet.demo_coop import BOARD, NAMES
 from node.localnet.demo_genesis import demo_address
+from node.notify.notifier import BULK_SECONDS
 from node.oversight.indicators import Limit
+from node.rpc.lookout import SCRAPE_WAIT_SECONDS
+from node.wallet.notice_request import Contact
 from protocol.builtins import LATEST
 from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import FROZEN_IN
@@ -48,6 +53,30 @@ def test_a_limit_crossed_by_one_unit_reaches_the_board_in_the_next_round_and_the
     post.act("till cash in ada 5 slip-3")
     assert post.work() + post.work(6 * DAY) == []
     assert count_rows(pass_days(post, 2), "E5.*2040-07-19") == {("dan", "E5.*2040-07-19"): 1}
+
+
+def test_a_warning_reaches_the_whole_board_within_a_minute_behind_any_queue(
+    post: Post, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """With the default rate, at the worst moment: it has just been used up."""
+    monkeypatch.setattr("node.rpc.lookout.SCRAPE_WAIT_SECONDS", PATIENCE_SECONDS)
+    with post.book.db:
+        for name in NAMES:
+            contact = Contact("mail", f"{name}@members.test", has_detail=True)
+            account = post.village.home.write_address(demo_address(name))
+            post.book.put_contact(account, contact, 0, 0, by_registrar=True)
+    post.act("ada propose budget Courses 'treasury.transfer 1 2 5'")
+    assert len(post.work(DAY + 60) + post.work(BULK_SECONDS)) == 20
+    post.act("ada loan apply 1 600 12 480000 shed")
+    assert post.work() == []
+    monkeypatch.setattr("node.oversight.watcher.load_limits", lambda view: {"E5": Limit(high_bp=1)})
+    assert post.work(1) == []
+    mails = post.work(BULK_SECONDS - 1)
+    assert sorted(to for to, text in mails[: len(BOARD)] if "E5" in text) == sorted(BOARD)
+    later = [mail for _ in range(4) for mail in post.work(BULK_SECONDS)]
+    assert later and not any("E5" in text for _, text in later)
+    # The look that finds the limit, the wait for room, and the pause before each.
+    assert SCRAPE_WAIT_SECONDS + BULK_SECONDS + 2 * PAUSE_SECONDS < 60
 
 
 @pytest.mark.slow

@@ -174,9 +174,9 @@ def test_the_rate_holds_across_starts_and_a_dry_run_changes_nothing(post: Post) 
     assert "Letters that wait: 3." in type_coopd(post.home, "notify", "--dry-run").text
     assert "notify.running" in type_coopd(post.home, "notify", "--once").text
     post.start("letters_a_minute = 2")
-    assert len(post.work()) == 2
+    assert [len(post.work(seconds)) for seconds in (0, 29, 1)] == [1, 0, 1]
     post.start("letters_a_minute = 2")
-    assert [len(post.work(seconds)) for seconds in (59, 1, 60)] == [0, 1, 0]
+    assert [len(post.work(seconds)) for seconds in (29, 1, 60)] == [0, 1, 0]
 
 
 def test_a_webhook_is_signed_and_tried_again_under_the_same_id(post: Post) -> None:

@@ -531,7 +531,7 @@ OPERATION_NUMBERS: Final = {
     "compare.empty": 328, "compare.not_loaded": 329,
     "books.request": 330, "books.not_now": 331, "books.file_name": 332, "books.too_large": 333,
     "books.too_many": 334,
-    "books.no_journal": 370, "report.no_year": 371, "report.unbalanced": 372,
+    "books.no_journal": 370, "report.no_year": 371, "report.unbalanced": 372, "report.few_savers": 373,
     "privacy.disk": 440, "privacy.secret": 441,
     "finding.words": 442, "finding.disk": 443, "letter.code": 444, "sample.disk": 445,
     "pack.refused": 446,

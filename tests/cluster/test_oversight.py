@@ -176,7 +176,7 @@ def test_the_day_on_which_a_limit_was_crossed_is_shown(village, language):
 @in_both_languages
 def test_the_report_tells_what_is_overdue_and_verifies_without_a_network(village, language, tmp_path):
     report, budget = tmp_path / "report.html", village.folder / "budget.toml"
-    village.operate(f"--lang {language} year report 2060 --budget {budget} --out {report}")
+    village.operate(f"--lang {language} year report 2060 --private --budget {budget} --out {report}")
     page = report.read_text()
     closed, overdue = {"en": ("closed", "overdue"), "zh": ("已了结", "过期未答复")}[language]
     assert f'"I1-0">{closed}<' in page and f'"I2-0">{overdue}<' in page and ">1,250.00<" in page

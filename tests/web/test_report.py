@@ -46,7 +46,7 @@ def test_running_nodes_warn_and_a_year_later_report_to_anybody(village, phone, t
     wait_until(lambda: "limit crossed, CNY: E8" in coopd("status", home=home).stdout, "the warning")
     assert "too low since" in coopd("watch", home=home).stdout
     year, out = village.ask("report_get")["years"][0], tmp_path / "report.html"
-    coopd("year", "report", str(year), "--lang", "zh", "--out", str(out), home=home)
+    coopd("year", "report", str(year), "--private", "--lang", "zh", "--out", str(out), home=home)
     assert village.coop("ada", "verify", "report", out)["year"] == year
     for language, words in (("en", "What do we owe, and what is ours?"), ("zh", "本社欠多少，剩多少？")):
         device.go("settings")

@@ -1,11 +1,11 @@
 """`coopd year report`: the annual report as a page to print, and its proofs beside it."""
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from node.cli.session import say, session
 from node.config import VERSION, Config, load
-from node.errors import disk_errors
+from node.errors import OperationError, disk_errors
 from node.messages.message import Bilingual
 from node.typed_input import BadInput, fold_name, read_number
 
@@ -13,8 +13,23 @@ if TYPE_CHECKING:
     from node.oversight.annual.proofs import Proofs
     from node.oversight.day_balances import Books
 
+_NOT_WRITTEN: Final = Bilingual("No report was written.", "没有生成报告。")
+_HAND_OUT: Final = (
+    "{title} is in {out}, its proofs in {beside}. Hand out both; members check them with: "
+    "coop verify report {out.name}",
+    "{title}已写入 {out}，证明在 {beside}。请把两个文件一起发出，社员可以这样核对："
+    "coop verify report {out.name}",
+)
+_KEEP_PROOFS: Final = (
+    "{title} is in {out}, and anybody may read it. {beside} tells what fewer than 5 members have saved: "
+    "hand it out only if they agree.",
+    "{title}已写入 {out}，可以发给任何人。{beside} 里有不足 5 位社员的存款合计，征得他们同意才能发出。",
+)
 
-def report(year: str, /, *, out: Path, currency: str = "", budget: Path | None = None) -> None:
+
+def report(
+    year: str, /, *, out: Path, currency: str = "", budget: Path | None = None, private: bool = False
+) -> None:
     """Write the annual report as a page to print, in the language of --lang, and its proofs beside it.
 
     Args:
@@ -22,17 +37,26 @@ def report(year: str, /, *, out: Path, currency: str = "", budget: Path | None =
         out: File to write, such as report.html; the proofs go into report.proofs.
         currency: Its symbol; the first of the co-op without it.
         budget: File with the planned income; without it budget-YEAR.toml of the data folder, if it is there.
+        private: Write the proofs even if they tell what fewer than 5 members have saved.
     """
-    write_annual_report(load(session.home), read_number(year, 1970, 9_999), out, currency, budget)
+    number = read_number(year, 1970, 9_999)
+    write_annual_report(load(session.home), number, out, currency, budget, is_private=private)
 
 
 def write_annual_report(
-    config: Config, year: int, out: Path, currency: str, budget: Path | None = None
+    config: Config,
+    year: int,
+    out: Path,
+    currency: str,
+    budget: Path | None = None,
+    *,
+    is_private: bool = False,
 ) -> None:
     """Write both files from the database of a stopped or running node.
 
     Raises:
-        OperationError: report.no_year, export.disk; a name that cannot be used; those of store and budget.
+        OperationError: report.no_year, report.few_savers, export.disk; a name that cannot be used; those of
+            store and budget.
     """
     import msgspec
 
@@ -54,23 +78,15 @@ def write_annual_report(
     finally:
         store.close()
     assert header is not None, "a year has ended, so there is a block"
+    if proofs.basis.has_few_savers and not is_private:
+        raise _refuse_few_savers()
     sheet, html = write_report(proofs, books.genesis, header)
     beside = find_proofs_file(out)
     with disk_errors("export.disk", Bilingual("write the report", "写入报告")):
         beside.write_bytes(msgspec.json.encode(proofs))
         out.write_bytes(html.encode())
-    if proofs.basis.has_few_savers:
-        session.terminal.warn(
-            say(
-                "Fewer than 5 members save, and the proofs hold the sum of their savings: ask them first.",
-                "有存款的社员不足 5 位，证明文件里有他们的存款合计。发出前请先征得他们同意。",
-            )
-        )
     done = say(
-        "{title} is in {out}, its proofs in {beside}. Hand out both; members check them with: "
-        "coop verify report {out.name}",
-        "{title}已写入 {out}，证明在 {beside}。请把两个文件一起发出，社员可以这样核对："
-        "coop verify report {out.name}",
+        *(_KEEP_PROOFS if proofs.basis.has_few_savers else _HAND_OUT),
         title=sheet.title,
         out=out,
         beside=beside,
@@ -125,5 +141,20 @@ def _find_asset(books: "Books", currency: str) -> int:
     )
 
 
+def _refuse_few_savers() -> OperationError:
+    return OperationError(
+        "report.few_savers",
+        _NOT_WRITTEN,
+        Bilingual(
+            "its proofs would tell the savings or term deposits of fewer than 5 members.",
+            "证明文件会透露不足 5 位社员的存款或定期存款合计。",
+        ),
+        Bilingual(
+            "add --private; hand out the page to all, the proofs only if these members agree",
+            "请加 --private；报告可以发给大家，证明文件须先征得这几位社员同意",
+        ),
+    )
+
+
 def _not_written(why: Bilingual, do: Bilingual) -> BadInput:
-    return BadInput("cli.usage", Bilingual("No report was written.", "没有生成报告。"), why, do)
+    return BadInput("cli.usage", _NOT_WRITTEN, why, do)

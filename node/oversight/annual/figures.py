@@ -55,7 +55,8 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     Args:
         classes: that are in use beside the `CHART`.
         of_members: findings that members raised. Their records name them, so they are only counted.
-        has_few_savers: then their interest has no row of its own.
+        has_few_savers: in savings or in term deposits, at one of the two year's ends or today. Then their
+            interest has no row of its own, and the proofs tell their total.
         budget: the file with the planned income.
     """
 

@@ -1,19 +1,22 @@
 """Make an annual report from the books of a node, and the proofs of all records that it reads."""
 
+from itertools import takewhile
+
 from node.oversight.annual.figures import CHART, Basis, Stated, check_year, read_figures
 from node.oversight.annual.proofs import ProvenRecord
 from node.oversight.budget import BudgetFile
 from node.oversight.day_balances import Books, NoJournal
 from node.oversight.portfolio import PastLoans, Portfolio
 from node.oversight.survey import count_members
-from node.privacy import is_few
+from node.privacy import GROUP_MEMBERS_MIN, is_few
 from protocol.contracts.audit.records import ENGAGEMENTS, FINDINGS
+from protocol.contracts.ledger.accounts import ACCOUNT
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
 from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.years import get_calendar, list_classes
 from protocol.finance.provisioning import FLOOR_FROM_DAYS
 from protocol.merkle.tree import StateTree
-from protocol.vm.view import View
 
 
 def list_ended_years(books: Books) -> range:
@@ -62,18 +65,30 @@ def make_basis(
             of_members.append(FINDINGS.parts(key)[0])
             overdue += finding.is_overdue(books.time)
     classes = tuple(one for one in list_classes(view, asset) if one not in CHART)
-    return Basis(
-        asset, year, classes, stated, tuple(of_members), overdue, _has_few_savers(view, asset), budget
+    calendar = get_calendar(view)
+    days = (books.last_day, calendar.compute_last_day(year), calendar.compute_last_day(year - 1))
+    has_few = any(
+        _are_savers_few(books, asset, one, day)
+        for one in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
+        for day in days
     )
+    return Basis(asset, year, classes, stated, tuple(of_members), overdue, has_few, budget)
 
 
-def _has_few_savers(view: View, asset: int) -> bool:
-    savers = set()
-    for key, account in savings.ACCOUNTS.scan(view):
-        product = savings.get_product(view, account.product)
-        if product.asset == asset and savings.find_balance(view, savings.ACCOUNTS.parts(key)[0], product):
-            savers.add(account.member)
-            if not is_few(len(savers)):
+def _are_savers_few(books: Books, asset: int, account_class: int, day: int) -> bool:
+    """Return whether few members had money in a class at the end of a day, or of the oldest that is known.
+
+    Cost: the later postings of its accounts, until five savers are found.
+    """
+    view, end, savers = books.view, books.find_midnight(day + 1), set[int | None]()
+    for key, row in ACCOUNT.scan(view, savings.ADDRESS_OF, account_class, asset):
+        later = takewhile(lambda one: one.time >= end, books.walk_back(key.removeprefix(ACCOUNT.prefix)))
+        if row.credit_balance != sum(one.signed for one in later):
+            number = ACCOUNT.parts(key)[3]
+            held = savings.ACCOUNTS.get(view, savings.ACCOUNTS.key(number))
+            owned = held or savings.CLOSED.get(view, savings.CLOSED.key(number))
+            savers.add(owned.member if owned else None)  # Version 1 forgot whose a closed account was.
+            if len(savers) == GROUP_MEMBERS_MIN:
                 break
     return is_few(len(savers))
 

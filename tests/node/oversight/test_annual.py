@@ -51,13 +51,13 @@ def village(tmp_path_factory):
 def write(village, tmp_path, monkeypatch, capsys):
     """Write a report as a treasurer does, for a member who has the founding document and no network."""
 
-    def run(language="en", year=2026, chain=village, budget=None):
+    def run(language="en", year=2026, chain=village, budget=None, **options):
         home = MemberHome(tmp_path / "member")
         home.pin(Connection("http://127.0.0.1:1"), chain.genesis, replace=True)
         monkeypatch.setattr(member, "home", home)
         monkeypatch.setattr(member, "terminal", Terminal())
         monkeypatch.setattr(operator, "terminal", Terminal(language=language))
-        write_annual_report(chain.config, year, tmp_path / "report.html", "", budget)
+        write_annual_report(chain.config, year, tmp_path / "report.html", "", budget, **options)
         capsys.readouterr()
         return tmp_path / "report.html"
 
@@ -247,7 +247,7 @@ def test_a_draft_with_few_late_and_a_class_of_its_own(write, tmp_path, capsys):
     young.borrow("lin", 1_000, 12)
     young.go_to("2026-01-02", step_days=50)
     young.config = young.copy_home(tmp_path / "node")
-    report = write(year=2025, chain=young)
+    report = write(year=2025, chain=young, is_private=True)
     verify_report(report)
     rows = read_rows(report)
     assert rows["of it over 30 days late\xa0†"] == ["fewer than 5", "—"] and rows["Other debts"][0] == "7.00"
@@ -257,6 +257,33 @@ def test_a_draft_with_few_late_and_a_class_of_its_own(write, tmp_path, capsys):
     with pytest.raises(OperationError, match="do not balance"):
         verify_report(report)
     young.store.close()
+
+
+@pytest.mark.parametrize(
+    ("in_2025", "in_2026", "with_a_term", "is_refused"),
+    [(5, 5, 0, False), (4, 5, 0, True), (5, 4, 0, True), (5, 5, 1, True)],
+)
+def test_proofs_that_tell_of_four_savers_are_not_written_unasked(
+    write, tmp_path, in_2025, in_2026, with_a_term, is_refused
+):
+    def save(names, product=1):
+        for who in names:
+            small.do(who, savings.open(demo_address(who), product, 100_000))
+
+    small, names = Village(tmp_path / "small", "2025-12-30"), demo_coop.NAMES
+    save(names[:in_2025]), save(names[:1])  # The second account of one member is no fifth saver.
+    save(names[:with_a_term], product=3)
+    small.go_to("2026-01-02")
+    save(names[in_2025:in_2026])
+    if in_2026 < in_2025:
+        small.do(names[4], savings.close(demo_address(names[4]), 5))
+    small.config = small.copy_home(tmp_path / "node")
+    small.store.close()
+    if is_refused:
+        with pytest.raises(OperationError, match="fewer than 5 members"):
+            write(year=2025, chain=small)
+        assert not list(tmp_path.glob("report.*"))
+    verify_report(write(year=2025, chain=small, is_private=is_refused))
 
 
 def test_a_year_that_the_first_treasury_closed_has_its_result_alone(write, tmp_path, monkeypatch):

@@ -69,7 +69,7 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
     village.coop("eve", "vote", "clerk", 1)
     taste(bo, lang="zh")
     bo.click("投出我的票")
-    bo.see("您的票已经投出。")
+    bo.see("您的票已经投出。", "票数可能暂时不变")
 
     def is_cast():
         village.advance("1h")

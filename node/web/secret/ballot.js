@@ -96,6 +96,7 @@ function view(one, candidates, clerks, signed) {
   if (kept?.isHandedIn)
     return [
       h('p.tick', word('handedIn')),
+      hint(word('later')),
       signButton(word('find'), () => findOwn(proposal), 'second'),
       send(word('again'), 'quiet'),
     ];

@@ -2,7 +2,7 @@
 import { speak } from '../modules/words.js';
 
 export const word = speak({
-  again: ['Hand it in again; it counts once', '再投一次（只计一票）'],
+  again: ['Hand it in again; it counts once', '重新提交（只计一票）'],
   badKey: [
     'Nothing was signed.\nThe key of a clerk is not sound.\nTell the supervisors.',
     '没有签名。\n有一位监票人的密钥不可靠。\n请告诉监事会。',
@@ -20,6 +20,10 @@ export const word = speak({
   find: ['Look for my ballot', '查找我的票'],
   handedIn: ['Your ballot is handed in.', '您的票已经投出。'],
   handIn: ['Hand in my ballot', '投出我的票'],
+  later: [
+    'It is counted together with others, so the count may not show it yet. Who has this device can learn your vote.',
+    '票会凑齐一批再计入，票数可能暂时不变。拿到这台设备的人能查出您投了什么。',
+  ],
   noClerks: ['This vote is secret, and has no clerk yet.', '这是无记名投票，还没有监票人。'],
   notCounted: [
     'Your ballot is not among the counted ones. Ballots are cast together, at the latest in the last hour.',

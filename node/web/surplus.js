@@ -24,10 +24,8 @@ export function ownPart(part) {
       ? `${points(one.points)}${samples > 1 ? ` / ${samples}` : ''} × ${percent(ratePpm)}`
       : `${points(one.points)} / ${points(allPoints)} × ${money(pool)}`;
     const less = (key) => +one[key] && t(`part.${key}`, { sum: money(one[key]) });
-    const note = [`${how} = ${money(one.gross)}`, less('tax'), !part.keptAsMoney && less('kept')]
-      .filter(Boolean)
-      .join('; ');
-    return row({ sign: one.line, title: name, note, end: money(paid(one)) });
+    const note = [`${how} = ${money(one.gross)}`, less('tax'), !part.keptAsMoney && less('kept')];
+    return row({ sign: one.line, title: name, note: note.filter(Boolean).join('; '), end: money(paid(one)) });
   };
   const day = part.rows[0]?.paidDay;
   const key = day ? 'part.paid' : part.refusal ? 'part.refused' : 'part.comes';

@@ -42,6 +42,12 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
     count = sum(cell != NOTHING for row in rows if row.mark not in stated for cell in row.cells)
     signers = [record.validators[at].operator for at in final.certificate.signer_indexes()]
     comma = say(", ", "、")
+    unproven = say(
+        "Not proven, and marked {sign}: {marks}",
+        "带 {sign} 的数字没有证明：{marks}",
+        sign=STATED,
+        marks=comma.join(stated),
+    )
     lines = [
         say(
             "The report of {year} is what the books say: {count} figures are proven.",
@@ -57,12 +63,7 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
             all=len(record.validators),
             who=comma.join(signers),
         ),
-        say(
-            "Not proven, and marked {sign}: {marks}",
-            "带 {sign} 的数字没有证明：{marks}",
-            sign=STATED,
-            marks=comma.join(stated),
-        ),
+        *([unproven] if stated else []),
         *map(session.terminal.translate, epochs.explain_trust(record.number)),
     ]
     value = {"valid": True, "year": sheet.year, "height": final.header.height, "signers": signers}

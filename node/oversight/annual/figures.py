@@ -19,6 +19,7 @@ from protocol.contracts.audit import records as audit
 from protocol.contracts.ledger.accounts import TOTAL
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.months import CLOSINGS, MONTH_LAST, month_before
+from protocol.contracts.members.headcounts import HEADCOUNTS
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.treasury import records as treasury
@@ -40,7 +41,8 @@ class Stated(Struct, frozen=True, forbid_unknown_fields=True):
     """What a node says of a year's end, and no record that may be shown proves.
 
     Args:
-        members_height: of the last block that changed the number of members; None: not known.
+        members_height: of the last block that changed the number of members, for a year that has no
+            headcount; None: not known.
         late: principal over 30 days late; None: not known, or of few members.
     """
 
@@ -54,7 +56,6 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
 
     Args:
         classes: that are in use beside the `CHART`.
-        of_members: findings that members raised. Their records name them, so they are only counted.
         has_few_savers: in savings or in term deposits, at one of the two year's ends or today. Then their
             interest has no row of its own, and the proofs tell their total.
         budget: the file with the planned income.
@@ -64,8 +65,6 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     year: Annotated[int, Meta(ge=1970, le=treasury.YEAR_MAX)]
     classes: tuple[Annotated[int, Meta(ge=0, lt=1 << 16)], ...]
     stated: tuple[Stated, Stated]
-    of_members: tuple[_Number, ...]
-    of_members_overdue: _Count
     has_few_savers: bool
     budget: BudgetFile | None = None
 
@@ -86,6 +85,7 @@ class Year:
         closing: debits less credits of each class at its end.
         results: income and cost by class; None: version 1 of treasury closed it, and kept only the result.
         budget: its lines by name, as (amount, spent).
+        are_members_stated: version 1 of members ran, whose records do not prove the day.
     """
 
     number: int
@@ -96,6 +96,7 @@ class Year:
     sharing: Sharing | None
     budget: dict[str, tuple[int, int]]
     members: int | None
+    are_members_stated: bool
     stated: Stated
 
 
@@ -108,6 +109,7 @@ class Figures:
         years: the year and the one before, if the co-op was there.
         decisions: the votes that ended in the year, oldest first.
         findings: of readers, by number: those of the year and since, and older ones that are not settled.
+        objections: the findings of members, of all years.
     """
 
     basis: Basis
@@ -120,6 +122,7 @@ class Figures:
     years: tuple[Year, Year | None]
     decisions: list[tuple[voting.Proposal, voting.CastWeights]]
     findings: dict[int, audit.Finding]
+    objections: list[audit.Objection]
     planned_income: PlannedIncome | None
 
 
@@ -169,7 +172,9 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
     assert asset is not None
     first_day, last_day = calendar.compute_first_day(basis.year), calendar.compute_last_day(basis.year)
     days = _Days(first_day, last_day, genesis.utc_offset_seconds)
-    before = _read_year(view, basis, basis.year - 1, basis.stated[1]) if basis.year - 1 in ended else None
+    before = (
+        _read_year(view, basis, basis.year - 1, basis.stated[1], founded) if basis.year - 1 in ended else None
+    )
     return Figures(
         basis,
         genesis,
@@ -178,9 +183,9 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
         asset.decimals,
         max(first_day, founded),
         last_day,
-        (_read_year(view, basis, basis.year, basis.stated[0]), before),
+        (_read_year(view, basis, basis.year, basis.stated[0], founded), before),
         _list_decisions(view, days),
-        _list_findings(view, basis, days),
+        *_list_findings(view, days),
         read_planned_income(view, basis.budget, basis.asset, basis.year, genesis.utc_offset_seconds)
         if basis.budget
         else None,
@@ -219,7 +224,7 @@ class _Days:
         return compute_day(time, self.utc_offset_seconds)
 
 
-def _read_year(view: View, basis: Basis, year: int, stated: Stated) -> Year:
+def _read_year(view: View, basis: Basis, year: int, stated: Stated, founded: int) -> Year:
     asset = basis.asset
     closing = {one: years.find_year_end(view, asset, one, year) for one in years.list_classes(view, asset)}
     if sum(closing.values()):
@@ -241,11 +246,22 @@ def _read_year(view: View, basis: Basis, year: int, stated: Stated) -> Year:
         result = sum(amount if one // 1_000 == 4 else -amount for one, amount in results.items())
     declared = surplus.DECLARATIONS.get(view, surplus.DECLARATIONS.key(year, asset))
     sharing = Sharing(surplus.get_plan(view, declared.plan), declared.steps) if declared else None
-    height = stated.members_height
-    members = None if height is None else ELIGIBLE.get(view, ELIGIBLE.key(HEIGHT_LAST - height))
+    members = _count_members(view, year, founded, stated)
     budget = _read_budget(view, asset, year)
-    count = members.count if members else None
-    return Year(year, closing, results, result, closed is not None, sharing, budget, count, stated)
+    return Year(year, closing, results, result, closed is not None, sharing, budget, *members, stated)
+
+
+def _count_members(view: View, year: int, founded: int, stated: Stated) -> tuple[int | None, bool]:
+    """Return the number of members at the end of a year, and whether it is only stated."""
+    first_year, first_month, _ = date_from_days(founded)
+    month = years.get_calendar(view).compute_last_month(year)
+    while month >= first_year * 100 + first_month:
+        if headcount := HEADCOUNTS.get(view, HEADCOUNTS.key(month)):
+            return headcount.count, False
+        month = month_before(month)
+    height = stated.members_height
+    eligible = None if height is None else ELIGIBLE.get(view, ELIGIBLE.key(HEIGHT_LAST - height))
+    return (eligible.count, True) if eligible else (None, False)
 
 
 def _read_budget(view: View, asset: int, year: int) -> dict[str, tuple[int, int]]:
@@ -270,10 +286,14 @@ def _list_decisions(view: View, days: _Days) -> list[tuple[voting.Proposal, voti
     return sorted(found, key=lambda pair: pair[0].ends)
 
 
-def _list_findings(view: View, basis: Basis, days: _Days) -> dict[int, audit.Finding]:
-    found, of_members = {}, set(basis.of_members)
+def _list_findings(view: View, days: _Days) -> tuple[dict[int, audit.Finding], list[audit.Objection]]:
+    """The finding of a member names him, so only its objection is read."""
+    found, objections = {}, []
     for number in range(1, audit.COUNTER.get_count(view, "findings") + 1):
-        finding = None if number in of_members else audit.FINDINGS.get(view, audit.FINDINGS.key(number))
+        if objection := audit.OBJECTIONS.get(view, audit.OBJECTIONS.key(number)):
+            objections.append(objection)
+            continue
+        finding = audit.FINDINGS.get(view, audit.FINDINGS.key(number))
         if finding and (not finding.is_settled or days.of(finding.changed) >= days.first):
             found[number] = finding
-    return found
+    return found, objections

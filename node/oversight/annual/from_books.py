@@ -9,7 +9,6 @@ from node.oversight.day_balances import Books, NoJournal
 from node.oversight.portfolio import PastLoans, Portfolio
 from node.oversight.survey import count_members
 from node.privacy import GROUP_MEMBERS_MIN, is_few
-from protocol.contracts.audit.records import ENGAGEMENTS, FINDINGS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
@@ -58,12 +57,7 @@ def make_basis(
     books: Books, asset: int, year: int, stated: tuple[Stated, Stated], budget: BudgetFile | None
 ) -> Basis:
     """Return what a report needs beside the records."""
-    view, of_members, overdue = books.view, [], 0
-    for key, finding in FINDINGS.scan(view):
-        engagement = ENGAGEMENTS.get(view, ENGAGEMENTS.key(finding.engagement))
-        if engagement is None or engagement.terms.reader != finding.raised_by:
-            of_members.append(FINDINGS.parts(key)[0])
-            overdue += finding.is_overdue(books.time)
+    view = books.view
     classes = tuple(one for one in list_classes(view, asset) if one not in CHART)
     calendar = get_calendar(view)
     days = (books.last_day, calendar.compute_last_day(year), calendar.compute_last_day(year - 1))
@@ -72,7 +66,7 @@ def make_basis(
         for one in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
         for day in days
     )
-    return Basis(asset, year, classes, stated, tuple(of_members), overdue, has_few, budget)
+    return Basis(asset, year, classes, stated, has_few, budget)
 
 
 def _are_savers_few(books: Books, asset: int, account_class: int, day: int) -> bool:

@@ -224,12 +224,14 @@ class _Report:
             if self._year.result < 0
             else Bilingual("the surplus", "收入减去全部支出")
         )
+        members = Bilingual("Members", "正式社员人数")
+        is_stated = any(year and year.are_members_stated for year in self._figures.years)
         rows = [
             self._row(Bilingual("Earned after all costs", "本年盈余"), lambda year: year.result, earned),
             self._row(Bilingual("Members got", "分给社员"), _shared(_sum_gross), got),
             self._row(Bilingual("The co-op owes", "本社负债合计"), lambda year: -_sum_closing(year, 2), owed),
             self._row(
-                Bilingual("Members", "正式社员人数") + _STATED,
+                members + _STATED if is_stated else members,
                 _write_members,
                 Bilingual("active, on the last day", "年末人数"),
             ),
@@ -468,14 +470,14 @@ class _Report:
 
     def tell_findings(self) -> Section:
         """Findings as they stand on the day of the report."""
-        basis = self._figures.basis
+        objections = self._figures.objections
         rows = [self._tell_finding(*one) for one in self._figures.findings.items()]
-        if basis.of_members:
+        if objections:
             label = Bilingual("Members' objections, all years", "社员对本人账目的异议，历年合计")
-            rows.append(Row(label + _STATED, (f"{len(basis.of_members):,}",)))
-        if basis.of_members_overdue:
-            label = Bilingual("of them not answered in time", "其中：过期未答复") + _STATED
-            rows.append(Row(label, (f"{basis.of_members_overdue:,}",), style="warning"))
+            rows.append(Row(label, (f"{len(objections):,}",)))
+        if overdue := sum(0 < one.due < self._figures.time for one in objections):
+            label = Bilingual("of them not answered in time", "其中：过期未答复")
+            rows.append(Row(label, (f"{overdue:,}",), style="warning"))
         none = Bilingual(
             "No finding of an auditor is on record for the year.", "本年没有登记审计员发现的问题。"
         )

@@ -135,7 +135,8 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
         "A draft: the year is not closed, and its figures may change.", "草稿：本年还没有结账，数字可能变动。"
     )
     title = say("Annual report {year}", "{year} 年度报告", year=year.number)
-    notes = _list_notes(figures, height, say)
+    is_any_stated = any(row.label.endswith(STATED) for section in sections for row in section.rows)
+    notes = _list_notes(figures, height, say, is_any_stated=is_any_stated)
     return Sheet(year.number, title, period, "" if year.is_closed else draft, sections, notes)
 
 
@@ -144,9 +145,9 @@ def _write_day(day: int, say: Say) -> str:
     return say(words, words.zh)
 
 
-def _list_notes(figures: Figures, height: int, say: Say) -> list[str]:
+def _list_notes(figures: Figures, height: int, say: Say, *, is_any_stated: bool) -> list[str]:
     genesis = figures.genesis
-    return [
+    source, stated, check = [
         say(
             "From the books {chain} ({hash}) as the operators signed them on {day}, in block {height:,}. "
             "Budget and findings are as of that day.",
@@ -163,11 +164,12 @@ def _list_notes(figures: Figures, height: int, say: Say) -> list[str]:
             sign=STATED,
         ),
         say(
-            "Anybody can check all other numbers with the report's two files; a wrong one is named by its "
+            "Anybody can check the numbers with the report's two files; a wrong one is named by its "
             "mark, such as B1: coop verify report",
-            "其余数字，任何人都可以用报告文件和证明文件核对，不符的按编号（如 B1）指出：coop verify report",
+            "任何人都可以用报告文件和证明文件核对数字，不符的按编号（如 B1）指出：coop verify report",
         ),
     ]
+    return [source, check, stated] if is_any_stated else [source, check]
 
 
 def write_html(sheet: Sheet, name: str, genesis_hash: bytes, language: str) -> str:

@@ -10,6 +10,7 @@ from protocol.contracts.audit.records import (
     FINDINGS,
     ID,
     LIMITS,
+    OBJECTIONS,
     REPLIES,
     Engagement,
     Finding,
@@ -42,7 +43,7 @@ CONTRACT: Final = Contract(
     layer=5,
     version=1,
     doc="Who may read the books, what they found, and the limits that members have set.",
-    tables=(ENGAGEMENTS, FINDINGS, REPLIES, LIMITS, COUNTER),
+    tables=(ENGAGEMENTS, FINDINGS, REPLIES, LIMITS, COUNTER, OBJECTIONS),
     methods=(
         methods.engage,
         methods.end,

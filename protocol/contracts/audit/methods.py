@@ -15,6 +15,7 @@ from protocol.contracts.audit.records import (
     INDICATORS,
     LIMITS,
     NO_TEXT,
+    OBJECTIONS,
     REPLIES,
     SUPERVISORS,
     Engagement,
@@ -26,6 +27,7 @@ from protocol.contracts.audit.records import (
     Indicator,
     Letter,
     Limit,
+    Objection,
     Reply,
     State,
     Terms,
@@ -220,9 +222,12 @@ def settle(ctx: Context, from_: Address, finding: FindingId, state: State) -> bo
 def _may_settle(ctx: Context, account: Address, row: Finding) -> bool:
     if any(number >= row.engagement for number in _list_engagements(ctx, account)):
         return True
+    return _is_of_member(ctx, row) and account == row.raised_by and not ctx.grant
+
+
+def _is_of_member(ctx: Context, row: Finding) -> bool:
     engagement = ENGAGEMENTS.get(ctx.view, ENGAGEMENTS.key(row.engagement))
-    is_of_member = engagement is None or engagement.terms.reader != row.raised_by
-    return is_of_member and account == row.raised_by and not ctx.grant
+    return engagement is None or engagement.terms.reader != row.raised_by
 
 
 def _get_member(ctx: Context, account: Address) -> int:
@@ -236,15 +241,22 @@ def _get_finding(ctx: Context, number: int) -> Finding:
     return FINDINGS.need(ctx.view, FINDINGS.key(number), AuditError.NO_FINDING, "audit.finding", number)
 
 
+def _put(ctx: Context, number: int, row: Finding) -> None:
+    FINDINGS.put(ctx.view, FINDINGS.key(number), row)
+    if _is_of_member(ctx, row):
+        due = row.due if row.state == FindingState.OPEN else 0
+        OBJECTIONS.put(ctx.view, OBJECTIONS.key(number), Objection(due))
+
+
 def _add(ctx: Context, row: Finding) -> int:
     number = COUNTER.count_up(ctx.view, "findings")
-    FINDINGS.put(ctx.view, FINDINGS.key(number), row)
+    _put(ctx, number, row)
     ctx.emit(Raised(number, row.owner, row.due))
     return number
 
 
 def _move(ctx: Context, number: int, row: Finding, state: int, text: bytes) -> None:
-    FINDINGS.put(ctx.view, FINDINGS.key(number), replace(row, state=state, changed=ctx.environment.time))
+    _put(ctx, number, replace(row, state=state, changed=ctx.environment.time))
     ctx.emit(Moved(number, state, text))
 
 

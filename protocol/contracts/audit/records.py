@@ -134,6 +134,12 @@ class Finding(Record):
         return self.state == FindingState.OPEN and time > self.due
 
 
+class Objection(Record):
+    """Findings that members raised, without who did: an annual report proves them by these."""
+
+    due: Annotated[Time, "last second for the answer; 0: the finding is not open"]
+
+
 class Reply(Record):
     """What members answered to the letters of an engagement."""
 
@@ -171,3 +177,4 @@ REPLIES: Final = Table(
 )
 LIMITS: Final = Table(ID, 6, "limit", (text_key("indicator", 16),), Limit)
 COUNTER: Final = Table(ID, 7, "counter", (), Counter)
+OBJECTIONS: Final = Table(ID, 8, "objection", (uint_key("finding", 32),), Objection)

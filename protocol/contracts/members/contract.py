@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.members import certificates, methods, queries, roles, status, take_over
+from protocol.contracts.members import certificates, headcounts, methods, queries, roles, status, take_over
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     COUNTER,
@@ -87,7 +87,7 @@ VERSION_2: Final = replace(
     oldest_pin=1,
     doc="An opening book brings in members of an old system, with their days of joining and their offices. "
     "Registrars certify courses.",
-    tables=(*CONTRACT.tables, certificates.CERTIFICATES),
+    tables=(*CONTRACT.tables, certificates.CERTIFICATES, headcounts.HEADCOUNTS),
     methods=(*CONTRACT.methods, take_over.take_over, take_over.take_office, certificates.certify),
     queries=(*CONTRACT.queries, certificates.query_certificate),
     events=(*CONTRACT.events, certificates.Certified.TYPE),

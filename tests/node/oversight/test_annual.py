@@ -26,16 +26,17 @@ from node.oversight.budget import BUDGET_BYTES_MAX
 from node.oversight.watcher import Watcher
 from node.typed_input import BadInput
 from protocol.chain.validators import EngineKind
+from protocol.contracts.audit.records import NO_TEXT, Weight
 from protocol.contracts.ledger import methods as ledger
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.treasury.years import list_results
 from protocol.errors import Rejected
 from protocol.vm.contract import compute_contract_address
 from tests.node.oversight.village_report import BUDGET, TITLE, make_reported_village
-from tests.node.oversight.village_years import Village
+from tests.node.oversight.village_years import PAPER, Village
 from tests.node.rpc.conftest import open_gateway
 from tests.node.small_chain import SmallChain
-from tests.protocol.calls import savings, treasury
+from tests.protocol.calls import audit, members, savings, treasury
 
 
 @pytest.fixture(scope="module")
@@ -88,6 +89,7 @@ def test_it_says_what_happened_and_its_rows_add_up(village, write):
     ]
     assert rows["of it over 30 days late\xa0†"] == ["5,500.00", "2,500.00"]
     assert rows["Finding 1, minor"] == ["closed"] and rows["Finding 2, major"] == ["overdue"]
+    assert rows["Members&#x27; objections, all years"] == rows["of them not answered in time"] == ["1"]
     assert rows["A roof for the &lt;b&gt;store&lt;/b&gt; &amp; &quot;shed&quot;"] == ["0", "10"]
     assert TITLE not in report.read_text() and "The surplus of 2026" not in rows
     for column, year in enumerate((2026, 2025)):
@@ -114,7 +116,7 @@ def test_it_verifies_without_a_network_also_as_an_editor_saved_it(write, capsys,
     report.write_bytes(report.read_text().replace("\n", "\r\n").encode("utf-8-sig"))
     verify_report(report)
     said = capsys.readouterr().out
-    assert "The report of 2026 is what the books say" in said and "marked †: A4, G2, G3, I3, I4" in said
+    assert "The report of 2026 is what the books say" in said and "marked †: G2, G3\n" in said
 
 
 def test_each_number_with_one_digit_changed_is_named(village, write):
@@ -284,6 +286,34 @@ def test_proofs_that_tell_of_four_savers_are_not_written_unasked(
             write(year=2025, chain=small)
         assert not list(tmp_path.glob("report.*"))
     verify_report(write(year=2025, chain=small, is_private=is_refused))
+
+
+@pytest.mark.parametrize("version", [1, 2])
+def test_members_are_those_of_the_last_day_and_an_answered_objection_is_not_overdue(
+    write, tmp_path, monkeypatch, capsys, version
+):
+    if version == 1:
+        versions = tuple(pin for pin in demo_genesis.NEWEST if pin[0] != members.id)
+        monkeypatch.setattr(demo_genesis, "NEWEST", versions)
+        monkeypatch.setattr(demo_coop, "_voting", list)  # some types of votes name newer methods
+    small = Village(tmp_path / "small", "2025-11-06")
+    for who in ("lin", "mei"):
+        small.do(who, getattr(audit, "raise")(demo_address(who), 0, Weight.MINOR, "treasurer", 0, NO_TEXT))
+    small.do("eve", audit.answer(demo_address("eve"), 1, PAPER))
+    small.do("zara", members.exit(demo_address("zara")))
+    small.go_to("2026-01-01", step_days=60)  # December has no block.
+    small.do("yusuf", members.exit(demo_address("yusuf")))
+    small.config = small.copy_home(tmp_path / "node")
+    small.store.close()
+    report = write(year=2025, chain=small)
+    verify_report(report)
+    rows = read_rows(report)
+    assert (rows["Members&#x27; objections, all years"], rows["of them not answered in time"]) == (
+        ["2"],
+        ["1"],
+    )
+    assert '"A4-0">49<' in report.read_text()
+    assert ("†" in report.read_text()) == ("marked †: A4" in capsys.readouterr().out) == (version == 1)
 
 
 def test_a_year_that_the_first_treasury_closed_has_its_result_alone(write, tmp_path, monkeypatch):

@@ -101,6 +101,7 @@ export function sayValue(key, value, asset) {
   if (/^(amount|principal.*|income|par|entryFee|.*Limit)$/.test(key) && /^\d+$/.test(value)) return price(value, asset);
   if (TEXTS.includes(key)) return readText(String(value));
   if (key === 'choice') return t(Object.keys(CHOICES)[value - 1]);
+  if (key === 'role' && hasWords(`office.${value}`)) return t(`office.${value}`);
   if (key === 'publicKey') return checkNumber(value);
   if (key === 'fromTime') return date(value);
   if (typeof value === 'string') return parseAddress(value) ? who(value) : value;

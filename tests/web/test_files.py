@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from node.cli.chinese.sentences import load_table
 from node.cli.member.arguments import find_method
 from node.rpc.methods.loan import SECURED
 from node.rpc.page_files import FOLDER, load_books_page, load_page
@@ -67,6 +68,11 @@ def test_both_languages_have_the_same_words_and_gaps(en, zh):
         == []
     )
     assert re.findall(r"\b(?:wallet|token|gas|hash|block|transaction)s?\b", " ".join(en.values())) == []
+
+
+def test_offices_are_called_as_coop_calls_them():
+    offices = {key.removeprefix("office."): word for key, word in ZH.items() if key.startswith("office.")}
+    assert "board" in offices and offices.items() <= load_table("contracts")["roles"].items()
 
 
 def test_the_treasurers_page_has_its_words_and_none_left_over():

@@ -132,7 +132,7 @@ def launch(
         account: Act for this account, for once: contact or address. See also coop key use.
         sponsor: Who pays for the gas: contact or address of somebody who has granted it to you.
     """
-    from node.cli.member.epoch_chain import Fork
+    from node.cli.member.fork import Fork
     from node.cli.member.member_home import MemberHome
     from node.cli.member.member_session import session
 

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import msgspec
 
@@ -50,7 +50,6 @@ from protocol.errors import Rejected
 from protocol.money import SECONDS_PER_DAY
 from protocol.params import MEMO_BYTES_MAX
 from protocol.types import Address
-from protocol.vm.contract import Contract, Method
 from protocol.vm.kinds import (
     Anything,
     Data,
@@ -63,7 +62,9 @@ from protocol.vm.kinds import (
     Maybe,
     Named,
 )
-from protocol.vm.program import NO_ACTOR, literal
+
+if TYPE_CHECKING:
+    from protocol.vm.contract import Contract, Method
 
 NOTHING: Final = "-"
 UNIT_SECONDS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}
@@ -76,8 +77,8 @@ _YES: Final = {"yes": True, "true": True, "no": False, "false": False, "是": Tr
 class FoundMethod(NamedTuple):
     """A method with its contract."""
 
-    contract: Contract
-    method: Method
+    contract: "Contract"
+    method: "Method"
 
 
 class NoMember(Failure, ValueError):
@@ -117,6 +118,8 @@ class Words:
         Raises:
             Failure: no such method, or arguments that do not fit it.
         """
+        from protocol.vm.program import literal
+
         contract, method = find_method(name)
         fields, at = list(method.arguments), method.owner_at
         given: list[str | None] = list(texts)
@@ -146,7 +149,7 @@ class Words:
         return (contract.id, method.id, actor, tuple([literal(value) for value in values]))
 
     def read_arguments(
-        self, contract: Contract, method: Method, given: list[str | None], owner: Address | None
+        self, contract: "Contract", method: "Method", given: list[str | None], owner: Address | None
     ) -> tuple[Value, ...]:
         """Read all arguments of a method; None stands for the owner."""
         fields, known = method.arguments, dict[str, Value]()
@@ -199,6 +202,8 @@ class Words:
             case Data(name="address"):
                 return self.home.find_address(text)
             case Data(name=name) if name.startswith("program"):
+                from protocol.vm.program import NO_ACTOR
+
                 if text.startswith("0x"):
                     return from_hex(text)
                 return b"" if text == NOTHING else self.read_program(text, None, NO_ACTOR)
@@ -412,7 +417,7 @@ def read_digest(text: str) -> bytes:
     return digest_file(Path(text[1:])) if text.startswith("@") else from_hex(text)
 
 
-def find_contract(name: str) -> Contract:
+def find_contract(name: str) -> "Contract":
     """Return a contract by name.
 
     Raises:

@@ -14,13 +14,13 @@ from typing import Final
 
 import msgspec
 
+from node.cli.member.fork import Fork
 from node.cli.terminal import Failure
 from node.messages.message import Bilingual
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, Certificate, decode_certificate
 from protocol.chain.conviction import compare_certificates
-from protocol.chain.evidence import Evidence
 from protocol.chain.genesis import Genesis
 from protocol.chain.restart import is_restart
 from protocol.chain.validators import EPOCH_BYTES_MAX, EngineKind, EpochRecord, read_epoch
@@ -59,29 +59,6 @@ class Proof:
 
     header: Header
     certificate: Certificate
-
-
-class Fork(Failure):
-    """Two final headers contradict each other.
-
-    Args:
-        evidence: against everybody of whom the two certificates alone show that they signed both.
-    """
-
-    def __init__(self, why: Bilingual, evidence: tuple[Evidence, ...]) -> None:
-        super().__init__(
-            Bilingual(
-                "The chain is forked: do not trust this node, and keep both proofs.",
-                "账本出现分叉：不要相信这个节点，请保留两份证明。",
-            ),
-            why,
-            Bilingual(
-                "show this to the other members and operators; pay nothing until it is cleared up",
-                "请告知其他社员和运营方；查清之前不要付款",
-            ),
-            "member.fork",
-        )
-        self.evidence = evidence
 
 
 class EpochChain:

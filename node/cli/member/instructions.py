@@ -1,21 +1,22 @@
 """Read the instructions of a program by name. To write one, use `instruction` of the contract's method."""
 
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from node.cli.member.known_contracts import (
     get_method,
 )
 from protocol import codec
 from protocol.codec import Value
-from protocol.vm.contract import Contract, Method
-from protocol.vm.program import TAG_LIST
+
+if TYPE_CHECKING:
+    from protocol.vm.contract import Contract, Method
 
 
 class NamedCall(NamedTuple):
     """A call of a known method, with its arguments as the program writes them."""
 
-    contract: Contract
-    method: Method
+    contract: "Contract"
+    method: "Method"
     arguments: dict[str, Value]
 
     @property
@@ -46,6 +47,8 @@ def list_calls(program: Value) -> tuple[Value, ...]:
 
 def unwrap(argument: Value) -> Value:
     """Return a literal list without its tag; references stay as they are."""
+    from protocol.vm.program import TAG_LIST
+
     if isinstance(argument, tuple) and argument[:1] == (TAG_LIST,):
         return tuple([unwrap(item) for item in argument[1:]])
     return argument

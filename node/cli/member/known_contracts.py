@@ -6,11 +6,13 @@ from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
 from pkgutil import iter_modules
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from node.cli.member.member_session import session
 from protocol.types import Address
-from protocol.vm.contract import Contract, Method, Registry, compute_contract_address
+
+if TYPE_CHECKING:
+    from protocol.vm.contract import Contract, Method, Registry
 
 BUILTIN_NAMES: Final = {
     1: "ledger", 2: "auth", 3: "sched", 4: "registry", 6: "grants", 16: "assets", 17: "members",
@@ -20,12 +22,12 @@ BUILTIN_NAMES: Final = {
 """By number; a test holds it to `protocol/builtins.py`."""
 
 
-def list_contracts() -> Registry:
+def list_contracts() -> "Registry":
     """Return all contracts, which loads them."""
     return session.contracts()
 
 
-def get_contract(key: int | str) -> Contract | None:
+def get_contract(key: int | str) -> "Contract | None":
     """Return the contract of a number or a name; None when there is none."""
     name = BUILTIN_NAMES.get(key) if isinstance(key, int) else key
     if name in BUILTIN_NAMES.values() and not session.has_plugins:
@@ -33,7 +35,7 @@ def get_contract(key: int | str) -> Contract | None:
     return list_contracts().by_id.get(key) if isinstance(key, int) else list_contracts().by_name.get(key)
 
 
-def get_method(contract: int, number: int) -> tuple[Contract, Method] | None:
+def get_method(contract: int, number: int) -> "tuple[Contract, Method] | None":
     """Return the method of two numbers with its contract; None when there is none."""
     found = get_contract(contract)
     return next(((found, one) for one in found.methods if one.id == number), None) if found else None
@@ -47,8 +49,10 @@ def name_contract(address: Address) -> str | None:
 
 
 @cache
-def _load_builtin(name: str) -> Contract:
+def _load_builtin(name: str) -> "Contract":
     """Load the newest version of a builtin."""
+    from protocol.vm.contract import Contract
+
     module = import_module(f"protocol.contracts.{'documents' if name == 'docs' else name}")
     if hasattr(module, "__path__"):
         module = import_module(".contract", module.__name__)
@@ -59,6 +63,8 @@ def _load_builtin(name: str) -> Contract:
 @cache
 def _name_addresses() -> dict[Address, str]:
     """Name the accounts of builtins and modules; a module is called as its folder."""
+    from protocol.vm.contract import compute_contract_address
+
     package = find_spec("protocol.modules")
     assert package is not None, "it ships with this file"
     modules = [found.name for found in iter_modules(package.submodule_search_locations)]

@@ -11,12 +11,10 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from functools import cached_property, lru_cache
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import TYPE_CHECKING, Final, TypeVar
 
 import msgspec
 
-from node.cli.member.epoch_chain import EpochChain, Seen
-from node.cli.member.receipts import Bundle
 from node.cli.terminal import Exit, Failure
 from node.errors import OperationError, disk_errors
 from node.files import write_whole
@@ -35,11 +33,15 @@ from node.typed_input import (
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, find_account, find_account_file, find_wallet
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address, parse_address
-from protocol.chain.evidence import Evidence
 from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.crypto import is_public_key
 from protocol.errors import Rejected
 from protocol.types import Address, PublicKey, TxId
+
+if TYPE_CHECKING:
+    from node.cli.member.epoch_chain import EpochChain
+    from node.cli.member.receipts import Bundle
+    from protocol.chain.evidence import Evidence
 
 T = TypeVar("T")
 
@@ -155,12 +157,14 @@ class MemberHome:
                 ),
             ) from None
 
-    def epochs(self) -> EpochChain:
+    def epochs(self) -> "EpochChain":
         """Return the epochs that were proved before, proved again.
 
         Raises:
             Failure: not connected yet, or what was remembered does not hold.
         """
+        from node.cli.member.epoch_chain import EpochChain, Seen
+
         genesis, file = self.chain().genesis, self.path / "epochs.json"
         if not file.exists():
             return EpochChain(genesis)
@@ -179,7 +183,7 @@ class MemberHome:
                 "member.epochs_damaged",
             ) from None
 
-    def save_epochs(self, epochs: EpochChain) -> None:
+    def save_epochs(self, epochs: "EpochChain") -> None:
         """Remember what is proved of the chain's epochs."""
         self._write(
             self.path / "epochs.json", msgspec.json.format(msgspec.json.encode(epochs.remember())) + b"\n"
@@ -190,7 +194,7 @@ class MemberHome:
         file = self.path / EVIDENCE_FILE
         return _load_json(file, list[str]) if file.exists() else []
 
-    def save_evidence(self, evidence: Sequence[Evidence]) -> None:
+    def save_evidence(self, evidence: "Sequence[Evidence]") -> None:
         """Keep evidence of a fork beside what was kept before; a file that cannot be read is put aside."""
         file = self.path / EVIDENCE_FILE
         try:
@@ -394,7 +398,7 @@ class MemberHome:
             Exit.USAGE,
         )
 
-    def save_receipt(self, tx_id: TxId, bundle: Bundle) -> Path:
+    def save_receipt(self, tx_id: TxId, bundle: "Bundle") -> Path:
         """Save a receipt; returns the file."""
         file = self.receipt_file(tx_id)
         self._write(file, msgspec.json.format(msgspec.json.encode(bundle)) + b"\n")

@@ -4,7 +4,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from node.cli.member.gateways import Gateways
 from node.cli.member.language import learn_vocabulary
@@ -17,7 +17,9 @@ from node.messages.translation import speak
 from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
-from protocol.vm.contract import Registry
+
+if TYPE_CHECKING:
+    from protocol.vm.contract import Registry
 
 SIGNED_IN_SECONDS: Final = 3_600
 """How long a proof holds that a command shows to a gateway."""
@@ -148,7 +150,7 @@ class Session:
         install_plugins(names)
         self.has_plugins = True
 
-    def contracts(self) -> Registry:
+    def contracts(self) -> "Registry":
         """Return the builtins in their newest versions; with plugins, all as the chain runs them.
 
         A module is there in the version that is on, else in its newest one.

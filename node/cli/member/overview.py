@@ -8,7 +8,6 @@ from node.cli.member.member_session import say, session
 from node.cli.member.outbox import Outbox
 from node.cli.member.signers import is_signer, say_how_to_use
 from node.cli.member.submit import Actor, ask_all_at, open_actor
-from protocol.contracts.members.records import MemberStatus
 
 
 class Matter(NamedTuple):
@@ -54,7 +53,7 @@ def _say_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is not None and not is_signer(actor.name, actor.address, account["policy"]):
         yield say("This key does not sign for this account.", "这把密钥不能为这个账户签名。")
-    elif member is not None and member["status"] != MemberStatus.APPLICANT:
+    elif member is not None and not _is_applicant(member):
         return
     elif not has_money:
         yield say(
@@ -67,3 +66,11 @@ def _say_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -
         yield say("No member yet. To join: coop apply", "还不是社员。要入社请执行：coop apply")
     else:
         yield say("You have applied. Next: coop join", "已申请入社。下一步：coop join")
+
+
+def _is_applicant(member: dict[str, Any]) -> bool:
+    if member["joinedDay"]:  # Most callers were admitted, and do without loading the contract.
+        return False
+    from protocol.contracts.members.records import MemberStatus
+
+    return bool(member["status"] == MemberStatus.APPLICANT)

@@ -8,7 +8,7 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from node.cli.member.arguments import Words
 from node.cli.member.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
@@ -16,8 +16,6 @@ from node.cli.member.known_contracts import BUILTIN_NAMES
 from node.cli.member.lookups import check_list_length
 from node.cli.member.member_session import say, session
 from node.cli.member.outbox import Outbox, Record, Standing, Unanswered
-from node.cli.member.proving import prove
-from node.cli.member.receipts import Proven
 from node.cli.member.signers import is_signer, not_opened, not_signer
 from node.cli.payments import build_transaction, read_clock, read_time, send, sign_transaction
 from node.cli.rpc_client import WRONG_KEY, RpcClient
@@ -31,7 +29,10 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
-from protocol.vm.contract import Contract, Method
+
+if TYPE_CHECKING:
+    from node.cli.member.receipts import Proven
+    from protocol.vm.contract import Contract, Method
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +55,7 @@ class WordsWithModules(Words):
     """Reads the calls of modules too, wherever a call is typed: `coop call`, a proposal, a draft."""
 
     def read_arguments(
-        self, contract: Contract, method: Method, given: list[str | None], owner: Address | None
+        self, contract: "Contract", method: "Method", given: list[str | None], owner: Address | None
     ) -> tuple[Value, ...]:
         """Read all arguments of a method; None stands for the owner."""
         if contract.id not in BUILTIN_NAMES:
@@ -152,7 +153,7 @@ def deliver(actor: Actor, signed: SignedTransaction) -> dict[str, Any]:
     return {**receipt, "proven": True, "file": str(file)}
 
 
-def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], Proven, Path]:
+def send_once(actor: Actor, signed: SignedTransaction) -> "tuple[dict[str, Any], Proven, Path]":
     """Save what is signed, send it, and prove its receipt; returns that, what it proves, and its file."""
     record = Record(
         "0x" + signed.raw.hex(), actor.name, actor.account, session.command, actor.words.height(), time.time()
@@ -175,12 +176,14 @@ def send_once(actor: Actor, signed: SignedTransaction) -> tuple[dict[str, Any], 
     return receipt, *settle(actor.words, one, receipt)
 
 
-def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> tuple[Proven, Path]:
+def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> "tuple[Proven, Path]":
     """Prove and save the receipt that a node has given, and take its transaction out of the outbox.
 
     Raises:
         Failure: the program has failed; or there is no proof, and the transaction stays.
     """
+    from node.cli.member.proving import prove
+
     outbox = Outbox(session.home)
     if not receipt["ok"]:
         outbox.remove(one.signed.id)

@@ -30,6 +30,12 @@ def test_everyday_commands_of_members_load_not_all_contracts() -> None:
     assert "protocol.builtins" not in list_loaded(modules)
 
 
+def test_a_balance_is_shown_without_the_code_of_proofs_and_contracts() -> None:
+    assert not {"protocol.light", "protocol.vm.contract"} & list_loaded(
+        "node.cli.coop, node.cli.member.overview"
+    )
+
+
 def test_a_constant_of_the_ledger_loads_no_other_contract() -> None:
     loaded = list_loaded("protocol.contracts.ledger.accounts")
     assert {name.split(".")[2] for name in loaded if name.startswith("protocol.contracts.")} == {"ledger"}

@@ -111,7 +111,11 @@ def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money
         where = Where.FREE_BALANCE
     place = {
         Where.SAVINGS: say("savings account {n}", "{n} 号存款账户", n=number),
-        Where.SHARES: say("shares of class {n}", "第 {n} 类股金", n=number),
+        Where.SHARES: say(
+            "shares of class {n}, or your free balance if you may hold no more",
+            "第 {n} 类股金（超过持股上限则转入可用余额）",
+            n=number,
+        ),
     }.get(where, say("free balance", "可用余额"))
     start = "" if plan.state >= PlanState.DECLARED else say("If members say yes, ", "如果表决通过，")
     more = say(", and {kept} are kept as shares", "，另有 {kept} 转为股金", kept=kept) if has_kept else ""

@@ -113,6 +113,8 @@ def test_a_member_sees_the_own_part_from_the_vote_to_the_slip(village: Village, 
     file = make_plan(village, try_plan())
     assert "--kept-days" in village("-y --as bo year propose 1").text
     village.ok("-y --as bo year propose 1 --kept-days 1826")
+    village.ok("-y --as ada year into shares 1")
+    assert "class 1, or your free balance if you may hold no more" in village.ok("--as ada year")
     village.ok("-y --as ada year into savings 1")
     village.advance(DAY + 1)
     for who in ("ada", "bo", "cy", "dan", "eve"):

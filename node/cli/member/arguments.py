@@ -17,10 +17,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import msgspec
 
 from node.cli.member.instructions import name_call
-from node.cli.member.known_contracts import (
-    get_contract,
-    list_contracts,
-)
+from node.cli.member.known_contracts import get_contract
 from node.cli.member.lookups import find_currency
 from node.cli.member.member_home import MemberHome
 from node.cli.member.member_session import is_chinese, say, session
@@ -391,7 +388,7 @@ def pin_program(calls: tuple[Value, ...]) -> bytes:
     from protocol.builtins import NEWEST
 
     used: list[int] = sorted({call.contract.id for call in map(name_call, calls) if call})
-    versions = {number: list_contracts().by_id[number].version for number in used}
+    versions = {number: session.contracts().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):
         versions = dict.fromkeys(used, 1) | dict(session.ask_versions())
     return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
@@ -425,7 +422,7 @@ def find_contract(name: str) -> "Contract":
     """
     found = get_contract(name)
     if found is None:
-        close = join_messages(get_close_matches(name, sorted(list_contracts().by_name)))
+        close = join_messages(get_close_matches(name, sorted(session.contracts().by_name)))
         raise _refused(
             Bilingual("there is no contract {name}", "没有合约 {name}", name=name[:40]),
             Bilingual("the closest: {close}", "相近的有：{close}", close=close)

@@ -13,10 +13,7 @@ from typing import Any, Final
 from node.cli.chinese.sentences import fill_gaps, join, list_gaps, load_table
 from node.cli.member.arguments import Words
 from node.cli.member.instructions import list_calls, name_call, unwrap
-from node.cli.member.known_contracts import (
-    BUILTIN_NAMES,
-    get_contract,
-)
+from node.cli.member.known_contracts import BUILTIN_NAMES, get_contract
 from node.cli.member.lookups import find_title, try_asking
 from node.cli.member.member_session import is_chinese, say, session
 from node.cli.member.value_words import (

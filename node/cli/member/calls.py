@@ -7,9 +7,6 @@ from cyclopts import Parameter
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.arguments import Words, explain_kind, find_contract, find_method
 from node.cli.member.call_words import say_method, say_purpose
-from node.cli.member.known_contracts import (
-    list_contracts,
-)
 from node.cli.member.member_session import say, session
 from node.cli.member.module_arguments import ArgumentReader
 from node.cli.member.module_pages import write_rows
@@ -230,5 +227,5 @@ def _list_queries(contract: str) -> None:
 
 
 def _list_contracts() -> None:
-    rows = [{"contract": found.name, "doc": say_purpose(found)} for found in list_contracts().contracts]
+    rows = [{"contract": found.name, "doc": say_purpose(found)} for found in session.contracts().contracts]
     session.terminal.show(rows, "\n".join(f"{row['contract']:<10} {row['doc']}" for row in rows))

@@ -5,9 +5,6 @@ from functools import cache
 from typing import Any, Final, NamedTuple
 
 from node.cli.member.arguments import Words, find_method
-from node.cli.member.known_contracts import (
-    list_contracts,
-)
 from node.cli.member.member_session import session
 from node.cli.member.submit import ask, ask_all
 from node.cli.terminal import Failure
@@ -70,7 +67,7 @@ def open_coop(words: Words) -> Coop:
         name_of=_name_address,
         find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
         list_existing=lambda form: tuple(number(form)),
-        registry=list_contracts(),
+        registry=session.contracts(),
     )
 
 

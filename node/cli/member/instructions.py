@@ -2,9 +2,7 @@
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from node.cli.member.known_contracts import (
-    get_method,
-)
+from node.cli.member.known_contracts import get_method
 from protocol import codec
 from protocol.codec import Value
 

@@ -12,7 +12,7 @@ from node.cli.member.member_session import session
 from protocol.types import Address
 
 if TYPE_CHECKING:
-    from protocol.vm.contract import Contract, Method, Registry
+    from protocol.vm.contract import Contract, Method
 
 BUILTIN_NAMES: Final = {
     1: "ledger", 2: "auth", 3: "sched", 4: "registry", 6: "grants", 16: "assets", 17: "members",
@@ -22,17 +22,13 @@ BUILTIN_NAMES: Final = {
 """By number; a test holds it to `protocol/builtins.py`."""
 
 
-def list_contracts() -> "Registry":
-    """Return all contracts, which loads them."""
-    return session.contracts()
-
-
 def get_contract(key: int | str) -> "Contract | None":
     """Return the contract of a number or a name; None when there is none."""
     name = BUILTIN_NAMES.get(key) if isinstance(key, int) else key
     if name in BUILTIN_NAMES.values() and not session.has_plugins:
         return _load_builtin(name)
-    return list_contracts().by_id.get(key) if isinstance(key, int) else list_contracts().by_name.get(key)
+    every = session.contracts()
+    return every.by_id.get(key) if isinstance(key, int) else every.by_name.get(key)
 
 
 def get_method(contract: int, number: int) -> "tuple[Contract, Method] | None":
@@ -44,7 +40,7 @@ def get_method(contract: int, number: int) -> "tuple[Contract, Method] | None":
 def name_contract(address: Address) -> str | None:
     """Return the name of the contract whose account an address is; None for anybody else's."""
     if session.has_plugins:
-        return next((one.name for one in list_contracts().contracts if one.address == address), None)
+        return next((one.name for one in session.contracts().contracts if one.address == address), None)
     return _name_addresses().get(address)
 
 

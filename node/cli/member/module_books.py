@@ -1,9 +1,7 @@
 """What a command of `coop` knows of the co-op when it speaks of a module, and the queries that it asks."""
 
 from node.cli.member.arguments import Words
-from node.cli.member.known_contracts import (
-    get_contract,
-)
+from node.cli.member.known_contracts import get_contract
 from node.cli.member.lookups import check_list_length, find_title
 from node.cli.member.member_session import say, session
 from node.cli.member.value_words import name_of

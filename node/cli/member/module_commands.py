@@ -9,9 +9,6 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
-from node.cli.member.known_contracts import (
-    list_contracts,
-)
 from node.cli.member.member_session import say, session
 from node.cli.member.module_arguments import ArgumentReader, explain_argument, refuse
 from node.cli.member.module_books import list_rows
@@ -64,7 +61,7 @@ def run_module(name: str, tokens: Sequence[str]) -> None:
     if "--help" in tokens or word == "help":
         _show_help(list_newest()[name], word.replace("-", "_"))
         return
-    module, actor = list_contracts().by_name[name], open_actor()
+    module, actor = session.contracts().by_name[name], open_actor()
     assert isinstance(module, Module), "it has the name of one"
     methods, queries = {one.name: one for one in list_commands(module)}, _list_queries(module)
     word = word.replace("-", "_")

@@ -3,9 +3,7 @@
 import re
 from typing import Final
 
-from node.cli.member.known_contracts import (
-    list_contracts,
-)
+from node.cli.member.member_session import session
 from protocol.vm.kinds import U8, U16, U32, U48, U63, Integer
 
 _PLAIN_KINDS: Final = (U8, U16, U32, U48, U63)
@@ -15,7 +13,7 @@ def find_plugin_words(kind: Integer, doc: str) -> dict[int, str]:
     """Return the words that a field's text lists, else those on which all fields of its kind agree."""
     if (own := _read_words(doc)) or kind in _PLAIN_KINDS:
         return own
-    contracts = list_contracts().contracts
+    contracts = session.contracts().contracts
     fields = [field for one in contracts for table in one.tables for field in table.fields]
     fields += [field for one in contracts for method in one.methods for field in method.arguments]
     found = [words for field in fields if field.kind == kind and (words := _read_words(field.doc))]

@@ -3,9 +3,6 @@
 from typing import Any, Final
 
 from node.cli.member.arguments import Words
-from node.cli.member.known_contracts import (
-    list_contracts,
-)
 from node.cli.member.member_session import say, session
 from node.cli.member.module_books import NodeBooks
 from node.cli.member.value_words import SPAN_SECONDS_MAX, name_of, show_bytes, show_choice
@@ -62,7 +59,7 @@ _KIND_NAMES: Final[dict[type[Choice], str]] = {
 def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
     """Return the three lines for a receipt of a program that failed: rule, limit, actual value."""
     decoded: Receipt = decode_receipt(bytes.fromhex(str(receipt["raw"])[2:]))
-    failure = failure_of_receipt(decoded, list_contracts())
+    failure = failure_of_receipt(decoded, session.contracts())
     params, reason = dict(failure.params), decoded.reason
     if reason is not None:
         shown = {"limit": show_bound(reason.rule, room_left(reason.limit), words)}

@@ -4,11 +4,7 @@ from typing import Any, Final
 
 from node.cli.chinese.sentences import load_table
 from node.cli.member.arguments import Words, words_of
-from node.cli.member.known_contracts import (
-    get_contract,
-    get_method,
-    name_contract,
-)
+from node.cli.member.known_contracts import get_contract, get_method, name_contract
 from node.cli.member.member_session import is_chinese, say, session
 from node.exports.memo_text import show_line, show_memo
 from node.messages.calendar_words import say_day

@@ -4,6 +4,8 @@
 """
 
 import resource
+import subprocess
+import sys
 import time
 from pathlib import Path
 from statistics import median
@@ -27,7 +29,8 @@ def time_it(work):
 
 def count_cpu(net, *words):
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    coop("--as", "ada", "--yes", *words, home=net.member_home)
+    command = [Path(sys.executable).with_name("coop"), "--home", net.member_home, "--as", "ada", "--yes"]
+    subprocess.run([*command, *words], check=True, capture_output=True)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 

@@ -28,7 +28,6 @@ from protocol.vm.view import StateReader, View
 
 LIABILITIES: Final = range(2_000, 3_000)
 _SUB_BYTES: Final = 4
-_HEIGHT_BYTES: Final = 5
 
 Points: TypeAlias = dict[int, int]
 """By member."""
@@ -165,7 +164,7 @@ class Measures:
         if rows:
             start = table.key(member, share_class, HEIGHT_LAST - rows[-1].height)
             for key, record in table.scan(self._view, member, share_class, start=start):
-                since = HEIGHT_LAST - int.from_bytes(key[-_HEIGHT_BYTES:], "big")
+                since = HEIGHT_LAST - table.parts(key)[2]
                 while rows and rows[-1].height >= since:
                     held.append((rows.pop().time, record.shares))
                 if not rows:

@@ -27,6 +27,11 @@ _BECH32M: Final = 0x2BC830A3
 _CHECKSUM_CHARS: Final = 6
 
 
+def choose_hrp(is_dev: bool) -> str:
+    """Return how the addresses of a chain begin."""
+    return HRP_TEST if is_dev else HRP_MAIN
+
+
 def format_address(address: Address, hrp: str = HRP_MAIN) -> str:
     """Return the text of an address: 43 characters on the main network, 44 on a test network."""
     assert len(address) == ADDRESS_BYTES and hrp in (HRP_MAIN, HRP_TEST)

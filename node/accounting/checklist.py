@@ -9,7 +9,7 @@ from node.exports.model import write_amount
 from node.exports.postings import format_day
 from node.messages.message import Bilingual
 from node.oversight.day_balances import Books
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import CUSTODIANS, Custodian, get_asset
 from protocol.contracts.audit.records import FINDINGS, UNSETTLED
@@ -65,7 +65,7 @@ def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
 
 def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian) -> Iterator[Missing]:
     """Compare the newest statement with the books of its time, where this node has their rows."""
-    who = format_address(keeper, HRP_TEST if books.genesis.is_dev else HRP_MAIN)
+    who = format_address(keeper, choose_hrp(books.genesis.is_dev))
     if row.is_short:
         what = Bilingual(
             "The bank account of {who} counts as short until an auditor confirms a sufficient statement",

@@ -17,7 +17,7 @@ from node.messages.translation import Say
 from node.oversight.day_balances import Books
 from node.store.environment import Peek
 from node.store.store import Store
-from protocol.addresses import HRP_MAIN, HRP_TEST
+from protocol.addresses import choose_hrp
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.members.records import MEMBERS, Member
@@ -137,7 +137,7 @@ def open_source(
         genesis, rows = books.genesis, ASSETS.scan(books.view)
         place = Place(
             genesis.name,
-            HRP_TEST if genesis.is_dev else HRP_MAIN,
+            choose_hrp(genesis.is_dev),
             genesis.utc_offset_seconds,
             {ASSETS.parts(key)[0]: Asset(row.symbol, row.decimals) for key, row in rows},
             state.head.height,

@@ -21,7 +21,7 @@ from node.rpc.failure import failure_of_receipt
 from node.typed_input import read_json_file
 from node.wallet.keyring import Keyring
 from protocol import codec
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import decode_receipt
@@ -242,7 +242,7 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: Council) -> str
 
 
 def _ask_account(client: RpcClient, genesis: Genesis, address: Address) -> Any:
-    hrp = HRP_TEST if genesis.is_dev else HRP_MAIN
+    hrp = choose_hrp(genesis.is_dev)
     return client.call("auth_account", address=format_address(address, hrp))["value"]
 
 

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Any, Protocol, TypeAlias
 
 from node.wallet.vault import Vault
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
 from protocol.crypto import SecretKey
 from protocol.types import Address, Height
@@ -36,7 +36,7 @@ class Chain(Protocol):
 
 def name_address(chain: Chain, address: Address) -> str:
     """Write an address as the methods of a chain take it."""
-    return format_address(address, HRP_TEST if chain.genesis.is_dev else HRP_MAIN)
+    return format_address(address, choose_hrp(chain.genesis.is_dev))
 
 
 @dataclass(frozen=True, slots=True)

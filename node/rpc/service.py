@@ -31,7 +31,7 @@ from node.rpc.request_resources import Work
 from node.rpc.values import read_address, to_hex
 from node.store.store import Store
 from node.store.verified_reads import RowDamaged, SoundReader
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
 from protocol.contracts.members.records import find_by_account
 from protocol.errors import Code, Rejected
@@ -75,7 +75,7 @@ class ChainFacts:
 
 def facts_of(genesis: Genesis, registry: Registry) -> ChainFacts:
     """Return the facts that a genesis document fixes."""
-    return ChainFacts(genesis, genesis.compute_hash(), HRP_TEST if genesis.is_dev else HRP_MAIN, registry)
+    return ChainFacts(genesis, genesis.compute_hash(), choose_hrp(genesis.is_dev), registry)
 
 
 class News:

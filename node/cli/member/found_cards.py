@@ -13,7 +13,7 @@ from node.cli.terminal import Exit, Failure
 from node.errors import disk_errors
 from node.files import write_whole
 from node.messages.message import Bilingual
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.policies import compute_address
 from protocol.crypto import SecretKey
 from protocol.types import PublicKey
@@ -104,7 +104,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     policy = founding.people.board_policy(founding.plan)
     keys = [founding.people.cards["board", name].key.hex() for name in founding.plan.board.members]
     account = {"threshold": founding.plan.board.threshold, "keys": keys}
-    hrp = HRP_TEST if founding.genesis.is_dev else HRP_MAIN
+    hrp = choose_hrp(founding.genesis.is_dev)
     home.save_contacts({**home.contacts(), "board": format_address(compute_address(policy), hrp)})
     write_whole(home.path / "account-board.json", msgspec.json.encode(account))
     write_whole(pinned, genesis)

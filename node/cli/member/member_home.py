@@ -32,7 +32,7 @@ from node.typed_input import (
 )
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, find_account, find_account_file, find_wallet
 from node.wallet.keyring import Keyring
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address, parse_address
+from protocol.addresses import HRP_MAIN, HRP_TEST, choose_hrp, format_address, parse_address
 from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.crypto import is_public_key
 from protocol.errors import Rejected
@@ -68,7 +68,7 @@ class Chain:
     @property
     def hrp(self) -> str:
         """Return the human part of its addresses."""
-        return HRP_TEST if self.genesis.is_dev else HRP_MAIN
+        return choose_hrp(self.genesis.is_dev)
 
     @property
     def fingerprint(self) -> str:

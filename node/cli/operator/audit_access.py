@@ -17,7 +17,7 @@ from node.messages.message import Bilingual
 from node.typed_input import read_date, read_file, read_json_file
 from node.wallet.home import CONNECTION_FILE, find_wallet
 from node.wallet.sign_in_proof import sign_proof
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import GENESIS_BYTES_MAX, Genesis, decode_genesis
 from protocol.codec import Value
 from protocol.crypto import SecretKey
@@ -41,7 +41,7 @@ class Reader:
     @property
     def account(self) -> str:
         """Return the address as it is written."""
-        return format_address(self.address, HRP_TEST if self.genesis.is_dev else HRP_MAIN)
+        return format_address(self.address, choose_hrp(self.genesis.is_dev))
 
     def read_day(self, text: str) -> str:
         """Read a day as it is typed; returns it as ISO."""

@@ -11,7 +11,7 @@ from node.cli.payments import sign_transaction
 from node.store.store import Store
 from node.typed_input import find_name
 from node.wallet.keyring import Keyring
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.members.records import BOARD
@@ -27,7 +27,7 @@ def send_as_board(place: Place, wallet: Path | None, key: str | None, call: Valu
     """
     client, genesis = place.client(), place.genesis
     if wallet is None and key is None and (place.board / BOARD_FILE).exists():
-        address = format_address(read_council(place.board).address, HRP_TEST if genesis.is_dev else HRP_MAIN)
+        address = format_address(read_council(place.board).address, choose_hrp(genesis.is_dev))
         if BOARD in client.call("auth_roles", address=address)["value"]:
             return send_as_council(client, genesis, load_council(place.board), call)
     with closing(Store.open(place.configs[0].store_path, readonly=True)) as store, store.view() as state:

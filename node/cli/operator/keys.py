@@ -133,10 +133,10 @@ def _open(ring: "Keyring", name: str, known: tuple[str | None, ...]) -> "SecretK
 
 def _address_of(config: Config, public_key: "PublicKey") -> str:
     """Return the address of a key on the chain of this node; as on a real one when it has none yet."""
-    from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+    from protocol.addresses import choose_hrp, format_address
     from protocol.chain.genesis import decode_genesis
     from protocol.contracts.policies import address_of_key
 
     path = config.genesis_path
     is_dev = path.exists() and decode_genesis(path.read_bytes()).is_dev
-    return format_address(address_of_key(public_key), HRP_TEST if is_dev else HRP_MAIN)
+    return format_address(address_of_key(public_key), choose_hrp(is_dev))

@@ -22,7 +22,7 @@ from node.rpc.amounts import format_amount
 from node.rpc.values import from_hex, to_hex
 from node.wallet.sign_in_proof import sign_proof
 from protocol import codec
-from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from protocol.addresses import choose_hrp, format_address
 from protocol.chain.block import Header, decode_header
 from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.chain.receipt import Receipt, decode_receipt
@@ -124,7 +124,7 @@ class Side:
     def __init__(self, client: RpcClient, genesis: Genesis, key: SecretKey) -> None:
         self.client, self.genesis, self._key = client, genesis, key
         self.chain, self.actor = genesis.compute_hash(), address_of_key(key.public_key)
-        self.account = format_address(self.actor, HRP_TEST if genesis.is_dev else HRP_MAIN)
+        self.account = format_address(self.actor, choose_hrp(genesis.is_dev))
         self.records: list[EpochRecord] = [genesis.epoch]
         self.seals: list[Certified] = []
 

@@ -15,7 +15,7 @@ RUN --mount=type=cache,target=/src/dist/downloads \
 RUN python -m venv --without-pip /opt/coopd \
     && python -m pip --python /opt/coopd/bin/python install --no-index --find-links dist/wheels coopd \
     && python -m pip --python /opt/coopd/bin/python check \
-    && /opt/coopd/bin/python -P -c "import node.daemon, node.rpc.gateway"
+    && /opt/coopd/bin/python -P -c "import node.daemon.app, node.gateway.app"
 
 FROM python:${PYTHON}-slim
 LABEL org.opencontainers.image.licenses=Apache-2.0

@@ -1,6 +1,6 @@
 """The entry point of `coopd` and of `python -m node`."""
 
-from node.process.garbage_collection import start_without_collecting
+from node.common.process.garbage_collection import start_without_collecting
 
 
 def main() -> None:

@@ -3,10 +3,11 @@
 - `Rejected`: somebody else's data is wrong. Nothing was applied; the sender gets the code.
 - `CallFailed`: a program fails while it runs: the same receipt on every node.
 - `AssertionError`: our own bug; the shell records the last inputs and stops the process.
-- Failures of our machine (disk, network, configuration) are `node.errors.OperationError`; the core has none.
+- Failures of our machine (disk, network, configuration) are `node.common.errors.OperationError`; the core has
+  none.
 
 Codes are never reused. 0-99 belong to the kernel, contract_id * 100 + n to a contract. The texts that a
-person reads are `node/catalog.py`, the numbers that JSON-RPC shows are mapped there too.
+person reads are `node/common/error_catalog.py`, the numbers that JSON-RPC shows are mapped there too.
 """
 
 from dataclasses import dataclass

@@ -132,7 +132,7 @@ def install(folder: Path, version: str, plugins: list[Path]) -> None:
         PYTHONPATH=str(pip),
         PIP_CONFIG_FILE=os.devnull,
     )
-    run([python, "-P", "-c", "import node.daemon, node.rpc.gateway"])
+    run([python, "-P", "-c", "import node.daemon.app, node.gateway.app"])
     shutil.rmtree(wheels)
     (folder / COMPLETE).touch()
 

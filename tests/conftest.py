@@ -5,7 +5,7 @@ import os
 
 from hypothesis import HealthCheck, settings
 
-from node.process.garbage_collection import THRESHOLDS, calm_collector
+from node.common.process.garbage_collection import THRESHOLDS, calm_collector
 
 gc.set_threshold(*THRESHOLDS)
 

@@ -16,21 +16,13 @@ from cyclopts import App, Parameter
 from node.cli.chinese.help_page import choose_help
 from node.cli.member.language import recall_vocabulary
 from node.cli.member.summaries import read_summary
-from node.cli.terminal import (
-    QUIET,
-    Exit,
-    Failure,
-    Terminal,
-    check_utf8,
-    default_language,
-    peek_options,
-    run_command,
-)
-from node.config import VERSION
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import CHECK_THE_FILE, SENTENCE
-from node.messages.translation import as_message
-from node.process.garbage_collection import start_without_collecting
+from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
+from node.common.config import VERSION
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import CHECK_THE_FILE, SENTENCE
+from node.common.i18n.translation import as_message
+from node.common.process.garbage_collection import start_without_collecting
 from node.wallet.home import find_wallet
 
 PLUGINS = "COOP_PLUGINS"
@@ -44,13 +36,13 @@ COMMANDS = {
     "call-election": "proposing:call_election",
     "call-priorities": "proposing:call_priorities",
     "cash": "cash:cash_app",
-    "claim": "claiming:claim_account",
+    "claim": "activate:claim_account",
     "connect": "connecting:connect",
-    "contacts": "names:contacts_app",
+    "contacts": "keys:contacts_app",
     "credit": "credit:credit_app",
     "data": "own_data:export_data",
     "delegate": "proposing:delegate",
-    "desk": "desk:desk_app",
+    "desk": "teller:desk_app",
     "device": "devices:device_app",
     "docs": "documents:docs_app",
     "draft": "drafts:draft_app",
@@ -60,8 +52,8 @@ COMMANDS = {
     "export": "statements:export_statement",
     "found": "found_cards:found_app",
     "join": "membership:join_co_op",
-    "key": "names:key_app",
-    "loan": "borrowing:loan_app",
+    "key": "keys:key_app",
+    "loan": "loan:loan_app",
     "me": "overview:me",
     "member": "membership:show_member",
     "memo": "memos:memo_app",
@@ -70,14 +62,14 @@ COMMANDS = {
     "nodes": "connecting:show_nodes",
     "notify": "notices:notify_app",
     "order": "cash:order_app",
-    "papers": "papers:papers_app",
-    "pay": "paying:pay",
+    "papers": "kyc:papers_app",
+    "pay": "pay:pay",
     "petition": "proposing:petition_app",
     "product": "product:product_app",
     "propose": "proposing:propose",
     "query": "calls:query_contract",
     "recover": "recovery:recover_app",
-    "request": "paying:request_payment",
+    "request": "pay:request_payment",
     "rules": "rules:rules_app",
     "savings": "savings:savings_app",
     "shares": "membership:shares_app",
@@ -86,7 +78,7 @@ COMMANDS = {
     "treasury": "board:treasury_app",
     "tx": "transactions:tx_app",
     "undelegate": "proposing:undelegate",
-    "verify": "verifying:verify_app",
+    "verify": "verify:verify_app",
     "vote": "votes:vote_app",
     "year": "year:year_app",
 }
@@ -132,9 +124,9 @@ def launch(
         account: Act for this account, for once: contact or address. See also coop key use.
         sponsor: Who pays for the gas: contact or address of somebody who has granted it to you.
     """
-    from node.cli.member.fork import Fork
-    from node.cli.member.member_home import MemberHome
     from node.cli.member.member_session import session
+    from node.client.profile import MemberHome
+    from node.client.verify.fork import Fork
 
     global _terminal
     session.terminal = _terminal = Terminal(
@@ -166,8 +158,8 @@ def launch(
 
 def _run(tokens: tuple[str, ...]) -> Any:
     """Run a command, and open the sealed ballots whose time has come."""
-    from node.cli.member.member_home import REMINDERS
     from node.cli.member.member_session import session
+    from node.client.profile import REMINDERS
 
     options = {token.partition("=")[0].replace("_", "-") for token in tokens}
     is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & options
@@ -190,7 +182,7 @@ def _run(tokens: tuple[str, ...]) -> Any:
 def _dispatch(tokens: tuple[str, ...]) -> Any:
     """Run a command of `coop`, or one of a module."""
     if tokens and tokens[0] not in app and not tokens[0].startswith("-"):
-        from node.modules.schema import list_newest
+        from node.client.describe.schema import list_newest
 
         if tokens[0] in list_newest():
             from node.cli.member.module_commands import run_module

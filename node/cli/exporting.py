@@ -4,10 +4,10 @@ import datetime
 from collections.abc import Collection
 from pathlib import Path
 
-from node.errors import disk_errors
-from node.exports.model import Days
-from node.messages.message import Bilingual
-from node.typed_input import BadInput, fold_name, read_date
+from node.common.errors import disk_errors
+from node.common.i18n.message import Bilingual
+from node.common.journal.model import Days
+from node.common.parsing import BadInput, fold_name, read_date
 
 
 def read_form(text: str, forms: Collection[str]) -> str:

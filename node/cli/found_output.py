@@ -6,16 +6,17 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from node.catalog import label_of
+from node.backoffice.founding.problems import FoundingRefused
 from node.cli.prompts import Unclear, ask
-from node.cli.terminal import Failure, Terminal
-from node.founding.problems import FoundingRefused
-from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import ABOUT
+from node.cli.terminal import Terminal
+from node.common.error_catalog import label_of
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import ABOUT
 
 if TYPE_CHECKING:
-    from node.founding.ceremony import Checked
-    from node.founding.genesis import Founding
+    from node.backoffice.founding.ceremony import Checked
+    from node.backoffice.founding.genesis import Founding
     from protocol.crypto import SecretKey
     from protocol.types import PublicKey
 
@@ -29,7 +30,7 @@ def check(terminal: Terminal, folder: Path, own_keys: "Mapping[str, PublicKey]")
     Raises:
         Failure: it is not what it says, or none of the own keys is in it.
     """
-    from node.founding.ceremony import check_folder
+    from node.backoffice.founding.ceremony import check_folder
 
     try:
         return check_folder(folder, own_keys, time.time_ns() // 1_000_000)
@@ -39,7 +40,7 @@ def check(terminal: Terminal, folder: Path, own_keys: "Mapping[str, PublicKey]")
 
 def show_checked(terminal: Terminal, folder: Path, checked: "Checked") -> None:
     """Show summary, number, and who one is."""
-    from node.founding.words import say
+    from node.backoffice.founding.texts import say
 
     who = [say(terminal.language, f"you_{card.purpose}", card.name) for card in checked.own]
     value = {"you": [{"name": card.name, "purpose": card.purpose} for card in checked.own]}
@@ -58,8 +59,8 @@ def accept(
     Raises:
         Failure: it is not the number of this folder.
     """
-    from node.founding.ceremony import accept_number
-    from node.founding.words import say
+    from node.backoffice.founding.ceremony import accept_number
+    from node.backoffice.founding.texts import say
 
     def read(text: str) -> str:
         if not text:
@@ -78,8 +79,8 @@ def show_founding(
     terminal: Terminal, founding: "Founding", more: Mapping[str, Any], following: list[str]
 ) -> None:
     """Show what is founded in words, with its number."""
-    from node.founding.summary import describe_founding
-    from node.founding.words import say
+    from node.backoffice.founding.summary import describe_founding
+    from node.backoffice.founding.texts import say
 
     lines = describe_founding(founding, terminal.language)
     value = {

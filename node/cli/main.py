@@ -17,7 +17,7 @@ from node.cli.operator.consensus import consensus_app
 from node.cli.operator.contract import contract_app
 from node.cli.operator.export_command import export
 from node.cli.operator.found import found_app
-from node.cli.operator.gateway_child import GatewayChild, end_with_node, fork_gateway, start_gateway
+from node.cli.operator.indicators import watch
 from node.cli.operator.init import init, make_token
 from node.cli.operator.keys import keys_seal, keys_show, keys_unseal
 from node.cli.operator.load import load_app
@@ -35,12 +35,13 @@ from node.cli.operator.status import health, status
 from node.cli.operator.systemd_unit import service
 from node.cli.operator.top import top
 from node.cli.operator.validator import validator_app
-from node.cli.operator.watch import watch
 from node.cli.operator.year_commands import year_app
 from node.cli.session import say, session
-from node.cli.terminal import QUIET, Exit, Terminal, check_utf8, default_language, peek_options, run_command
-from node.config import CONSENSUS_KEY, VERSION, Config, load, render
-from node.messages.message import Bilingual
+from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
+from node.common.config import CONSENSUS_KEY, VERSION, Config, load, render
+from node.common.failure import Exit
+from node.common.i18n.message import Bilingual
+from node.daemon.gateway_supervisor import GatewayChild, end_with_node, fork_gateway, start_gateway
 
 app = App(name="coopd", help="A node of a financial co-operative's ledger.", version=VERSION)
 keys_app = App(name="keys", help="Keys of this node.")
@@ -111,7 +112,7 @@ def run(
         "gateway_with_node": gateway,
     }
     config = load(session.home, flags)
-    from node.log import set_up
+    from node.common.log import set_up
 
     set_up(config.log_level, config.log_format)
     # Forked before this process loads libp2p or has threads.
@@ -122,8 +123,8 @@ def run(
     try:
         import trio
 
-        from node.daemon import run_node
-        from node.process.settings_reload import Settings
+        from node.common.process.settings_reload import Settings
+        from node.daemon.app import run_node
 
         renew, beside = (None, None) if child is None else (child.renew, child.keep)
         settings = Settings(config, partial(load, session.home, flags), renew)
@@ -147,7 +148,7 @@ def gateway(*, lifeline: Annotated[int | None, Parameter(show=False)] = None) ->
 
 def _serve(config: Config) -> None:
     """Load the gateway in its own process: the node neither waits for it nor keeps it in memory."""
-    from node.rpc.gateway import run_gateway
+    from node.gateway.app import run_gateway
 
     run_gateway(config)
 
@@ -166,7 +167,7 @@ def keys_adopt(*, after: int) -> None:
     Args:
         after: Last height of the network; nothing at or below it will be signed.
     """
-    from node.consensus.signer import Signer
+    from node.daemon.consensus.signer import Signer
     from node.wallet.keyring import Keyring
 
     config = load(session.home)
@@ -190,7 +191,7 @@ def db_check(*, books: bool = False) -> None:
     Args:
         books: Add up the whole journal again, too: each account's rows, and the trial balance from them.
     """
-    from node.cli.operator.money_check import find_money_faults
+    from node.backoffice.accounting.invariants import find_money_faults
     from node.store.integrity import check_store
     from node.store.store import Store
 

@@ -4,9 +4,10 @@ import sys
 from collections.abc import Callable
 from typing import TypeVar
 
-from node.cli.terminal import Exit, Failure, Terminal
-from node.messages.message import Bilingual
-from node.messages.translation import as_message, translate
+from node.cli.terminal import Terminal
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import as_message, translate
 
 T = TypeVar("T")
 

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from node.cli.terminal import Terminal, default_language
-from node.messages.message import Bilingual
-from node.messages.translation import speak
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import speak
 
 
 class Session:

@@ -1,1 +1,1 @@
-"""Loading and checking of plugins, a co-op's own contracts. Start at `loading.py`."""
+"""The released import path of the test kit for modules, which is `node.devtools.testkit`."""

@@ -9,8 +9,8 @@ from bisect import bisect_right
 from dataclasses import replace
 from typing import Final
 
-from node.errors import OperationError
-from node.messages.message import Bilingual
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
 from node.store.environment import Txn
 from node.store.records import BlockCommit, Head, decode_head
 from node.store.tables import BLOCK_HEIGHTS, BLOCKS, CERTIFICATES, EPOCHS, HEADERS, META

@@ -30,11 +30,11 @@ from typing import Final, NoReturn, TypeVar
 
 import lmdb
 
-from node.errors import OperationError
-from node.files import sync
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE_ABOUT
-from node.messages.translation import as_message
+from node.common.errors import OperationError
+from node.common.files import sync
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
 from node.store.tables import META, Schema
 
 MAP_BYTES: Final = 1 << 37

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Final
 
+from node.common.journal.job_proof import HISTORY_KEY, NO_RUNS, read_stored_history
 from node.store import blocks, derived, history, jobs
 from node.store.environment import Txn
-from node.store.job_proof import HISTORY_KEY, NO_RUNS, read_stored_history
 from node.store.journal import find_journal_faults
 from node.store.snapshot_anchor import load_anchor
 from node.store.state import StateView

@@ -2,15 +2,16 @@
 
 Only the present state can be proven, so the proof of the record that names the receipts is made with the
 block and kept beside them: a run can be proven for ever, by every node that has its block. What the proof
-says is `node/store/job_proof.py`; the index that finds a run by its id or by an account is `history.py`.
+says is `node/common/journal/job_proof.py`; the index that finds a run by its id or by an account is
+`history.py`.
 """
 
 from collections.abc import Sequence
 from typing import Final
 
+from node.common.journal.job_proof import check_job_proof, decode_job_proof, follow_runs
 from node.store.blocks import height_key
 from node.store.environment import Peek, Txn
-from node.store.job_proof import check_job_proof, decode_job_proof, follow_runs
 from node.store.packing import pack_list, unpack_item, unpack_list
 from node.store.tables import JOB_RUNS
 from protocol.chain.block import Header

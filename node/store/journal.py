@@ -13,7 +13,7 @@ from itertools import groupby
 from operator import attrgetter
 from struct import iter_unpack
 
-from node.exports.postings import (
+from node.common.journal.postings import (
     NO_ROWS,
     AccountRecord,
     Posting,

@@ -15,7 +15,7 @@ from typing import Final
 
 import msgspec
 
-from node.files import sync, write_whole
+from node.common.files import sync, write_whole
 
 _RECORD: Final = "passed.json"
 

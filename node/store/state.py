@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping
 from itertools import islice
 from typing import Final
 
-from node.errors import OperationError
-from node.messages.message import Bilingual
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
 from node.store.blocks import height_key, load_head
 from node.store.environment import Txn
 from node.store.packing import Changes, pack_changes

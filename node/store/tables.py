@@ -1,6 +1,6 @@
 """The tables of the database: names, row formats and schema version.
 
-A change of any row's form is a new `SCHEMA.version`, and a step that leads there (`conversion.py`).
+A change of any row's form is a new `SCHEMA.version`, and a step that leads there (`migrations.py`).
 
 Numbers in keys are big-endian, so that order of bytes is order of numbers. Rows by height are only ever
 appended: they fill pages one after another, where a row by hash or address would dirty a page of its own for

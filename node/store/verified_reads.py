@@ -15,12 +15,18 @@ from dataclasses import dataclass
 from struct import error as StructError
 from typing import Final
 
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.messages.translation import as_message
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import as_message
+from node.common.journal.job_proof import (
+    HISTORY_KEY,
+    NO_RUNS,
+    decode_job_proof,
+    read_history,
+    read_stored_history,
+)
 from node.store import blocks, history, jobs
 from node.store.environment import Peek, Txn
-from node.store.job_proof import HISTORY_KEY, NO_RUNS, decode_job_proof, read_history, read_stored_history
 from node.store.packing import pack_list
 from node.store.runs import find_entries, is_run_sound
 from node.store.tables import BLOCKS, CERTIFICATES, HEADERS, JOB_RUNS, RECEIPTS, STATE, TX_IDS, TX_RUNS

@@ -4,8 +4,8 @@ import os
 from pathlib import Path
 from typing import Final
 
-from node.config import find_home
-from node.typed_input import read_text_file
+from node.common.config import find_home
+from node.common.parsing import read_text_file
 from protocol.addresses import parse_address
 from protocol.types import Address, PublicKey
 

@@ -20,11 +20,11 @@ from typing import Final, Literal
 
 import msgspec
 
-from node.errors import OperationError, disk_errors
-from node.files import sync, wipe, write_new, write_over
-from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import MISSING_FILE, NO_KEY_SAVED, NONE, SENTENCE
-from node.typed_input import BadInput, decode_text
+from node.common.errors import OperationError, disk_errors
+from node.common.files import sync, wipe, write_new, write_over
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import MISSING_FILE, NO_KEY_SAVED, NONE, SENTENCE
+from node.common.parsing import BadInput, decode_text
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, read_phrase
 from protocol.crypto import SecretKey, is_public_key, public_key_of

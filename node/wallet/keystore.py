@@ -27,10 +27,10 @@ from Crypto.Protocol.KDF import scrypt
 from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurvePublicKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE
-from node.typed_input import BadInput, decode_text
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
+from node.common.parsing import BadInput, decode_text
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 

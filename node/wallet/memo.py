@@ -19,10 +19,10 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.keywrap import InvalidUnwrap, aes_key_unwrap, aes_key_wrap
 
-from node.errors import OperationError
-from node.exports.memo_text import SEALED_PREFIX
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
+from node.common.journal.memo_text import SEALED_PREFIX
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
 from protocol.errors import Rejected

@@ -11,7 +11,7 @@ from typing import Final
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from node.wallet.letters import draw_code, format_code, read_code
+from node.wallet.activation import draw_code, format_code, read_code
 from protocol import crypto
 
 NONCE_BYTES: Final = 12

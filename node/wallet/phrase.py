@@ -14,9 +14,9 @@ from enum import Enum
 from functools import cache
 from typing import TYPE_CHECKING, BinaryIO, Final, NoReturn
 
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.typed_input import FILE_BYTES_MAX, decode_text, fold_name
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.parsing import FILE_BYTES_MAX, decode_text, fold_name
 
 if TYPE_CHECKING:
     from mnemonic import Mnemonic

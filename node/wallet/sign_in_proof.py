@@ -1,4 +1,4 @@
-"""The proof with which a member signs in at a gateway; `node/rpc/sign_in.py` checks it."""
+"""The proof with which a member signs in at a gateway; `node/gateway/sign_in.py` checks it."""
 
 import base64
 

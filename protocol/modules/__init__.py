@@ -1,7 +1,8 @@
 """The modules that ship with the product. Each is off until a co-op decides it (`registry.adopt`).
 
 A module is a folder with one file for each version, `first.py`, `second.py`, and `words.py`; `campaigns/` is
-the one to copy. Its stories are `node/plugins/stories/NAME.py`. A version in `released.txt` never changes.
+the one to copy. Its stories are `node/devtools/testkit/scenarios/NAME.py`. A version in `released.txt` never
+changes.
 """
 
 from typing import Final

@@ -11,9 +11,9 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from node.files import write_whole
-from node.localnet.cluster import LocalNet
-from node.localnet.load.run import run_load
+from node.common.files import write_whole
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.load.run import run_load
 from tests.bench.measure import local_cluster
 from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import own_port, wait_ready

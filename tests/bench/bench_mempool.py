@@ -10,7 +10,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from node.transactions.mempool import Mempool, MempoolLimits
+from node.daemon.mempool.mempool import Mempool, MempoolLimits
 from tests.node.store.chain_maker import transfer
 
 TXS = 10_000

@@ -12,13 +12,13 @@ from functools import partial
 from pathlib import Path
 from statistics import median
 
-from node.cli.payments import build_transaction
-from node.founding.genesis import choose_tree_bits
-from node.net.wire import decode_batch, encode_batch, split
-from node.process.garbage_collection import calm_collector
+from node.backoffice.founding.genesis import choose_tree_bits
+from node.client.transactions import build_transaction
+from node.common.process.garbage_collection import calm_collector
+from node.daemon.mempool.mempool import Mempool
+from node.daemon.net.wire import decode_batch, encode_batch, split
+from node.store.executor import Executor
 from node.store.store import Store
-from node.transactions.executor import Executor
-from node.transactions.mempool import Mempool
 from protocol import crypto
 from protocol.builtins import REGISTRY
 from protocol.chain.block import decode_block

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.demo_coop import NAMES
-from node.rpc.methods.due import ACCOUNTS_MAX
-from node.wallet.notice_request import Contact
+from node.backoffice.reminders.reminder import ACCOUNTS_MAX
+from node.devtools.localnet.demo_coop import NAMES
+from node.wallet.subscription import Contact
 from protocol.addresses import HRP_TEST, format_address
 from protocol.types import Address
+from tests.node.backoffice.notifier.conftest import DAY, Post, open_post
 from tests.node.cli.member.typing_member import open_village
-from tests.node.notify.conftest import DAY, Post, open_post
 
 
 def measure(post: Post, addresses: int) -> None:

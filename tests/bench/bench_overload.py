@@ -18,12 +18,12 @@ from pathlib import Path
 import uvloop
 import websockets
 
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.localnet.demo_genesis import load_key
-from node.localnet.load.http_client import Connection
-from node.localnet.load.transfers import Transfers
-from node.rpc.gateway import allow_open_files
+from node.client.rpc import RpcClient
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import load_key
+from node.devtools.localnet.load.http_client import Connection
+from node.devtools.localnet.load.transfers import Transfers
+from node.gateway.app import allow_open_files
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import public_key_of

@@ -6,12 +6,12 @@ import time
 from functools import partial
 from pathlib import Path
 
-from node.oversight.watcher import Watcher
+from node.backoffice.risk.limits import Watcher
 from node.store.state import save_first_state
 from protocol.contracts.lending.records import INSTALMENTS, LOANS, STATES
 from protocol.vm.records import replace
 from protocol.vm.view import View
-from tests.node.oversight.village_years import Village
+from tests.node.backoffice.risk.village_years import Village
 
 
 def copy_loan(village, count):

@@ -7,8 +7,8 @@ from contextlib import closing
 from pathlib import Path
 from statistics import median
 
-from node.rpc.page_files import load_page
-from node.rpc.pages import pack
+from node.gateway.page_files import load_page
+from node.gateway.pages import pack
 from tests.web.browser import Chromium, Device
 from tests.web.village import Village
 

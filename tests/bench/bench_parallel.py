@@ -7,13 +7,18 @@ from datetime import timedelta
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from node.moving.claim_codes import open_codes
-from node.moving.letter_files import LETTERS_A_FILE_MAX, Sender, list_letters, write_letters
-from node.moving.parallel.comparing import Remarks, compare_day
-from node.moving.reading.result import Reading
+from node.backoffice.importer.activation_codes import open_codes
+from node.backoffice.importer.activation_letters import (
+    LETTERS_A_FILE_MAX,
+    Sender,
+    list_letters,
+    write_letters,
+)
+from node.backoffice.importer.parsing.result import Reading
+from node.backoffice.importer.reconcile.comparing import Remarks, compare_day
 from node.wallet.paper_key import draw_paper_key
-from tests.node.moving.invented_books import CUT_OVER, GIVEN, invent_books
-from tests.node.moving.moved_in import local_chain
+from tests.node.backoffice.importer.invented_books import CUT_OVER, GIVEN, invent_books
+from tests.node.backoffice.importer.moved_in import local_chain
 
 
 def measure(folder: Path, count: int) -> None:

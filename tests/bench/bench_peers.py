@@ -6,7 +6,7 @@
 from functools import partial
 from statistics import median
 
-from node.localnet.load.run import run_load
+from node.devtools.localnet.load.run import run_load
 from tests.bench import peer_etcd, peer_postgres
 from tests.bench.measure import LOW_RATE, SECONDS, Result, local_cluster
 

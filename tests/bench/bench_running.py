@@ -10,9 +10,9 @@ import time
 from pathlib import Path
 from statistics import median
 
-from node.localnet.cluster import LocalNet
-from node.localnet.load.run import run_load
-from node.localnet.processes import cpu_seconds, resident_bytes
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.load.run import run_load
+from node.devtools.localnet.processes import cpu_seconds, resident_bytes
 from tests.bench.bench_peers import BATCH, OUTSTANDING
 from tests.bench.measure import LOW_RATE, SECONDS, local_cluster
 from tests.cluster.real_cluster import coop, coopd, leader_of, wait_served

@@ -13,7 +13,7 @@ SIZES = ((1_000, 10), (100_000, 10), (1_000_000, 10), (1_000, 1_000_000))
 """Accounts, and blocks of one transfer each."""
 
 START = """
-import sys, pathlib, node.daemon as daemon
+import sys, pathlib, node.daemon.app as daemon
 executor = daemon.Executor(daemon.Store.open(pathlib.Path(sys.argv[1])))
 print(pathlib.Path("/proc/self/status").read_text().partition("RssAnon:")[2].split()[0], flush=True)
 """

@@ -14,21 +14,21 @@ from types import SimpleNamespace
 
 import trio
 
-from node.cli.payments import sign_transaction
-from node.clock import SystemClock
-from node.consensus.block_builder import Builder, Pace
-from node.consensus.consensus_keys import Keychain
-from node.consensus.driver import Driver
-from node.consensus.evidence_pool import EvidencePool
-from node.consensus.signer import Signer
-from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
-from node.net.transport import Channel, PeerId
-from node.net.wire import split
+from node.client.transactions import sign_transaction
+from node.common.clock import SystemClock
+from node.daemon.consensus.block_builder import Builder, Pace
+from node.daemon.consensus.consensus_keys import Keychain
+from node.daemon.consensus.driver import Driver
+from node.daemon.consensus.evidence_pool import EvidencePool
+from node.daemon.consensus.signer import Signer
+from node.daemon.mempool.intake import Intake
+from node.daemon.mempool.mempool import Mempool
+from node.daemon.net.transport import Channel, PeerId
+from node.daemon.net.wire import split
+from node.daemon.sync.block_sync import BlockSync
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, load_key
+from node.store.executor import Executor
 from node.store.store import Store
-from node.sync.block_sync import BlockSync
-from node.transactions.executor import Executor
-from node.transactions.intake import Intake
-from node.transactions.mempool import Mempool
 from protocol.chain.transaction import SignedTransaction
 from protocol.consensus.engine import Consensus
 from protocol.consensus.inputs import Start

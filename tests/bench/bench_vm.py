@@ -28,7 +28,7 @@ from tests.protocol.ledger_world import COOP, Person, World, person
 
 ROUNDS = 15
 GC_THRESHOLDS = (50_000, 20, 100)
-"""Those of `node/daemon.py`."""
+"""Those of `node/daemon/app.py`."""
 
 
 def least_us(work: Callable[[], object], operations: int) -> float:

@@ -20,11 +20,11 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from node.exports.postings import roll
+from node.backoffice.surplus.allocation_file import ListFile
+from node.common.journal.postings import roll
+from node.daemon.jobs.surplus_payout import PARTS_UNDER_WAY, PAUSE_SECONDS
+from node.store.executor import Executor
 from node.store.store import Store
-from node.transactions.executor import Executor
-from node.year.list_file import ListFile
-from node.year.list_sender import PARTS_UNDER_WAY, PAUSE_SECONDS
 from protocol import codec
 from protocol.contracts.ledger.accounts import ACCOUNT, Side, account_key, open_account
 from protocol.contracts.ledger.chart import Chart
@@ -39,9 +39,17 @@ from protocol.vm.view import MemoryState, View
 from tests.bench.measure import read_cpu_seconds
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.year_cluster import NODES, hand_over
+from tests.node.backoffice.surplus.lived_samples import read_terms, write_address
+from tests.node.backoffice.surplus.year_chain import (
+    ASSET,
+    SHOP,
+    YearChain,
+    address_of,
+    pay,
+    send_confirmations,
+    vote_for,
+)
 from tests.node.store.chain_maker import address
-from tests.node.year.lived_samples import read_terms, write_address
-from tests.node.year.year_chain import ASSET, SHOP, YearChain, address_of, pay, send_confirmations, vote_for
 
 WEEKS_OF_SAVING, WEEKS_OF_SHARES, WEEKS = 32, 44, 50
 WEEK_SECONDS, BLOCK_MEMBERS = 7 * 86_400, 1_000
@@ -221,7 +229,7 @@ def main(members=10_000):
         number = chain.plan(read_terms(PLAN))
         rows = 2 * WEEKS * members
         print(f"{members:,} members, {rows:,} journal rows, built in {time.process_time():.0f} s", flush=True)
-        measure_command("the list on a node", "node.year.worker", chain.path, lists, number, 0)
+        measure_command("the list on a node", "node.backoffice.surplus.worker", chain.path, lists, number, 0)
         file = ListFile(lists, number, chain.read(PLANS, number))
         measure_nodes(chain, file, number)
         measure_payment(chain, file, number)

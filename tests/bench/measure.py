@@ -8,7 +8,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import coopd
 
 SECONDS = 8

@@ -11,9 +11,9 @@ from datetime import date, timedelta
 from pathlib import Path
 from xml.sax.saxutils import escape
 
-from node.moving.old_books import Given
-from node.moving.reading.dates import add_months
-from node.moving.reading.sheets import name_cell
+from node.backoffice.importer.parsing.dates import add_months
+from node.backoffice.importer.parsing.sheets import name_cell
+from node.backoffice.importer.source_data import Given
 
 SHARE_PRICE = 500
 SYLLABLES = ["ba", "ra", "ka", "mi", "lo", "tu", "ne", "zu", "wa", "di", "sho", "ke", "ru", "pe", "ya", "go"]

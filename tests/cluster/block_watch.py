@@ -8,7 +8,7 @@ from contextlib import ExitStack, suppress
 from websockets.exceptions import WebSocketException
 from websockets.sync.client import ClientConnection, connect
 
-from node.localnet.cluster import LocalNode
+from node.devtools.localnet.cluster import LocalNode
 from tests.cluster.real_cluster import wait_until
 
 

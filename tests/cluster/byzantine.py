@@ -21,17 +21,17 @@ from typing import Final
 
 import trio
 
-from node import daemon
-from node.config import load
-from node.consensus.driver import Driver
-from node.localnet import faults
-from node.localnet.cluster import LocalNet
-from node.localnet.processes import Started, _began
-from node.log import set_up
-from node.net.partitions import CuttableTransport
-from node.net.transport import Channel, PeerId
-from node.net.wire import FrameKind, frame
-from node.sync import snapshot_sync
+from node.common.config import load
+from node.common.log import set_up
+from node.daemon import app
+from node.daemon.consensus.driver import Driver
+from node.daemon.net.partitions import CuttableTransport
+from node.daemon.net.transport import Channel, PeerId
+from node.daemon.net.wire import FrameKind, frame
+from node.daemon.sync import snapshot_sync
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.processes import Started, _began
 from protocol import crypto
 from protocol.chain.block import assemble_block
 from protocol.chain.certificate import COMMIT_KIND, Certificate, Vote
@@ -160,7 +160,7 @@ class _Spoiler(snapshot_sync.SnapshotServer):
         return replace(answer, manifest=replace(answer.manifest, chunks=(wrong, *others)))
 
 
-class _Flooder(daemon.Daemon):
+class _Flooder(app.Daemon):
     """Take part as any node does, and keep the bulk lanes full of junk."""
 
     async def _listen(self) -> None:
@@ -209,14 +209,14 @@ def main(mode: str, home: str) -> None:
     config = load(Path(home), environ={})
     set_up(config.log_level, config.log_format)
     if mode == "silent":
-        vars(daemon)["CuttableTransport"] = _Mute
+        vars(app)["CuttableTransport"] = _Mute
     elif mode == "junk":
-        vars(daemon)["Daemon"] = _Flooder
+        vars(app)["Daemon"] = _Flooder
     elif mode == "snapshot":
         vars(snapshot_sync)["SnapshotServer"] = _Spoiler
     else:
-        vars(daemon)["Driver"] = {"equivocate": _Equivocator, "lie": _Forger}[mode]
-    trio.run(daemon.run_node, config)
+        vars(app)["Driver"] = {"equivocate": _Equivocator, "lie": _Forger}[mode]
+    trio.run(app.run_node, config)
 
 
 if __name__ == "__main__":

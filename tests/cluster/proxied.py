@@ -24,8 +24,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_genesis import demo_address, demo_key
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.wallet.sign_in_proof import sign_proof
 from protocol.chain.genesis import Genesis
 from tests.netns.namespaces import Namespaces
@@ -164,7 +164,7 @@ def open_proxied(home: Path, quiet_seconds: int, cut_seconds: int) -> Iterator[P
     patient = printed.replace("lb_try_duration 20s", f"lb_try_duration {READY_SECONDS}s")
     (home / "Caddyfile").write_text(CADDY_FRAME.format(port=PORTS["caddy"]) + patient)
     start = (
-        f"import node.rpc.subscriptions as s; s.QUIET_SECONDS = {quiet_seconds};"
+        f"import node.gateway.subscriptions as s; s.QUIET_SECONDS = {quiet_seconds};"
         "from node.cli.main import main; main()"
     )
     with Namespaces(2) as net, ExitStack() as stack:

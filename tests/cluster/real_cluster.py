@@ -10,12 +10,12 @@ from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
-from node.cli.payments import read_clock, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.ipc.messages import Status
-from node.localnet.cluster import NODES_MAX, LocalNet, LocalNode, find_ports
-from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
+from node.client.rpc import RpcClient
+from node.client.transactions import read_clock, send, sign_transaction
+from node.common.failure import Failure
+from node.common.ipc.messages import Status
+from node.devtools.localnet.cluster import NODES_MAX, LocalNet, LocalNode, find_ports
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.contracts.policies import address_of_key
 from tests.node.transfers import build_transfer
 from tests.patience import PATIENCE_SECONDS

@@ -8,11 +8,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from unittest.mock import patch
 
-from node.config import CONFIG_FILE, NODE_KEY, Peer, load, render
-from node.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import write_founding
+from node.common.config import CONFIG_FILE, NODE_KEY, Peer, load, render
 from node.wallet.keyring import Keyring
 from tests.cluster.real_cluster import coop, coopd, own_port, wait_until
-from tests.node.moving.moved_in import (
+from tests.node.backoffice.importer.moved_in import (
     MORNING_AFTER,
     SAVINGS_RATE,
     FoundedNode,

@@ -8,8 +8,8 @@ import openpyxl
 import pytest
 
 from tests.cluster.typist import Typist
-from tests.node.moving.moved_in import moved_node
-from tests.node.moving.test_letter_files import open_file
+from tests.node.backoffice.importer.moved_in import moved_node
+from tests.node.backoffice.importer.test_activation_letters import open_file
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

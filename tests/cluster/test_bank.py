@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import assert_same_chain, assert_sound
 from tests.cluster.transcript import FOUNDED, TRANSCRIPTS, make_programs, run_village, walk
 

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from node.cli.member.member_home import MemberHome
-from node.cli.rpc_client import RpcClient
-from node.config import CONSENSUS_KEY, load
-from node.localnet import faults
-from node.localnet.cluster import LocalNet
+from node.client.profile import MemberHome
+from node.client.rpc import RpcClient
+from node.common.config import CONSENSUS_KEY, load
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet
 from node.wallet.keyring import Keyring
 from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import (

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal import Exit
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import BOARD, BOARD_THRESHOLD
+from node.common.failure import Exit
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_coop import BOARD, BOARD_THRESHOLD
 from tests.cluster.real_cluster import coop, coopd
 
 pytestmark = pytest.mark.cluster

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.localnet import faults
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import (
     Payers,
     assert_same_chain,

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.localnet import faults
-from node.localnet.cluster import LocalNet
-from node.localnet.processes import is_alive
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.processes import is_alive
 from tests.cluster.real_cluster import (
     Payers,
     assert_same_chain,

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import assert_sound, coop, coopd
 
 pytestmark = pytest.mark.cluster

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import OperationError
-from node.ipc.ask import ask
-from node.ipc.messages import AskStatus, Status
+from node.common.errors import OperationError
+from node.common.ipc.messages import AskStatus, Status
+from node.common.ipc.request import ask
 from node.wallet.keyring import Keyring
 from tests.cluster.real_cluster import coop, coopd, own_port, run
 from tests.cluster.typist import Typist

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.transcript import (
     HOME,

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from tests.cluster.real_cluster import coop, coopd
-from tests.node.messages.test_message import is_chinese
-from tests.node.moving.moved_in import FOUNDER, founded_node
-from tests.node.moving.test_letter_files import open_file
+from tests.node.backoffice.importer.moved_in import FOUNDER, founded_node
+from tests.node.backoffice.importer.test_activation_letters import open_file
+from tests.node.common.i18n.test_message import is_chinese
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

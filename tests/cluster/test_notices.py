@@ -14,16 +14,16 @@ from typing import NamedTuple
 
 import pytest
 
-from node.founding.programs import call
-from node.localnet import demo_coop
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import BOARD, NAMES, TREASURERS
-from node.localnet.demo_genesis import demo_address
-from node.notify.notice_book import open_notice_book
+from node.backoffice.founding.programs import call
+from node.backoffice.notifier.database import open_notice_book
+from node.devtools.localnet import demo_coop
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_coop import BOARD, NAMES, TREASURERS
+from node.devtools.localnet.demo_genesis import demo_address
 from protocol.contracts.ledger.accounts import FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
 from tests.cluster.real_cluster import coopd, own_port, run, wait_equal, wait_served, wait_until
-from tests.node.notify.receivers import Mailbox, serve_mail
+from tests.node.backoffice.notifier.receivers import Mailbox, serve_mail
 from tests.patience import PATIENCE_SECONDS
 from tests.web.village import FOUNDED_MS
 

@@ -20,12 +20,12 @@ import httpx
 import openpyxl
 import pytest
 
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.localnet.demo_coop import CREDIT, NAMES
+from node.client.rpc import RpcClient
+from node.common.failure import Failure
+from node.devtools.localnet.demo_coop import CREDIT, NAMES
 from tests.cluster.real_cluster import coop, coopd, run, wait_equal, wait_served, wait_until
-from tests.node.accounting.test_forms import validate
-from tests.node.oversight.test_watcher import by_hand
+from tests.node.backoffice.accounting.test_forms import validate
+from tests.node.backoffice.risk.test_limits import by_hand
 from tests.patience import PATIENCE_SECONDS
 from tests.system_tools import find_tool
 from tests.web.village import Village, at

@@ -9,14 +9,14 @@ from typing import Any
 
 import pytest
 
-from node.cli.payments import build_transaction, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
+from node.client.rpc import RpcClient
+from node.client.transactions import build_transaction, send, sign_transaction
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound, coopd, own_port, wait_until
-from tests.node.plugins.test_rosca import rosca
+from tests.node.common.plugins.test_rosca import rosca
 
 pytestmark = pytest.mark.cluster
 

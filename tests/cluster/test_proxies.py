@@ -15,10 +15,10 @@ import websockets
 
 from node.cli.operator.check_public import check_public
 from node.cli.operator.finding import Level
-from node.cli.payments import sign_transaction
-from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
-from node.rpc import subscriptions
-from node.rpc.page_files import load_page
+from node.client.transactions import sign_transaction
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
+from node.gateway import subscriptions
+from node.gateway.page_files import load_page
 from protocol.addresses import HRP_MAIN, format_address
 from tests.cluster.proxied import HERE, METRICS_PORT, NAME, PORTS, TOKEN, Proxied, enter, open_proxied
 from tests.cluster.real_cluster import wait_until

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.test_found_alone import PASSPHRASE, environ_of, read_status
 from tests.cluster.typist import Typist
 from tests.patience import PATIENCE_SECONDS

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from node.cli.rpc_client import RpcClient
-from node.localnet import faults
-from node.localnet.cluster import LocalNet, LocalNode
-from node.localnet.processes import spawn
+from node.client.rpc import RpcClient
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet, LocalNode
+from node.devtools.localnet.processes import spawn
 from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import (
     Payers,

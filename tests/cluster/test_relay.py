@@ -16,16 +16,17 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from node.cli.operator.relaying import Relay
-from node.cli.payments import build_transaction, read_clock, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure, Terminal
-from node.config import NODE_KEY
-from node.localnet import demo_genesis, faults
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
-from node.localnet.scenarios import PLAIN, SCENARIOS
-from node.localnet.time_travel import advance, compute_now_ms
+from node.backoffice.relay import Relay
+from node.cli.terminal import Terminal
+from node.client.rpc import RpcClient
+from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.common.config import NODE_KEY
+from node.common.failure import Failure
+from node.devtools.localnet import demo_genesis, faults
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
+from node.devtools.localnet.scenarios import PLAIN, SCENARIOS
+from node.devtools.localnet.time_travel import advance, compute_now_ms
 from node.wallet.keyring import Keyring
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address

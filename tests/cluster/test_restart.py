@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from node.config import CONFIG_FILE
-from node.localnet import faults
-from node.localnet.cluster import LocalNet, LocalNode, is_free
-from node.localnet.processes import spawn, stop_all
+from node.common.config import CONFIG_FILE
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet, LocalNode, is_free
+from node.devtools.localnet.processes import spawn, stop_all
 from tests.cluster.real_cluster import (
     assert_same_chain,
     assert_sound,

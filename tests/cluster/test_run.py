@@ -15,9 +15,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.operator.dashboard import make_dashboard
 from node.cli.operator.prometheus import make_scrape, read_rules
-from node.config import CONFIG_FILE, Config, Peer, load, render
+from node.common.config import CONFIG_FILE, Config, Peer, load, render
+from node.daemon.monitoring.dashboard import make_dashboard
 from protocol.crypto import SecretKey, public_key_of
 from tests.cluster.real_cluster import coopd, own_port, wait_until
 from tests.cluster.running_node import RunningNode

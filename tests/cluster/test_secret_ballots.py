@@ -8,11 +8,11 @@ from pathlib import Path
 import httpx
 import pytest
 
-from node.config import load
-from node.localnet import demo_coop
-from node.localnet.demo_genesis import demo_address
+from node.common.config import load
+from node.daemon.mempool.ballot_box import HOUR_SECONDS
+from node.devtools.localnet import demo_coop
+from node.devtools.localnet.demo_genesis import demo_address
 from node.store.store import Store
-from node.transactions.ballot_box import HOUR_SECONDS
 from node.wallet.ballot_tokens import BlindedBallot
 from protocol import codec
 from protocol.contracts.voting.records import Vote

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet
-from node.localnet.processes import is_alive
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.processes import is_alive
 from tests.cluster.real_cluster import assert_same_chain, assert_sound, coop, coopd, own_port, wait_until
 from tests.patience import PATIENCE_SECONDS
 

@@ -6,8 +6,8 @@ import ssl
 import httpx
 import pytest
 
-from node.localnet.cluster import find_ports
-from node.rpc.page_files import load_page
+from node.devtools.localnet.cluster import find_ports
+from node.gateway.page_files import load_page
 from tests.cluster.proxied import NAME, make_certificate
 from tests.cluster.real_cluster import coopd, own_port, wait_until
 from tests.cluster.running_node import RunningNode

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet import faults
-from node.localnet.cluster import LocalNet, LocalNode
-from node.localnet.processes import spawn, stop_all
+from node.daemon.sync.snapshot_sync import EMPTY_BLOCKS_MAX
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import LocalNet, LocalNode
+from node.devtools.localnet.processes import spawn, stop_all
 from node.store.environment import Environment
 from node.store.previous_database import former_path
 from node.store.tables import SCHEMA
-from node.sync.snapshot_sync import EMPTY_BLOCKS_MAX
 from tests.cluster.real_cluster import (
     Payers,
     assert_same_chain,

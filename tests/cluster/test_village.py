@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.rpc_client import RpcClient
-from node.localnet.cluster import LocalNet
-from node.localnet.time_travel import advance, compute_now_ms
+from node.client.rpc import RpcClient
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.time_travel import advance, compute_now_ms
 from tests.cluster.real_cluster import assert_same_chain, coop, coopd, own_port, wait_equal, wait_ready
 
 pytestmark = pytest.mark.cluster

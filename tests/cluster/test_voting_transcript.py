@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound
 from tests.cluster.transcript import (
     FOUNDED,

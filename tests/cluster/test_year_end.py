@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal import Exit, Failure
-from node.founding.programs import call
-from node.localnet import faults
-from node.localnet.demo_coop import decide
-from node.terms.governance import VOTE
-from node.wallet.letters import letter_policy
+from node.backoffice.founding.programs import call
+from node.backoffice.terms.governance import VOTE
+from node.common.failure import Exit, Failure
+from node.devtools.localnet import faults
+from node.devtools.localnet.demo_coop import decide
+from node.wallet.activation import letter_policy
 from protocol.contracts.ledger.accounts import ACCOUNT, FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.multisig.methods import reveal
@@ -25,8 +25,8 @@ from protocol.contracts.shares.records import HOLDINGS
 from protocol.contracts.surplus.records import PLANS, PlanState
 from tests.cluster.real_cluster import leader_of, wait_ready, wait_until
 from tests.cluster.year_cluster import LANGUAGES, NODES, Operators, hand_over
-from tests.node.year.lived_samples import write_address, write_money
-from tests.node.year.year_chain import (
+from tests.node.backoffice.surplus.lived_samples import write_address, write_money
+from tests.node.backoffice.surplus.year_chain import (
     ASSET,
     CLERK,
     MONEY,

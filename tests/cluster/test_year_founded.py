@@ -13,12 +13,12 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal import Exit
+from node.common.failure import Exit
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.several_founders import BOARD, CASHIER, REGISTRAR, Several, founded_by_several
 from tests.cluster.year_cluster import check_shown
+from tests.node.backoffice.importer.moved_in import shifted_clock
 from tests.node.cli.member.typing_member import type_command
-from tests.node.moving.moved_in import shifted_clock
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from node.cli.operator.target_node import client_of
-from node.config import load
-from node.localnet.cluster import LocalNet
+from node.common.config import load
+from node.devtools.localnet.cluster import LocalNet
 from protocol.contracts.surplus.records import PlanState
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.transcript import (

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node.founding.programs import call
+from node.backoffice.founding.programs import call
 from protocol.contracts.ledger.accounts import ACCOUNT, FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.savings import records as savings
@@ -19,8 +19,15 @@ from protocol.contracts.surplus.records import CLAIMS, PLANS, PlanState
 from protocol.contracts.surplus.rows import KEPT_MAX
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.year_cluster import LANGUAGES, NODES, Operators, hand_over
-from tests.node.year.lived_samples import KEPT_CLASS, ROW_NAMES, found, live, write_money, write_plan
-from tests.node.year.year_chain import ASSET, YearChain, address_of
+from tests.node.backoffice.surplus.lived_samples import (
+    KEPT_CLASS,
+    ROW_NAMES,
+    found,
+    live,
+    write_money,
+    write_plan,
+)
+from tests.node.backoffice.surplus.year_chain import ASSET, YearChain, address_of
 from tests.protocol.contracts.surplus_samples import load_cases
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from difflib import unified_diff
 from pathlib import Path
 
-from node.localnet.cluster import LocalNet
+from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import coopd, own_port
 from tests.node.cli.member.typing_member import type_command
 from tests.patience import PATIENCE_SECONDS

@@ -4,11 +4,11 @@ import re
 import shlex
 from contextlib import closing, contextmanager
 
-from node.cli.payments import build_transaction, read_clock, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import CURRENCY, NAMES
-from node.localnet.demo_genesis import demo_address, demo_key
+from node.client.rpc import RpcClient
+from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_coop import CURRENCY, NAMES
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.voting import ballots
 from protocol.contracts.voting.records import Vote

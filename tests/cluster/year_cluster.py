@@ -10,18 +10,18 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from node.cli.operator.target_node import client_of
-from node.config import CONSENSUS_KEY, NODE_KEY, Config, load
-from node.consensus.signer import Signer
-from node.localnet import cluster, time_travel
-from node.localnet.cluster import LocalNet, LocalState
+from node.common.config import CONSENSUS_KEY, NODE_KEY, Config, load
+from node.daemon.consensus.signer import Signer
+from node.devtools.localnet import cluster, time_travel
+from node.devtools.localnet.cluster import LocalNet, LocalState
+from node.store.snapshot_files import SnapshotFolder
+from node.store.snapshots import create_snapshot
 from node.store.store import Store
-from node.sync.snapshot_files import SnapshotFolder
-from node.sync.snapshots import create_snapshot
 from node.wallet.keyring import Keyring
 from protocol.vm.view import View
 from tests.cluster.real_cluster import coopd, own_port, wait_served, wait_until
+from tests.node.backoffice.surplus.year_chain import CLERK, SHOP, TILL, YearChain, key_of
 from tests.node.cli.member.typing_member import type_command
-from tests.node.year.year_chain import CLERK, SHOP, TILL, YearChain, key_of
 
 NODES = ("n1", "n2", "n3")
 LANGUAGES = ("en", "zh")

@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass, replace
 
-from node.ipc.messages import AskStatus, Prove, Submit, encode_message
-from node.net import wire
-from node.net.frames import LENGTH
+from node.common.ipc.messages import AskStatus, Prove, Submit, encode_message
+from node.daemon.net import wire
+from node.daemon.net.frames import LENGTH
 from protocol import codec, crypto
 from protocol.chain.block import Block, Header, assemble_block, compute_tx_root
 from protocol.chain.certificate import Certificate, Vote, VoteKind, certify

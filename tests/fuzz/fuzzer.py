@@ -14,12 +14,12 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from node.ipc.framing import FrameReader
-from node.ipc.messages import decode_message as decode_ipc
-from node.net.frames import FRAME_BYTES_MAX, FrameSplitter
-from node.net.mux import Mux, MuxLimits
-from node.net.transport import Channel, PeerFault
-from node.net.wire import (
+from node.common.ipc.framing import FrameReader
+from node.common.ipc.messages import decode_message as decode_ipc
+from node.daemon.net.frames import FRAME_BYTES_MAX, FrameSplitter
+from node.daemon.net.mux import Mux, MuxLimits
+from node.daemon.net.transport import Channel, PeerFault
+from node.daemon.net.wire import (
     FrameKind,
     decode_batch,
     decode_get_txs,
@@ -28,8 +28,8 @@ from node.net.wire import (
     decode_txs,
     split,
 )
-from node.rpc.dispatch import ANONYMOUS_LIMITS, Dispatcher, Method
-from node.rpc.methods.table import build_methods
+from node.gateway.dispatch import ANONYMOUS_LIMITS, Dispatcher, Method
+from node.gateway.methods.table import build_methods
 from protocol import codec, crypto
 from protocol.admission import ChainRules
 from protocol.builtins import REGISTRY

@@ -14,10 +14,10 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Final
 
-from node.cli.payments import send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.localnet.demo_genesis import CURRENCY_NUMBER, LOAD_OPENING_MINOR, load_key
+from node.client.rpc import RpcClient
+from node.client.transactions import send, sign_transaction
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, LOAD_OPENING_MINOR, load_key
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.policies import address_of_key

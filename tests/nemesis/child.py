@@ -18,13 +18,13 @@ from multiprocessing.process import BaseProcess
 from pathlib import Path
 from typing import Final
 
-from node.config import load
-from node.consensus.signer import Place, Signer, SignKind
-from node.log import set_up
+from node.common.config import load
+from node.common.log import set_up
+from node.daemon.consensus.signer import Place, Signer, SignKind
 from protocol.types import EpochNumber, Hash32, Height, Signature, View
 
 _CONTEXT: Final = get_context("forkserver")
-_CONTEXT.set_forkserver_preload(["node.daemon", "node.rpc.gateway", "tests.nemesis.child"])
+_CONTEXT.set_forkserver_preload(["node.daemon.app", "node.gateway.app", "tests.nemesis.child"])
 _CLOCK: Final = struct.Struct("qqq")
 _CLONE_NEWNET: Final = 0x40000000
 _PR_SET_PDEATHSIG: Final = 1
@@ -154,17 +154,17 @@ def _enter(run: Callable[..., None], seat: Seat, *arguments: Path) -> None:
 def _run_daemon(seat: Seat, clock: Path, signed: Path) -> None:
     import trio
 
-    from node import daemon
-    from node.consensus import consensus_keys
+    from node.daemon import app
+    from node.daemon.consensus import consensus_keys
 
     config = load(seat.home, environ={})
     set_up(config.log_level, config.log_format)
     _RecordingSigner.record = os.open(signed, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
     vars(consensus_keys)["Signer"] = _RecordingSigner
-    trio.run(daemon.run_node, config, ClockFile(clock))
+    trio.run(app.run_node, config, ClockFile(clock))
 
 
 def _run_gateway(seat: Seat) -> None:
-    from node.rpc.gateway import run_gateway
+    from node.gateway.app import run_gateway
 
     run_gateway(load(seat.home, environ={}))

@@ -18,9 +18,9 @@ from multiprocessing.process import BaseProcess
 from pathlib import Path
 from typing import Final
 
-from node.config import CONFIG_FILE, Config, load, render
-from node.ipc.messages import Status
-from node.localnet.cluster import LocalNet, LocalNode, is_free
+from node.common.config import CONFIG_FILE, Config, load, render
+from node.common.ipc.messages import Status
+from node.devtools.localnet.cluster import LocalNet, LocalNode, is_free
 from node.store.store import Store
 from protocol.chain.validators import EngineKind
 from tests.nemesis.child import ClockFile, Seat, Signed, read_signed, start_daemon, start_gateway

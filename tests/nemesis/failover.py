@@ -20,10 +20,10 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Final
 
-from node.cli.payments import sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.localnet.demo_genesis import CURRENCY_NUMBER, load_key
+from node.client.rpc import RpcClient
+from node.client.transactions import sign_transaction
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, load_key
 from protocol.chain.validators import EngineKind
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import public_key_of

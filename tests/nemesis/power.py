@@ -21,10 +21,10 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from node.config import CONSENSUS_KEY
-from node.consensus.signer import Signer, SignKind
-from node.errors import OperationError
-from node.localnet.demo_genesis import LOAD_OPENING_MINOR
+from node.common.config import CONSENSUS_KEY
+from node.common.errors import OperationError
+from node.daemon.consensus.signer import Signer, SignKind
+from node.devtools.localnet.demo_genesis import LOAD_OPENING_MINOR
 from node.wallet.keyring import Keyring
 from protocol.chain.block import decode_block
 from protocol.chain.transaction import decode_signed

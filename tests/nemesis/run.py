@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from node.localnet.demo_genesis import LOAD_OPENING_MINOR
-from node.transactions.intake import REPEAT_SECONDS
+from node.daemon.mempool.intake import REPEAT_SECONDS
+from node.devtools.localnet.demo_genesis import LOAD_OPENING_MINOR
 from protocol.chain.validators import EngineKind
 from protocol.params import BFT_VALIDATORS_MIN
 from tests.nemesis.bank import Bank

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from node.localnet.demo_genesis import LOAD_OPENING_MINOR
+from node.devtools.localnet.demo_genesis import LOAD_OPENING_MINOR
 from protocol.chain.validators import EngineKind
 from tests.nemesis.bank import Bank
 from tests.nemesis.cluster import Cluster

@@ -3,7 +3,7 @@
 import time
 from pathlib import Path
 
-from node.consensus.signer import Place, SignKind
+from node.daemon.consensus.signer import Place, SignKind
 from protocol.types import EpochNumber, Hash32, Height, View
 from tests.nemesis.child import ClockFile, Signed, list_contradictions, read_signed
 from tests.nemesis.faults import DAY_MS

@@ -15,11 +15,11 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from node.cli.member.epoch_chain import EpochChain
-from node.cli.member.receipts import Bundle, Proven, make_bundle, verify_bundle
-from node.cli.operator.money_check import find_money_faults
-from node.cli.terminal import Failure
-from node.localnet.demo_genesis import CURRENCY_NUMBER
+from node.backoffice.accounting.invariants import find_money_faults
+from node.client.verify.epochs import EpochChain
+from node.client.verify.receipts import Bundle, Proven, make_bundle, verify_bundle
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER
 from node.store.integrity import check_store
 from protocol.addresses import HRP_TEST, format_address
 from protocol.chain.transaction import decode_signed

@@ -1,12 +1,15 @@
-"""What the tests of the node share: the day on which they run, and the events that the node logs."""
+"""What the tests of the node share: the day on which they run, logged events, and a co-op in this process."""
 
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any, Final
 
 import pytest
 import structlog
 from structlog.testing import capture_logs
+
+from tests.node.cli.member.typing_member import Village, open_village
 
 NOON_NS: Final = 1_768_449_600 * 10**9
 """2026-01-15 12:00 where the demo co-operative is."""
@@ -31,3 +34,15 @@ def logged() -> Iterator[list[Any]]:
     with capture_logs() as events:
         yield events
     structlog.configure(**before)
+
+
+@pytest.fixture
+def typed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Village]:
+    """At a gateway that shows rows to their member alone, as real ones do."""
+    yield from open_village(tmp_path, monkeypatch, is_private=True)
+
+
+@pytest.fixture
+def typed_at_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Village]:
+    """At a gateway that shows everything."""
+    yield from open_village(tmp_path, monkeypatch, is_private=False)

@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from node.cli.payments import build_transaction, sign_transaction
-from node.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
+from node.client.transactions import build_transaction, sign_transaction
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
 from protocol import codec
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value

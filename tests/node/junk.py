@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from itertools import count, repeat
 
-from node.net.wire import FrameKind, encode_batch, frame
+from node.daemon.net.wire import FrameKind, encode_batch, frame
 from protocol import codec, crypto
 from protocol.chain.transaction import SCHEME_ECDSA, UNORDERED, Transaction, TxSignature, assemble
 from protocol.consensus.messages import BftStatus, Phase, encode_message

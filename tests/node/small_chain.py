@@ -5,9 +5,9 @@ from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 
-from node.cli.payments import build_transaction, sign_transaction
-from node.localnet.demo_coop import make_village
-from node.localnet.demo_genesis import (
+from node.client.transactions import build_transaction, sign_transaction
+from node.devtools.localnet.demo_coop import make_village
+from node.devtools.localnet.demo_genesis import (
     BOARD,
     BOARD_THRESHOLD,
     CURRENCY_NUMBER,
@@ -17,9 +17,9 @@ from node.localnet.demo_genesis import (
     make_genesis,
     make_operators,
 )
-from node.store.opening import found_store
+from node.store.bootstrap import found_store
+from node.store.executor import Executor
 from node.store.store import Store
-from node.transactions.executor import Executor
 from protocol import crypto
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate, Vote, VoteKind, certify

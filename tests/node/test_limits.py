@@ -5,8 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member.receipts import BUNDLE_BYTES_MAX, load_bundle
-from node.net.wire import (
+from node.client.verify.receipts import BUNDLE_BYTES_MAX, load_bundle
+from node.common.journal.job_proof import PROOF_BYTES_MAX, decode_job_proof
+from node.daemon.net.wire import (
     BATCH_BYTES_MAX,
     BITMAP_BYTES_MAX,
     DIGEST_BYTES,
@@ -20,7 +21,6 @@ from node.net.wire import (
     decode_starve,
     encode_get_txs,
 )
-from node.store.job_proof import PROOF_BYTES_MAX, decode_job_proof
 from node.store.records import HEAD_BYTES_MAX, decode_head
 from protocol import codec
 from protocol.errors import Code

@@ -1,6 +1,6 @@
 """A transaction with one transfer."""
 
-from node.cli.payments import build_transaction
+from node.client.transactions import build_transaction
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import Transaction
 from protocol.types import Address

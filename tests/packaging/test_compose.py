@@ -3,7 +3,7 @@
 import re
 from dataclasses import fields
 
-from node.config import ENVIRONMENT_PREFIX, Config
+from node.common.config import ENVIRONMENT_PREFIX, Config
 from tests.packaging.conftest import ROOT
 
 

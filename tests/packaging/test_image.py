@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.cluster import LocalNet, LocalNode
+from node.devtools.localnet.cluster import LocalNet, LocalNode
 from tests.cluster.real_cluster import wait_until
 from tests.netns import namespaces
 from tests.netns.namespaces import Namespaces

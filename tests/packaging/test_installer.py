@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from node.config import VERSION
-from node.rpc.page_files import load_page
+from node.common.config import VERSION
+from node.gateway.page_files import load_page
 from tests.cluster.real_cluster import own_port, wait_until
 from tests.packaging.conftest import ROOT
 

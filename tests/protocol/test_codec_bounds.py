@@ -8,7 +8,7 @@ from random import Random
 import msgpack
 import pytest
 
-from node.net import wire
+from node.daemon.net import wire
 from protocol import codec
 from protocol.chain.block import BLOCK_VALUES_MAX, decode_bare, decode_header
 from protocol.chain.certificate import CERTIFICATE_VALUES_MAX, Certificate, VoteKind, decode_certificate

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet import demo_genesis
-from node.localnet.demo_genesis import demo_address
+from node.devtools.localnet import demo_genesis
+from node.devtools.localnet.demo_genesis import demo_address
 from protocol import crypto
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import Transaction, TxSignature, assemble, decode_signed

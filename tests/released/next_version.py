@@ -6,9 +6,9 @@ As a program it is `coopd` of that version: python -m tests.released.next_versio
 import pytest
 
 from node.__main__ import main
-from node.store import conversion, derived, opening, store
-from node.store.conversion import Step
+from node.store import bootstrap, derived, migrations, store
 from node.store.environment import Environment, Txn
+from node.store.migrations import Step
 from node.store.tables import HEADERS, SCHEMA, Schema
 
 MARKS = "marks"
@@ -37,7 +37,7 @@ def raise_version(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let this process, and those that it forks, be of the next version."""
     monkeypatch.setattr(store, "SCHEMA", NEXT)
     monkeypatch.setattr(derived, "SCHEMA", NEXT)
-    monkeypatch.setattr(opening, "convert_store", lambda path: conversion.convert_store(path, (STEP,)))
+    monkeypatch.setattr(bootstrap, "convert_store", lambda path: migrations.convert_store(path, (STEP,)))
 
 
 if __name__ == "__main__":

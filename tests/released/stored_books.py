@@ -5,7 +5,7 @@ import tarfile
 import time
 from pathlib import Path
 
-from node.localnet.cluster import GATEWAY_OFFSET, LocalNet, find_ports
+from node.devtools.localnet.cluster import GATEWAY_OFFSET, LocalNet, find_ports
 from node.store.store import Store
 
 RELEASES = Path(__file__).parent

@@ -49,8 +49,8 @@ def contracts() -> dict[str, Any]:
 
 
 def openrpc() -> dict[str, Any]:
-    from node.rpc.methods.table import build_methods
-    from node.rpc.openrpc import describe
+    from node.gateway.methods.table import build_methods
+    from node.gateway.openrpc import describe
     from protocol.builtins import REGISTRY
 
     document = describe(build_methods(REGISTRY))
@@ -86,14 +86,14 @@ def commands() -> dict[str, Any]:
 
 
 def errors() -> dict[str, Any]:
-    from node import catalog
+    from node.common import error_catalog
 
-    known = next(v for v in vars(catalog).values() if isinstance(v, dict) and "rpc.internal" in v)
+    known = next(v for v in vars(error_catalog).values() if isinstance(v, dict) and "rpc.internal" in v)
     return {f"error {slug}": entry.number for slug, entry in known.items()}
 
 
 def settings() -> dict[str, Any]:
-    from node.config import Config
+    from node.common.config import Config
 
     return {f"setting {name}": None for name in getattr(Config, "__dataclass_fields__", {})}
 

@@ -8,15 +8,15 @@ from typing import Any
 
 import pytest
 
-from node.cli.payments import build_transaction, read_clock, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.founding.programs import call
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import NAMES
-from node.localnet.demo_genesis import demo_address, demo_key
-from node.localnet.processes import stop_all
-from node.localnet.time_travel import tell_clock
-from node.store.opening import found_store
+from node.backoffice.founding.programs import call
+from node.client.rpc import RpcClient
+from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_coop import NAMES
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
+from node.devtools.localnet.processes import stop_all
+from node.devtools.localnet.time_travel import tell_clock
+from node.store.bootstrap import found_store
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import NEWEST

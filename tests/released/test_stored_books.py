@@ -5,19 +5,19 @@ from pathlib import Path
 
 import pytest
 
+from node.backoffice.accounting.invariants import find_money_faults
 from node.cli.operator.export import write_books
-from node.cli.operator.money_check import find_money_faults
-from node.cli.payments import read_clock, send
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.config import load
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_genesis import demo_address
-from node.localnet.time_travel import tell_clock
+from node.client.rpc import RpcClient
+from node.client.transactions import read_clock, send
+from node.common.config import load
+from node.common.failure import Failure
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_genesis import demo_address
+from node.devtools.localnet.time_travel import tell_clock
+from node.store.bootstrap import found_store, open_store
+from node.store.executor import Executor
 from node.store.integrity import check_store
-from node.store.opening import found_store, open_store
 from node.store.store import Store
-from node.transactions.executor import Executor
 from protocol.chain.block import decode_block
 from protocol.chain.transaction import decode_signed
 from protocol.transition import answer_query

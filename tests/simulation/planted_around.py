@@ -6,21 +6,21 @@ The engines' own, and the form of all, are in `planted.py`.
 from tests.simulation.planted import BFT, LIGHT, T_LIGHT, Mutant
 
 EPOCHS = "protocol/contracts/registry/epochs.py"
-EPOCH_CHAIN = "node/cli/member/epoch_chain.py"
+EPOCH_CHAIN = "node/client/verify/epochs.py"
 BLOCKS = "node/store/blocks.py"
-DRIVER = "node/consensus/driver.py"
-SIGNER = "node/consensus/signer.py"
-PERMISSION = "node/consensus/signing_permission.py"
-RETIREMENT = "node/monitoring/key_expiry.py"
-HELD = "node/consensus/next_epoch_frames.py"
+DRIVER = "node/daemon/consensus/driver.py"
+SIGNER = "node/daemon/consensus/signer.py"
+PERMISSION = "node/daemon/consensus/signing_permission.py"
+RETIREMENT = "node/daemon/monitoring/key_expiry.py"
+HELD = "node/daemon/consensus/next_epoch_frames.py"
 
 T_REGISTRY = "tests/protocol/contracts/test_registry.py::"
 T_REACH = "tests/protocol/contracts/test_voting_reach.py::"
-T_EPOCH_CHAIN = "tests/node/cli/member/test_epoch_chain.py::"
+T_EPOCH_CHAIN = "tests/node/client/verify/test_epochs.py::"
 T_STORE = "tests/node/store/test_store.py::"
 T_LOST = "tests/protocol/consensus/test_bft_lost.py::"
-T_SIGNER = "tests/node/consensus/test_signer.py::"
-T_PERMISSION = "tests/node/consensus/test_signing_permission.py::"
+T_SIGNER = "tests/node/daemon/consensus/test_signer.py::"
+T_PERMISSION = "tests/node/daemon/consensus/test_signing_permission.py::"
 
 _SEAL_IS_DUE = "height < pending.change.seal_height or time < pending.change.not_before"
 
@@ -187,7 +187,7 @@ AROUND = (
         DRIVER,
         '                await self._write("persist", lambda: self._store.save_safety(data))\n',
         "                await trio.lowlevel.checkpoint()\n",
-        "tests/node/consensus/test_driver.py::test_a_follower_promises_on_disk_before_it_speaks",
+        "tests/node/daemon/consensus/test_driver.py::test_a_follower_promises_on_disk_before_it_speaks",
     ),
     Mutant(
         "signed-before-it-is-synced",
@@ -225,14 +225,14 @@ AROUND = (
         RETIREMENT,
         "now_ms >= seal[1] + KEY_GRACE_SECONDS * 1_000",
         "now_ms >= seal[1]",
-        "tests/node/monitoring/test_key_expiry.py::test_a_key_goes_when_the_grace_is_over_and_not_before",
+        "tests/node/daemon/monitoring/test_key_expiry.py::test_a_key_goes_when_the_grace_is_over_and_not_before",
     ),
     Mutant(
         "next-epoch-held-without-bound",
         HELD,
         "        if len(same) >= HELD_FRAMES_MAX or same",
         "        if same",
-        "tests/node/consensus/test_next_epoch_frames.py::test_a_height_has_its_bound",
+        "tests/node/daemon/consensus/test_next_epoch_frames.py::test_a_height_has_its_bound",
     ),
     # --- who is lost, and who is only slow
     Mutant(

@@ -1,7 +1,7 @@
 """I16: nobody starves longer than the stated bound, whoever holds the office.
 
 The world of the simulator with a ledger that has one transaction, validators that leave it out for ever, and
-the rule of `node/transactions/starvation.py` beside each machine. Words of attestation take their time and
+the rule of `node/daemon/mempool/starvation.py` beside each machine. Words of attestation take their time and
 are lost.
 """
 
@@ -11,7 +11,7 @@ from random import Random
 
 import pytest
 
-from node.transactions.starvation import (
+from node.daemon.mempool.starvation import (
     STARVE_BLOCKS,
     STARVE_HEIGHTS,
     STARVE_SECONDS,
@@ -25,7 +25,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.consensus.effects import BuildBlock
 from protocol.consensus.inputs import BlockBuilt, BlockChecked, Verdict
 from protocol.types import Height, TxId
-from tests.node.transactions.test_starvation import pay
+from tests.node.daemon.mempool.test_starvation import pay
 from tests.simulation import ledger
 from tests.simulation.faults import Faults, Plan, draw_faults
 from tests.simulation.world import Node, World

@@ -11,10 +11,10 @@ from inspect import Parameter
 
 import pytest
 
+from node.backoffice.terms.all_forms import FORMS
 from node.cli.coop import app as coop_app
 from node.cli.main import app as coopd_app
-from node.monitoring.health import KINDS
-from node.terms.all_forms import FORMS
+from node.daemon.monitoring.health import KINDS
 from tests.cluster.transcript import ROOT, copy_blocks, read_blocks
 
 PAGES = ("members", "operators")

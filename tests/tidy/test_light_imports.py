@@ -9,7 +9,7 @@ HEAVY = {
     "node.cli.coop": {"libp2p", "lmdb", "trio", "starlette", "uvicorn", "prometheus_client"},
     "node.__main__": {"libp2p", "lmdb", "trio", "starlette", "uvicorn"},
     "node.wallet": {"libp2p", "lmdb"},
-    "node.rpc.gateway": {"libp2p", "trio"},
+    "node.gateway.app": {"libp2p", "trio"},
 }
 """The module that a command loads first, and what it must not have loaded by then."""
 
@@ -25,8 +25,8 @@ def test_an_entry_point_loads_nothing_heavy(module: str) -> None:
 
 
 def test_everyday_commands_of_members_load_not_all_contracts() -> None:
-    files = "borrowing call_words cash membership names overview paying savings statements transactions"
-    modules = ", ".join(f"node.cli.member.{name}" for name in (*files.split(), "verifying", "votes"))
+    files = "loan cash membership keys overview pay savings statements transactions verify votes"
+    modules = ", ".join(f"node.cli.member.{name}" for name in files.split())
     assert "protocol.builtins" not in list_loaded(modules)
 
 
@@ -42,6 +42,6 @@ def test_a_constant_of_the_ledger_loads_no_other_contract() -> None:
 
 
 def test_the_daemon_loads_no_library_of_what_it_leaves_out_of_libp2p() -> None:
-    loaded = list_loaded("node.daemon")
+    loaded = list_loaded("node.daemon.app")
     assert "libp2p.pubsub" in loaded
     assert not {"zeroconf", "cbor2", "httpx", "requests", "websockets", "dns"} & loaded

@@ -22,7 +22,7 @@ HISTORY = re.compile(r"\b(?:before|as\s+built|departs|phases?)\b", re.IGNORECASE
 CITATION = re.compile(r"(docs/[\w/.-]+\.md)((?:#[\w-]+(?:,\s+#[\w-]+)*)?)")
 # Neither a week of a date nor a step of an SVG path.
 LABEL = re.compile(r"(?<![\w-])[BDIMW][1-9]\d?\b(?! \d)")
-WITH_CELLS = Path("tests/node/moving")
+WITH_CELLS = Path("tests/node/backoffice/importer")
 """Where D2 is a cell of a spreadsheet."""
 TEST_FILE = re.compile(r"`([\w/]*test_\w+\.py)`")
 FOREIGN_PAGES = {"docs/concepts/debit-credit.md", "docs/coding/two-phase-transfers.md"}

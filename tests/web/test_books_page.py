@@ -8,10 +8,17 @@ from contextlib import contextmanager
 
 import pytest
 
-from node.cli.council import read_council, send_as_council
+from node.backoffice.importer.submit import Stage, find_state, make_begin
 from node.cli.operator.books_page.page_state import FINDINGS_SHOWN_MAX
-from node.moving.sending import Stage, find_state, make_begin
-from tests.node.moving.moved_in import SACCO, SAMPLES, SAVINGS_RATE, founded_node, given_of, read_expected
+from node.client.board import read_council, send_as_council
+from tests.node.backoffice.importer.moved_in import (
+    SACCO,
+    SAMPLES,
+    SAVINGS_RATE,
+    founded_node,
+    given_of,
+    read_expected,
+)
 from tests.web.books_command import books_page, page_without_node
 from tests.web.looking import SIGHTS, look_at, need_axe
 

@@ -4,13 +4,13 @@ import re
 
 import pytest
 
-from node.cli.chinese.sentences import load_table
-from node.cli.member.arguments import find_method
-from node.rpc.methods.loan import SECURED
-from node.rpc.page_files import FOLDER, load_books_page, load_page
-from node.rpc.page_script import LATER
-from node.rpc.pages import pack
-from node.rpc.values import camel, choice_json
+from node.client.arguments import find_method
+from node.client.json_values import camel, choice_json
+from node.common.i18n.sentences import load_table
+from node.gateway.methods.loan import SECURED
+from node.gateway.page_files import FOLDER, load_books_page, load_page
+from node.gateway.page_script import LATER
+from node.gateway.pages import pack
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.voting.records import ProposalState
 

@@ -5,10 +5,10 @@ import re
 
 import pytest
 
-from node.moving.letter_files import list_letters, write_letters
+from node.backoffice.importer.activation_letters import list_letters, write_letters
 from node.wallet.paper_key import draw_paper_key
 from tests.cluster.real_cluster import wait_until
-from tests.node.moving.test_letter_files import SENDER, make_book
+from tests.node.backoffice.importer.test_activation_letters import SENDER, make_book
 
 pytestmark = pytest.mark.cluster
 

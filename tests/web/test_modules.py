@@ -4,9 +4,9 @@ import hashlib
 
 import pytest
 
-from node.localnet.demo_coop import NAMES
-from node.localnet.demo_genesis import demo_address
-from node.modules.schema import list_newest
+from node.client.describe.schema import list_newest
+from node.devtools.localnet.demo_coop import NAMES
+from node.devtools.localnet.demo_genesis import demo_address
 from protocol.plugin.v2.values import compute_seal
 from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe

@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from node.localnet import demo_coop as demo
-from node.localnet import demo_genesis as first_block
-from node.localnet.demo_genesis import demo_address
+from node.devtools.localnet import demo_coop as demo
+from node.devtools.localnet import demo_genesis as first_block
+from node.devtools.localnet.demo_genesis import demo_address
 from tests.cluster.real_cluster import coop, coopd, wait_until
 from tests.cluster.test_found_alone import environ_of, running
 from tests.web.test_screens import OF_A_MEMBER

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.localnet.demo_genesis import demo_address
+from node.devtools.localnet.demo_genesis import demo_address
 from tests.web.village import at
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]

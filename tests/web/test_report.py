@@ -9,7 +9,7 @@ from node.cli.operator.year_report import write_annual_report
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from tests.cluster.real_cluster import coopd, wait_until
-from tests.node.oversight.village_report import BUDGET, make_reported_village
+from tests.node.backoffice.risk.village_report import BUDGET, make_reported_village
 from tests.web.looking import look_at, need_axe, taste
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]

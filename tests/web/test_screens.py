@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.localnet.demo_genesis import demo_address
-from node.rpc.page_files import FOLDER
+from node.devtools.localnet.demo_genesis import demo_address
+from node.gateway.page_files import FOLDER
 from tests.web.looking import look_at, need_axe, taste
 from tests.web.village import at
 

@@ -9,8 +9,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from node.localnet.processes import stop_all
-from node.rpc.page_files import FOLDER, load_page
+from node.devtools.localnet.processes import stop_all
+from node.gateway.page_files import FOLDER, load_page
 from tests.cluster.real_cluster import coop, wait_served, wait_until
 from tests.patience import PATIENCE_SECONDS
 from tests.web.browser import INSECURE_HOST
@@ -33,9 +33,8 @@ def gateway_stopped(village):
 @contextmanager
 def other_gateway(village, folder=FOLDER, **environ):
     """Let a gateway with other files or settings stand at the same address."""
-    start = (
-        f"import node.rpc.page_files as p; p.load_page.__wrapped__.__defaults__ = (p.Path({str(folder)!r}),)"
-    )
+    start = "import node.gateway.page_files as p; "
+        f"p.load_page.__wrapped__.__defaults__ = (p.Path({str(folder)!r}),)"
     with gateway_stopped(village) as node:
         command = [
             sys.executable,

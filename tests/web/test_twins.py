@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 import segno
 
-from node.rpc.values import to_hex
-from node.wallet.letters import compute_check_number, derive_letter_key, draw_code, format_code
-from node.wallet.printed_letter import draw_weave
+from node.client.json_values import to_hex
+from node.wallet.activation import compute_check_number, derive_letter_key, draw_code, format_code
+from node.wallet.activation_letter import draw_weave
 from protocol import codec, crypto
 from protocol.addresses import format_address
 from protocol.chain.restart import make_record

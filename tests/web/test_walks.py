@@ -4,8 +4,8 @@ import hmac
 
 import pytest
 
-from node.localnet.demo_coop import COOP, NAMES
-from node.localnet.demo_genesis import demo_address
+from node.devtools.localnet.demo_coop import COOP, NAMES
+from node.devtools.localnet.demo_genesis import demo_address
 from tests.web.village import at, program
 
 pytestmark = pytest.mark.cluster

@@ -5,12 +5,12 @@ from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
-from node.cli.payments import build_transaction, read_clock, send, sign_transaction
-from node.cli.rpc_client import RpcClient
-from node.founding.programs import call
-from node.localnet.cluster import LocalNet
-from node.localnet.demo_coop import COOP
-from node.localnet.demo_genesis import demo_address, demo_key
+from node.backoffice.founding.programs import call
+from node.client.rpc import RpcClient
+from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_coop import COOP
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from tests.cluster.real_cluster import coop, coopd, own_port

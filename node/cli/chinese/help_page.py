@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from node.cli.chinese.sentences import load_table
-from node.messages.vocabulary import reword
+from node.common.i18n.sentences import load_table
+from node.common.i18n.vocabulary import reword
 
 if TYPE_CHECKING:  # They are slow to load, and most commands print no help.
     from cyclopts.help import HelpEntry, HelpPanel
@@ -53,7 +54,7 @@ class ChineseHelp:
         paragraphs = [
             " ".join(part.split()) for part in getattr(inner, "markup", inner).split("\n\n") if part.strip()
         ]
-        table = load_table("help")
+        table = load_table("help", Path(__file__).parent)
         self.used.update(paragraphs)
         return "\n\n".join(reword(table.get(part, part)) for part in paragraphs)
 

@@ -6,13 +6,13 @@
 from collections.abc import Callable
 from typing import Any, Final
 
-from node.cli.chinese.sentences import join
-from node.cli.member.arguments import Words
-from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.signers import note_new_keys
-from node.cli.member.submit import Actor, deliver, find_gas_terms, open_actor, sign, try_out, warn_of_equal
-from node.messages.message import Bilingual
+from node.client.arguments import Words
+from node.client.instructions import list_calls
+from node.client.signers import note_new_keys
+from node.client.submit import Actor, deliver, find_gas_terms, open_actor, sign, try_out, warn_of_equal
+from node.common.i18n.message import Bilingual
+from node.common.i18n.sentences import join
 from protocol.chain.transaction import Transaction
 from protocol.codec import Value
 
@@ -58,7 +58,7 @@ def act(
 
 def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
     """Say what is about to be signed; in English to somebody who will be asked."""
-    from node.cli.member.call_words import describe_call, describe_sums
+    from node.client.describe.calls import describe_call, describe_sums
 
     if session.terminal.yes and not is_chinese():
         return ""
@@ -83,7 +83,7 @@ def act_and_show(
 
 def describe_calls(tx: Transaction, words: Words) -> list[str]:
     """Write the calls of a transaction, one a line."""
-    from node.cli.member.call_words import describe_call
+    from node.client.describe.calls import describe_call
 
     return [
         describe_call(call, words)
@@ -99,7 +99,7 @@ def show_receipt(receipt: dict[str, Any], words: Words) -> None:
 
 def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
     """Say in words what a program has done, or would do: its events, then where it stands."""
-    from node.cli.member.call_words import describe_event
+    from node.client.describe.calls import describe_event
 
     lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
     if not receipt["proven"]:

@@ -3,14 +3,14 @@
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from node.cli.member.epoch_chain import Seal, read_proof
 from node.cli.member.member_session import say, session
-from node.cli.terminal import Failure
-from node.config import VERSION
-from node.messages.message import Bilingual, verbatim
+from node.client.verify.epochs import Seal, read_proof
+from node.common.config import VERSION
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual, verbatim
 
 if TYPE_CHECKING:
-    from node.oversight.annual.proofs import WrongLine, WrongNumber
+    from node.backoffice.annual_report.proofs import WrongLine, WrongNumber
 
 
 def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: bool = False) -> None:
@@ -21,9 +21,9 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
         proofs: Its file of proofs, when that is not report.proofs beside it.
         accept_raft: Accept that the chain went back from BFT to Raft.
     """
-    from node.oversight.annual import proofs as files
-    from node.oversight.annual.questions import NOTHING, STATED
-    from node.typed_input import read_json_file, read_text_file
+    from node.backoffice.annual_report import proofs as files
+    from node.backoffice.annual_report.sections import NOTHING, STATED
+    from node.common.parsing import read_json_file, read_text_file
 
     shown = read_text_file(report, files.FILE_BYTES_MAX)
     given = read_json_file(proofs or files.find_proofs_file(report), files.Proofs, files.FILE_BYTES_MAX)
@@ -71,7 +71,7 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
 
 
 def _refuse(difference: "WrongNumber | WrongLine", program: str) -> Failure:
-    from node.oversight.annual.proofs import WrongNumber
+    from node.backoffice.annual_report.proofs import WrongNumber
 
     do = Bilingual(
         "ask for both files again, as they were made; if it stays, tell the supervisors",

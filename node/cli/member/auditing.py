@@ -9,18 +9,18 @@ from cyclopts import App
 
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import Words, pin_program
 from node.cli.member.member_session import say, session
-from node.cli.member.sealed_to_me import open_own_envelope
-from node.cli.member.submit import Actor, ask_all, open_actor, open_words
-from node.cli.member.value_words import name_of, show_choice, show_day
-from node.cli.terminal import Exit, Failure
-from node.errors import disk_errors
-from node.files import write_new
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SIGNED
-from node.typed_input import read_date, read_number, straighten
+from node.client.arguments import Words, pin_program
+from node.client.decrypt import open_own_envelope
+from node.client.describe.values import name_of, show_choice, show_day
+from node.client.submit import Actor, ask_all, open_actor, open_words
+from node.common.errors import disk_errors
+from node.common.failure import Exit, Failure
+from node.common.files import write_new
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.parsing import read_date, read_number, straighten
 from protocol.addresses import parse_address
 from protocol.codec import Value
 from protocol.contracts.audit import methods
@@ -104,7 +104,7 @@ def _decide(
     actor: Actor, call: tuple[Value, ...], title: tuple[str, str], by_vote: bool, dry_run: bool
 ) -> None:
     if by_vote:
-        from node.cli.member.decisions import find_vote_for
+        from node.backoffice.terms.proposals import find_vote_for
         from protocol.contracts.voting.hearings import NO_DOCUMENT
         from protocol.contracts.voting.proposals import propose
 
@@ -211,7 +211,7 @@ def differ(code: str, /, *, dry_run: bool = False) -> None:
 
 
 def _reply(text: str, *, agrees: bool, dry_run: bool) -> None:
-    from node.audit.reply_codes import ReplyCode
+    from node.backoffice.audit.reply_codes import ReplyCode
 
     actor = open_actor()
     code = ReplyCode.read(text, actor.words.member(actor.account))

@@ -6,25 +6,25 @@ from typing import Any
 import msgspec
 from cyclopts import App
 
-from node.cli.council import Account
+from node.backoffice.terms.describe import describe_program
+from node.backoffice.terms.proposals import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
-from node.cli.member.arguments import NOTHING, Words
 from node.cli.member.bookkeeping import book_app
 from node.cli.member.calls import show_answer
-from node.cli.member.decision_words import describe_program
-from node.cli.member.decisions import Asked, Values, check_account, make_program, read_shown
-from node.cli.member.instructions import list_calls
+from node.cli.member.keys import add_contact
 from node.cli.member.member_session import say, session
-from node.cli.member.names import add_contact
-from node.cli.member.submit import ask, ask_all, open_actor, open_words
-from node.cli.terminal import Exit, Failure
-from node.exports.memo_text import show_line
-from node.files import write_whole
-from node.messages.columns import pad
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_PROPOSED
-from node.rpc.amounts import format_amount
-from node.typed_input import find_name, read_json_file, read_name
+from node.client.arguments import NOTHING, Words
+from node.client.board import Account
+from node.client.instructions import list_calls
+from node.client.submit import ask, ask_all, open_actor, open_words
+from node.common.amounts import format_amount
+from node.common.failure import Exit, Failure
+from node.common.files import write_whole
+from node.common.i18n.columns import pad
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_PROPOSED
+from node.common.journal.memo_text import show_line
+from node.common.parsing import find_name, read_json_file, read_name
 from protocol import crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value

@@ -6,15 +6,15 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import NOTHING, Words
-from node.cli.member.call_words import describe_call
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import ask_all, open_actor, open_words
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SIGNED
-from node.rpc.values import kind_value
-from node.typed_input import read_amount, straighten
+from node.client.arguments import NOTHING, Words
+from node.client.describe.calls import describe_call
+from node.client.json_values import kind_value
+from node.client.submit import ask_all, open_actor, open_words
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.parsing import read_amount, straighten
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
 from protocol.contracts.treasury.general import GENERAL_CLASSES

@@ -4,20 +4,20 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
+from node.backoffice.disclosure import FEWER
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import Words, explain_kind, find_contract, find_method
-from node.cli.member.call_words import say_method, say_purpose
 from node.cli.member.member_session import say, session
-from node.cli.member.module_arguments import ArgumentReader
 from node.cli.member.module_pages import write_rows
-from node.cli.member.submit import ask_unhidden, open_actor, open_words
-from node.cli.member.value_words import show_field, show_value
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NAME_ONE
-from node.modules.schema import name_rows, name_values
-from node.privacy import FEWER
-from node.rpc.values import camel, kind_json, kind_value
+from node.client.arguments import Words, explain_kind, find_contract, find_method
+from node.client.describe.calls import say_method, say_purpose
+from node.client.describe.schema import name_rows, name_values
+from node.client.describe.values import show_field, show_value
+from node.client.json_values import camel, kind_json, kind_value
+from node.client.module_arguments import ArgumentReader
+from node.client.submit import ask_unhidden, open_actor, open_words
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NAME_ONE
 from protocol.codec import Value
 from protocol.plugin.v2 import Module
 from protocol.vm.contract import Query

@@ -5,16 +5,16 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
-from node.cli.member.arguments import NOTHING, Words, find_method, pin_program
-from node.cli.member.instructions import list_calls
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
-from node.cli.member.value_words import name_of
-from node.cli.payments import read_typed_amount
-from node.cli.terminal import Exit, Failure, slug_of
-from node.messages.message import Bilingual, Template
-from node.rpc.values import from_hex
-from node.typed_input import fold_name
+from node.client.arguments import NOTHING, Words, find_method, pin_program
+from node.client.describe.values import name_of
+from node.client.instructions import list_calls
+from node.client.json_values import from_hex
+from node.client.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
+from node.client.transactions import read_typed_amount
+from node.common.failure import Exit, Failure, slug_of
+from node.common.i18n.message import Bilingual, Template
+from node.common.parsing import fold_name
 from protocol import codec
 from protocol.codec import Value
 from protocol.contracts import grants, sched

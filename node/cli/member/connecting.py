@@ -3,14 +3,14 @@
 from pathlib import Path
 from typing import Any
 
-from node.cli.member.gateways import check_chain, look_at
-from node.cli.member.member_home import Connection
 from node.cli.member.member_session import say, session
-from node.cli.terminal import Exit, Failure
-from node.config import read_token
-from node.errors import disk_errors
-from node.messages.message import Bilingual
-from node.typed_input import straighten
+from node.client.failover import check_chain, look_at
+from node.client.profile import Connection
+from node.common.config import read_token
+from node.common.errors import disk_errors
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.parsing import straighten
 from protocol.chain.genesis import Genesis, decode_genesis
 
 

@@ -9,11 +9,11 @@ from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import open_words
-from node.cli.member.value_words import show_percent
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.typed_input import find_name
+from node.client.describe.values import show_percent
+from node.client.submit import open_words
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.parsing import find_name
 from protocol.addresses import format_address
 from protocol.contracts.credit.records import PART_POINTS
 

@@ -6,17 +6,17 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import read_plain
 from node.cli.member.member_session import say, session
-from node.cli.member.signers import not_opened
-from node.cli.member.submit import Actor, open_actor
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SIGNED
-from node.rpc.values import from_hex, to_hex
-from node.typed_input import fold_name
-from node.wallet.letters import compute_check_number
-from node.wallet.printed_letter import complete_page
+from node.client.arguments import read_plain
+from node.client.json_values import from_hex, to_hex
+from node.client.signers import not_opened
+from node.client.submit import Actor, open_actor
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.parsing import fold_name
+from node.wallet.activation import compute_check_number
+from node.wallet.activation_letter import complete_page
 from protocol import p256
 from protocol.contracts import auth
 from protocol.contracts.policies import LeafTag

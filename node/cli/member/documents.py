@@ -7,8 +7,8 @@ from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import session
-from node.files import write_whole
-from node.typed_input import digest_file
+from node.common.files import write_whole
+from node.common.parsing import digest_file
 
 docs_app = App(
     name="docs", help="Documents on record: their digests stand on the chain, their content stays with you."

@@ -11,16 +11,16 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.arguments import split_call
-from node.cli.member.call_words import describe_call, describe_sums
-from node.cli.member.lookups import try_asking
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, find_gas_terms, open_actor, try_out
-from node.cli.terminal import Exit, Failure
-from node.exports.memo_text import show_line
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SIGNED, SENTENCE
-from node.typed_input import decode_text, read_file
+from node.client.arguments import split_call
+from node.client.describe.calls import describe_call, describe_sums
+from node.client.lookups import try_asking
+from node.client.submit import Actor, find_gas_terms, open_actor, try_out
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
+from node.common.journal.memo_text import show_line
+from node.common.parsing import decode_text, read_file
 from protocol.codec import Value
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 

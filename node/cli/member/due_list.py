@@ -4,9 +4,9 @@ from pathlib import Path
 from typing import Any
 
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, open_actor
-from node.exports.memo_text import show_line
-from node.files import write_whole
+from node.client.submit import Actor, open_actor
+from node.common.files import write_whole
+from node.common.journal.memo_text import show_line
 
 
 def show_due() -> None:

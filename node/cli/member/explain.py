@@ -9,22 +9,22 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Final
 
-from node.catalog import by_code, fill
-from node.cli.member.arguments import Words
-from node.cli.member.call_words import describe_event, describe_told_call
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.module_books import NodeBooks
-from node.cli.member.refusals import show_bound
-from node.cli.member.submit import open_words
-from node.cli.member.value_words import name_of, show_role
-from node.exports.memo_text import show_line
-from node.exports.wording import CODES
-from node.messages.columns import pad
-from node.messages.message import Bilingual
-from node.modules.error_values import say_bounds
-from node.rpc.failure import room_left
-from node.rpc.values import from_hex
-from node.typed_input import straighten
+from node.client.arguments import Words
+from node.client.describe.calls import describe_event, describe_told_call
+from node.client.describe.error_values import say_bounds
+from node.client.describe.failures import show_bound
+from node.client.describe.module_context import NodeBooks
+from node.client.describe.values import name_of, show_role
+from node.client.exports.descriptions import CODES
+from node.client.json_values import from_hex
+from node.client.submit import open_words
+from node.common.error_catalog import by_code, fill
+from node.common.i18n.columns import pad
+from node.common.i18n.message import Bilingual
+from node.common.journal.memo_text import show_line
+from node.common.parsing import straighten
+from node.common.rpc_errors import room_left
 from protocol.addresses import parse_address
 from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Reason, Rejected

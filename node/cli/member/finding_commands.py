@@ -4,21 +4,21 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Final, Literal
 
-from node.audit.finding_words import read_words, salt_words
+from node.backoffice.audit.finding_text import read_words, salt_words
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
-from node.cli.member.sealed_to_me import try_envelope
-from node.cli.member.submit import Actor, ask_all, open_actor
-from node.cli.member.value_words import name_of, show_choice, show_role
-from node.cli.terminal import Failure
-from node.errors import disk_errors
-from node.exports.memo_text import show_line
-from node.files import write_whole
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.rpc.values import from_hex, to_hex
-from node.typed_input import read_number
+from node.client.arguments import Words
+from node.client.decrypt import try_envelope
+from node.client.describe.values import name_of, show_choice, show_role
+from node.client.json_values import from_hex, to_hex
+from node.client.submit import Actor, ask_all, open_actor
+from node.common.errors import disk_errors
+from node.common.failure import Failure
+from node.common.files import write_whole
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.journal.memo_text import show_line
+from node.common.parsing import read_number
 from node.wallet.envelopes import seal_envelope
 from node.wallet.memo import derive_view_key
 from protocol.addresses import parse_address

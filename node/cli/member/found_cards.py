@@ -9,10 +9,10 @@ from cyclopts import App, Parameter
 
 from node.cli.found_output import accept, check, show_checked
 from node.cli.member.member_session import session
-from node.cli.terminal import Exit, Failure
-from node.errors import disk_errors
-from node.files import write_whole
-from node.messages.message import Bilingual
+from node.common.errors import disk_errors
+from node.common.failure import Exit, Failure
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.policies import compute_address
 from protocol.crypto import SecretKey
@@ -35,8 +35,8 @@ def card(
         name: In one word; that of your key without it.
         out: Folder to write it to.
     """
-    from node.founding.cards import Card, is_name, write_card
-    from node.founding.words import say
+    from node.backoffice.founding.cards import Card, is_name, write_card
+    from node.backoffice.founding.texts import say
 
     key, _ = session.me()
     if not is_name(name or key):
@@ -79,7 +79,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
         folder: Of the founding, as it was sent to you.
         number: As you heard it on the phone; asked for without it.
     """
-    from node.founding.words import say
+    from node.backoffice.founding.texts import say
 
     terminal, home = session.terminal, session.home
     checked = check(terminal, folder, _own_keys())

@@ -3,18 +3,18 @@
 from contextlib import closing
 from typing import Final
 
-from node.cli.member.gateways import LOOK_SECONDS
-from node.cli.member.instructions import name_call
 from node.cli.member.member_session import say, session
-from node.cli.member.module_books import list_rows, open_speaker
 from node.cli.member.module_pages import list_lines
-from node.cli.member.submit import Actor
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SIGNED
-from node.modules.schema import flatten
-from node.rpc.values import to_hex
+from node.client.describe.module_context import list_rows, open_speaker
+from node.client.describe.schema import flatten
+from node.client.failover import LOOK_SECONDS
+from node.client.instructions import name_call
+from node.client.json_values import to_hex
+from node.client.rpc import RpcClient
+from node.client.submit import Actor
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.codec import Value
 from protocol.plugin.v2 import Module
 

@@ -5,7 +5,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from node.messages.vocabulary import LICENSED, MUTUAL, choose_vocabulary
+from node.common.i18n.vocabulary import LICENSED, MUTUAL, choose_vocabulary
 
 _MARK: Final = "mutual-fund"
 """An empty file in the member's folder."""

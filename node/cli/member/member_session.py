@@ -6,14 +6,15 @@ from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from node.cli.member.gateways import Gateways
 from node.cli.member.language import learn_vocabulary
-from node.cli.member.lookups import try_asking
-from node.cli.member.member_home import Connection, MemberHome
-from node.cli.member.own_node import find_own_token
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure, Terminal, default_language
-from node.messages.translation import speak
+from node.cli.terminal import Terminal, default_language
+from node.client.failover import Gateways
+from node.client.local_token import find_own_token
+from node.client.lookups import try_asking
+from node.client.profile import Connection, MemberHome
+from node.client.rpc import RpcClient
+from node.common.failure import Failure
+from node.common.i18n.translation import speak
 from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
@@ -145,7 +146,7 @@ class Session:
         Raises:
             OperationError: plugin.*.
         """
-        from node.plugins.loading import install_plugins
+        from node.common.plugins.loading import install_plugins
 
         install_plugins(names)
         self.has_plugins = True
@@ -158,7 +159,7 @@ class Session:
         Raises:
             Failure: the node does not answer; asked only with plugins, or two versions of a module.
         """
-        from node.modules.schema import list_newest, list_versions
+        from node.client.describe.schema import list_newest, list_versions
         from protocol.builtins import NEWEST, REGISTRY
 
         if self._contracts is None:

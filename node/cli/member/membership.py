@@ -8,13 +8,13 @@ from typing import Final, Literal
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.arguments import NOTHING
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import ask, ask_all, open_actor, open_words
-from node.cli.member.value_words import show_role
-from node.exports.memo_text import show_line
-from node.files import write_whole
-from node.typed_input import digest_file
+from node.client.arguments import NOTHING
+from node.client.describe.values import show_role
+from node.client.submit import ask, ask_all, open_actor, open_words
+from node.common.files import write_whole
+from node.common.journal.memo_text import show_line
+from node.common.parsing import digest_file
 from protocol import crypto
 from protocol.addresses import format_address
 from protocol.contracts.members.records import MemberStatus
@@ -85,8 +85,8 @@ def attest_member(
     last = actor.words.seconds(until) if until else actor.words.now + 3 * 366 * 86_400
     day = (last + offset) // 86_400
     if not tag:
+        from node.cli.member.kyc import open_vault
         from node.cli.member.national_number import ask_national_number
-        from node.cli.member.papers import open_vault
 
         tag = "0x" + open_vault().compute_tag(ask_national_number()).hex()
     act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)

@@ -7,12 +7,12 @@ from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.member_session import session
-from node.cli.member.submit import open_actor
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.exports.memo_text import show_line, show_memo
-from node.messages.message import Bilingual
-from node.rpc.values import from_hex
+from node.client.json_values import from_hex
+from node.client.rpc import RpcClient
+from node.client.submit import open_actor
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.journal.memo_text import show_line, show_memo
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
 from protocol.addresses import parse_address

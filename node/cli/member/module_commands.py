@@ -10,15 +10,11 @@ from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.member_session import say, session
-from node.cli.member.module_arguments import ArgumentReader, explain_argument, refuse
-from node.cli.member.module_books import list_rows
 from node.cli.member.module_pages import list_required, row_json, show_object, show_objects, write_rows
 from node.cli.member.module_votes import check_on, propose_call
-from node.cli.member.submit import Actor, open_actor
-from node.cli.member.value_words import show_role
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.modules.schema import (
+from node.client.describe.module_context import list_rows
+from node.client.describe.module_formatter import Wording
+from node.client.describe.schema import (
     AFTER,
     ASSET,
     Given,
@@ -30,8 +26,12 @@ from node.modules.schema import (
     list_newest,
     name_values,
 )
-from node.modules.speaker import Wording
-from node.rpc.values import from_hex
+from node.client.describe.values import show_role
+from node.client.json_values import from_hex
+from node.client.module_arguments import ArgumentReader, explain_argument, refuse
+from node.client.submit import Actor, open_actor
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
 from protocol.chain.receipt import decode_receipt
 from protocol.plugin.v2 import VOTE, Module
 from protocol.plugin.v2.declare import ModuleQuery

@@ -2,13 +2,10 @@
 
 from typing import Any
 
-from node.cli.member.gas import GasTerms
-from node.cli.member.lookups import try_asking
 from node.cli.member.member_session import say, session
-from node.cli.member.module_books import list_objects, list_rows, open_speaker
-from node.cli.member.submit import Actor, find_gas_terms, simulate_calls
-from node.messages.columns import line_up
-from node.modules.schema import (
+from node.client.describe.module_context import list_objects, list_rows, open_speaker
+from node.client.describe.module_formatter import AMOUNTS, Speaker
+from node.client.describe.schema import (
     ASSET,
     MANDATE,
     Scope,
@@ -22,8 +19,11 @@ from node.modules.schema import (
     list_actions,
     list_facts,
 )
-from node.modules.speaker import AMOUNTS, Speaker
-from node.rpc.values import camel, kind_json
+from node.client.gas import GasTerms
+from node.client.json_values import camel, kind_json
+from node.client.lookups import try_asking
+from node.client.submit import Actor, find_gas_terms, simulate_calls
+from node.common.i18n.columns import line_up
 from protocol.codec import Value
 from protocol.errors import Code
 from protocol.plugin.v2 import ContractError, Module, Object, Retry

@@ -2,21 +2,21 @@
 
 from typing import Any, Final, NamedTuple
 
+from node.backoffice.terms.describe import TITLE_BYTES, describe_program
+from node.backoffice.terms.proposals import find_type, find_vote_for
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import Words, pin_program
-from node.cli.member.decision_words import TITLE_BYTES, describe_program
-from node.cli.member.decisions import find_type, find_vote_for
 from node.cli.member.invoice_funding import check_funding
 from node.cli.member.member_session import say, session
-from node.cli.member.module_books import open_speaker
-from node.cli.member.submit import Actor, open_words
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure, slug_of
-from node.messages.message import Bilingual, join_messages
-from node.messages.rule_changes import UPGRADE
-from node.messages.stock_phrases import NOTHING_PROPOSED, SENTENCE
-from node.modules.schema import list_newest, name_values
-from node.modules.speaker import Wording
+from node.client.arguments import Words, pin_program
+from node.client.describe.module_context import open_speaker
+from node.client.describe.module_formatter import Wording
+from node.client.describe.schema import list_newest, name_values
+from node.client.rpc import RpcClient
+from node.client.submit import Actor, open_words
+from node.common.failure import Failure, slug_of
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.rule_changes import UPGRADE
+from node.common.i18n.shared_messages import NOTHING_PROPOSED, SENTENCE
 from protocol.codec import Value
 from protocol.contracts.registry.adoption import adopt
 from protocol.contracts.registry.records import MODULES_VERSION

@@ -5,9 +5,9 @@ import sys
 from typing import Final
 
 from node.cli.member.member_session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.wallet.vault import plain_number
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.wallet.kyc_vault import plain_number
 
 _RESIDENT: Final = r"[1-8][0-9]{5}(19|20)[0-9]{9}[0-9X]"
 """The number of a resident of China (GB 11643): place, day of birth, a count, and the check digit."""
@@ -38,7 +38,7 @@ def _has_check_digit(number: str) -> bool:
 
 
 def _mistyped(why: Bilingual) -> Failure:
-    from node.catalog import label_of  # It loads all contracts.
+    from node.common.error_catalog import label_of  # It loads all contracts.
 
     return Failure(
         Bilingual("No tag was made.", "没有生成查重码。"),

@@ -9,13 +9,13 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.cli.member.submit import Actor, open_actor
-from node.cli.terminal import Exit, Failure
-from node.exports.memo_text import show_line
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE, SENTENCE_ABOUT
-from node.typed_input import BadInput, fold_name, read_file, read_number, straighten
-from node.wallet.notice_request import (
+from node.client.submit import Actor, open_actor
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
+from node.common.journal.memo_text import show_line
+from node.common.parsing import BadInput, fold_name, read_file, read_number, straighten
+from node.wallet.subscription import (
     CONTACTS_MAX,
     Channel,
     Contact,
@@ -102,7 +102,7 @@ def hand_over(file: Path, /) -> None:
 
 def _read_contacts(file: Path) -> dict[int, Contact]:
     """Read a table as spreadsheets save it; titles may stand above its headings."""
-    from node.moving.reading import sheets, text_files
+    from node.backoffice.importer.parsing import sheets, text_files
 
     data = read_file(file)
     encoding = next(iter(text_files.list_encodings(data)), "utf-8")

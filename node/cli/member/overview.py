@@ -5,9 +5,9 @@ from typing import Any, NamedTuple
 
 from node.cli.member.due_list import ask_due, write_matter
 from node.cli.member.member_session import say, session
-from node.cli.member.outbox import Outbox
-from node.cli.member.signers import is_signer, say_how_to_use
-from node.cli.member.submit import Actor, ask_all_at, open_actor
+from node.client.outbox import Outbox
+from node.client.signers import is_signer, say_how_to_use
+from node.client.submit import Actor, ask_all_at, open_actor
 
 
 class Matter(NamedTuple):

@@ -10,16 +10,16 @@ from node.cli.member.auditing import walk_readings
 from node.cli.member.finding_commands import walk_findings
 from node.cli.member.member_session import say, session
 from node.cli.member.notices import ask_holding
-from node.cli.member.sealed_to_me import open_own_envelope
-from node.cli.member.statement_proof import PAGE_ROWS
-from node.cli.member.submit import Actor, ask_all, open_actor
-from node.cli.terminal import Failure, slug_of
-from node.errors import disk_errors
-from node.exports.postings import decode_posting
-from node.files import write_new
-from node.messages.message import Bilingual
-from node.rpc.values import from_hex
-from node.typed_input import decode_json, decode_text
+from node.client.decrypt import open_own_envelope
+from node.client.json_values import from_hex
+from node.client.submit import Actor, ask_all, open_actor
+from node.client.verify.statements import PAGE_ROWS
+from node.common.errors import disk_errors
+from node.common.failure import Failure, slug_of
+from node.common.files import write_new
+from node.common.i18n.message import Bilingual
+from node.common.journal.postings import decode_posting
+from node.common.parsing import decode_json, decode_text
 from protocol.contracts.audit import records as audit
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
 from protocol.contracts.lending import records as lending

@@ -5,17 +5,17 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.cli.member.arguments import Words
-from node.cli.member.current_terms import LISTS, list_existing, open_coop
-from node.cli.member.decisions import Values, failure_of_terms, find_form, find_named, read_options
+from node.backoffice.terms.all_forms import SECTIONS, SINGLE
+from node.backoffice.terms.current_terms import LISTS, list_existing, open_coop
+from node.backoffice.terms.form import CHANGES, LIKE, BadTerms, Form, choose_like, read_terms, write_terms
+from node.backoffice.terms.proposals import Values, failure_of_terms, find_form, find_named, read_options
+from node.backoffice.terms.templates import list_templates
+from node.backoffice.terms.toml_writer import format_table, show_value
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import open_words
-from node.exports.memo_text import show_line
-from node.messages.columns import pad
-from node.terms.all_forms import SECTIONS, SINGLE
-from node.terms.form import CHANGES, LIKE, BadTerms, Form, choose_like, read_terms, write_terms
-from node.terms.templates import list_templates
-from node.terms.toml_writer import format_table, show_value
+from node.client.arguments import Words
+from node.client.submit import open_words
+from node.common.i18n.columns import pad
+from node.common.journal.memo_text import show_line
 
 VALUE_COLUMNS: Final = 26
 """Width of the values that are shown."""

@@ -5,18 +5,18 @@ from typing import Annotated, Final
 
 from cyclopts import App, Parameter
 
+from node.backoffice.terms.describe import title_of
+from node.backoffice.terms.proposals import Asked, Values, find_type, find_vote, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
-from node.cli.member.arguments import NOTHING, explain_kind, find_method
-from node.cli.member.decision_words import title_of
-from node.cli.member.decisions import Asked, Values, find_type, find_vote, make_program, read_shown
 from node.cli.member.member_session import say, session
 from node.cli.member.module_votes import SWITCHES, propose_switch
-from node.cli.member.submit import Actor, open_actor, open_words
 from node.cli.member.votes import ask_proposals
-from node.cli.terminal import Exit, Failure
-from node.exports.memo_text import show_line
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_PROPOSED
+from node.client.arguments import NOTHING, explain_kind, find_method
+from node.client.submit import Actor, open_actor, open_words
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_PROPOSED
+from node.common.journal.memo_text import show_line
 from protocol.codec import Value
 from protocol.contracts.voting.elections import CountMethod
 from protocol.vm.kinds import HASH, Field

@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 
 from node.cli.member.member_session import session
-from node.cli.member.submit import Actor
-from node.cli.terminal import Failure
-from node.messages.message import Bilingual
-from node.typed_input import read_number
+from node.client.submit import Actor
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.parsing import read_number
 
 
 def read_ranking(actor: Actor, election: int, candidates: Sequence[str]) -> list[int]:

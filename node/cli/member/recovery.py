@@ -5,17 +5,17 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import NOTHING
+from node.cli.member.keys import use_account
 from node.cli.member.member_session import say, session
-from node.cli.member.names import use_account
-from node.cli.member.signers import ask_is_signer, list_policy_keys, not_signer
-from node.cli.member.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
-from node.cli.member.value_words import name_of
-from node.cli.rpc_client import NOT_YOURS
-from node.cli.terminal import Failure, slug_of
-from node.rpc.values import to_hex
-from node.typed_input import fold_name
-from node.wallet.letters import compute_check_number
+from node.client.arguments import NOTHING
+from node.client.describe.values import name_of
+from node.client.json_values import to_hex
+from node.client.rpc import NOT_YOURS
+from node.client.signers import ask_is_signer, list_policy_keys, not_signer
+from node.client.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
+from node.common.failure import Failure, slug_of
+from node.common.parsing import fold_name
+from node.wallet.activation import compute_check_number
 from protocol.addresses import parse_address
 from protocol.codec import Value
 from protocol.contracts import recovery

@@ -2,17 +2,17 @@
 
 from cyclopts import App
 
+from node.backoffice.terms.describe import describe_program
+from node.backoffice.terms.proposals import find_vote_for
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.arguments import pin_program
-from node.cli.member.decision_words import describe_program
-from node.cli.member.decisions import find_vote_for
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import open_actor
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.messages.message import Bilingual
-from node.messages.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
-from node.messages.stock_phrases import NOTHING_PROPOSED
+from node.client.arguments import pin_program
+from node.client.rpc import RpcClient
+from node.client.submit import open_actor
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
+from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 

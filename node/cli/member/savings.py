@@ -9,15 +9,15 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
-from node.cli.member.arguments import Words, find_method
 from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, read_unit
 from node.cli.member.member_session import say, session
 from node.cli.member.statements import show_statement
-from node.cli.member.submit import Actor, ask, open_actor, open_words
-from node.cli.member.value_words import show_day, show_percent
-from node.exports.memo_text import show_line
-from node.messages.columns import pad
-from node.typed_input import read_amount
+from node.client.arguments import Words, find_method
+from node.client.describe.values import show_day, show_percent
+from node.client.submit import Actor, ask, open_actor, open_words
+from node.common.i18n.columns import pad
+from node.common.journal.memo_text import show_line
+from node.common.parsing import read_amount
 from protocol.addresses import format_address
 from protocol.contracts.savings.records import ADDRESS_OF, Basis, ProductKind
 

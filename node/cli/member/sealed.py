@@ -15,17 +15,17 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.member_home import REMINDERS
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, open_actor, open_words
-from node.cli.member.value_words import quote
-from node.cli.member.vote_words import CHOICES, compute_closing
-from node.cli.terminal import Exit, Failure, slug_of
-from node.errors import OperationError, disk_errors
-from node.exports.schedule_form import write_appointment
-from node.files import write_whole
-from node.messages.message import Bilingual
-from node.typed_input import fold_name, read_json_file, read_text_file
+from node.cli.member.vote_output import CHOICES, compute_closing
+from node.client.describe.values import quote
+from node.client.exports.schedule import write_appointment
+from node.client.profile import REMINDERS
+from node.client.submit import Actor, open_actor, open_words
+from node.common.errors import OperationError, disk_errors
+from node.common.failure import Exit, Failure, slug_of
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.parsing import fold_name, read_json_file, read_text_file
 from protocol.contracts.voting import ballots as voting
 from protocol.contracts.voting.ballots import compute_commitment
 from protocol.contracts.voting.records import Vote

@@ -9,21 +9,21 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_home import Connection
 from node.cli.member.member_session import say, session
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed import read_choice
-from node.cli.member.statement_proof import check_record_proof
-from node.cli.member.submit import Actor, open_actor
-from node.cli.member.value_words import name_of
-from node.cli.member.vote_words import CHOICES
-from node.cli.rows import decode_row
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure, failure_of_entry, failure_of_rejection
-from node.files import wipe, write_new
-from node.messages.message import Bilingual, join_messages
-from node.rpc.values import to_hex
-from node.typed_input import read_json_file
+from node.cli.member.vote_output import CHOICES
+from node.client.describe.values import name_of
+from node.client.json_values import to_hex
+from node.client.profile import Connection
+from node.client.rows import decode_row
+from node.client.rpc import RpcClient
+from node.client.submit import Actor, open_actor
+from node.client.verify.statements import check_record_proof
+from node.common.failure import Exit, Failure, failure_of_entry, failure_of_rejection
+from node.common.files import wipe, write_new
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.parsing import read_json_file
 from node.wallet.ballot_tokens import BlindedBallot, ClerkKey
 from protocol import codec
 from protocol.addresses import parse_address
@@ -332,6 +332,6 @@ def _ask_poll(client: RpcClient, proposal: int, **at: int) -> dict[str, Any]:
 
 
 def _refuse(error: int, rule: str) -> Failure:
-    from node.catalog import by_code  # It loads all contracts, for their errors.
+    from node.common.error_catalog import by_code  # It loads all contracts, for their errors.
 
     return failure_of_entry(by_code(error), session.terminal.language, {"rule": rule})

@@ -2,12 +2,12 @@
 
 from contextlib import closing
 
-from node.cli.member.member_home import Connection
 from node.cli.member.member_session import session
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
-from node.messages.message import Bilingual, join_messages
-from node.rpc.page_files import load_page
+from node.client.profile import Connection
+from node.client.rpc import RpcClient
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual, join_messages
+from node.gateway.page_files import load_page
 
 
 def verify_page(*urls: str) -> None:

@@ -6,9 +6,9 @@ from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import ask, ask_all, open_actor
-from node.cli.member.value_words import name_of
-from node.typed_input import read_number
+from node.client.describe.values import name_of
+from node.client.submit import ask, ask_all, open_actor
+from node.common.parsing import read_number
 from protocol.addresses import parse_address
 from protocol.contracts import grants
 from protocol.contracts.periods import Period, Unit

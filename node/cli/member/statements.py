@@ -1,6 +1,6 @@
 """`coop statement` and `coop export`: the postings of a member's balance or savings, for people and programs.
 
-An export is made on this machine, from what `statement_proof.py` has checked.
+An export is made on this machine, from what `statements.py` has checked.
 """
 
 from collections.abc import Callable
@@ -10,29 +10,29 @@ from pathlib import Path
 from typing import Any
 
 from node.cli.exporting import read_days, read_form, save_export
-from node.cli.member.epoch_chain import read_hex
 from node.cli.member.member_session import say, session
-from node.cli.member.statement_proof import (
+from node.client.describe.values import name_of
+from node.client.exports.descriptions import describe, is_personal, name_party, tell_memo
+from node.client.submit import open_words
+from node.client.transactions import find_asset
+from node.client.verify.epochs import read_hex
+from node.client.verify.statements import (
     PAGE_ROWS,
     ProvenStatement,
     fetch_remarks,
     fetch_statement,
     open_pages,
 )
-from node.cli.member.submit import open_words
-from node.cli.member.value_words import name_of
-from node.cli.payments import find_asset
-from node.cli.terminal import Exit, Failure
-from node.exports.memo_text import SEALED_PREFIX
-from node.exports.model import AccountExport, Asset, Days, Place
-from node.exports.postings import Posting, asset_of, decode_posting, format_day, owner_of
-from node.exports.wording import describe, is_personal, name_party, tell_memo
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE
-from node.messages.translation import as_message
-from node.rpc.amounts import format_amount
-from node.typed_input import read_number, straighten
+from node.common.amounts import format_amount
+from node.common.failure import Exit, Failure
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
+from node.common.i18n.translation import as_message
+from node.common.journal.memo_text import SEALED_PREFIX
+from node.common.journal.model import AccountExport, Asset, Days, Place
+from node.common.journal.postings import Posting, asset_of, decode_posting, format_day, owner_of
+from node.common.parsing import read_number, straighten
 from protocol.addresses import format_address, format_tx_id
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -104,7 +104,7 @@ def export_statement(
         out: File to write; to the screen without it.
         savings: Number of a savings account, in place of your balance.
     """
-    from node.exports.formats import FORMS
+    from node.client.exports.formats import FORMS
 
     form = read_form(form, [*FORMS, "xlsx"])
     write: Callable[[AccountExport, Place], str | bytes]
@@ -119,7 +119,7 @@ def export_statement(
             Exit.USAGE,
         )
     else:
-        from node.exports.xlsx_form import write_account
+        from node.client.exports.xlsx import write_account
 
         write = write_account
     _, export, place = _prove(*_open_account(currency, savings, from_day, to_day))

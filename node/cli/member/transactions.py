@@ -8,19 +8,19 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import describe_calls
-from node.cli.member.arguments import Words
 from node.cli.member.member_session import say, session
-from node.cli.member.outbox import FOLDER, Outbox, Standing, Unanswered
-from node.cli.member.receipts import load_bundle
-from node.cli.member.signers import label_of_refusal
-from node.cli.member.submit import leave_open, open_words, settle
-from node.cli.payments import send
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SENT
-from node.rpc.values import from_hex
-from node.typed_input import straighten
+from node.client.arguments import Words
+from node.client.json_values import from_hex
+from node.client.outbox import FOLDER, Outbox, Standing, Unanswered
+from node.client.rpc import RpcClient
+from node.client.signers import label_of_refusal
+from node.client.submit import leave_open, open_words, settle
+from node.client.transactions import send
+from node.client.verify.receipts import load_bundle
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SENT
+from node.common.parsing import straighten
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.types import Address, TxId

@@ -7,23 +7,23 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.arguments import NOTHING, Words
-from node.cli.member.lookups import check_list_length
 from node.cli.member.member_session import say, session
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed import open_ballot, read_choice, seal
 from node.cli.member.secret_voting import count_secret, serve_as_clerk, vote_secretly
-from node.cli.member.statement_proof import check_record_proof
-from node.cli.member.submit import ask, open_actor, open_words
-from node.cli.member.vote_words import STATES, describe_proposal, say_right, say_state, say_tally, say_times
-from node.cli.rows import decode_row
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure, failure_of_rejection
-from node.exports.memo_text import show_line
-from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import NONE
-from node.rpc.values import camel
-from node.typed_input import find_name, read_number
+from node.cli.member.vote_output import STATES, describe_proposal, say_right, say_state, say_tally, say_times
+from node.client.arguments import NOTHING, Words
+from node.client.json_values import camel
+from node.client.lookups import check_list_length
+from node.client.rows import decode_row
+from node.client.rpc import RpcClient
+from node.client.submit import ask, open_actor, open_words
+from node.client.verify.statements import check_record_proof
+from node.common.failure import Exit, Failure, failure_of_rejection
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import NONE
+from node.common.journal.memo_text import show_line
+from node.common.parsing import find_name, read_number
 from protocol.contracts.voting.records import TALLIES, CastWeights
 from protocol.errors import Code, Rejected
 

@@ -5,14 +5,14 @@ from typing import Any, Final
 
 from cyclopts import App
 
-from node.catalog import by_code
 from node.cli.member.actions import act, act_and_show
 from node.cli.member.member_session import say, session
-from node.cli.member.submit import Actor, ask, open_actor
-from node.cli.terminal import Exit, Failure, failure_of_entry
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_PROPOSED, NOTHING_SIGNED
-from node.typed_input import fold_name, read_number
+from node.client.submit import Actor, ask, open_actor
+from node.common.error_catalog import by_code
+from node.common.failure import Exit, Failure, failure_of_entry
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_PROPOSED, NOTHING_SIGNED
+from node.common.parsing import fold_name, read_number
 from protocol.codec import Value
 from protocol.contracts.shares.methods import create_class
 from protocol.contracts.shares.records import COUNT_MAX, REDEEM_AFTER_DAYS_MAX, NewClass, Terms
@@ -40,8 +40,8 @@ def show(*, year: str = "", plan: str = "") -> None:
         year: An earlier year.
         plan: Number of a plan that is not voted on yet.
     """
-    from node.cli.member.year_check import check_part
-    from node.cli.member.year_words import describe_part
+    from node.backoffice.surplus.verify import check_part
+    from node.cli.member.surplus_output import describe_part
 
     asked = {
         "year": year and read_number(year, 1, YEAR_MAX),
@@ -130,10 +130,10 @@ def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: 
 
 
 def _put_to_vote(actor: Actor, title: str, calls: tuple[tuple[Value, ...], ...], *, dry_run: bool) -> None:
-    from node.cli.member.arguments import NOTHING, pin_program
-    from node.cli.member.decisions import find_vote_for
-    from node.cli.member.instructions import name_call
+    from node.backoffice.terms.proposals import find_vote_for
     from node.cli.member.proposing import put_forward
+    from node.client.arguments import NOTHING, pin_program
+    from node.client.instructions import name_call
 
     named = [call for call in map(name_call, calls) if call is not None]
     kind = find_vote_for(actor.words, {(call.contract.id, call.method.id): call.name for call in named})
@@ -149,10 +149,10 @@ def rules(file: Path, /, *, dry_run: bool = False) -> None:
         file: The rules, as docs/year/surplus.md shows them.
         dry_run: Sign and send nothing; show what would happen.
     """
-    from node.cli.member.current_terms import open_coop
-    from node.terms.form import BadTerms, describe_problems
-    from node.terms.surplus_files import read_rules
-    from node.toml_file import read_toml_file
+    from node.backoffice.terms.current_terms import open_coop
+    from node.backoffice.terms.form import BadTerms, describe_problems
+    from node.backoffice.terms.surplus_files import read_rules
+    from node.common.toml_file import read_toml_file
 
     actor = open_actor()
     try:
@@ -213,7 +213,7 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
         decimals: Digits after the point that count; with 2, 12.5 is noted as 1,250.
         dry_run: Sign and send nothing; show what would happen.
     """
-    from node.cli.member.points_file import read_measure, read_points
+    from node.backoffice.surplus.points_file import read_measure, read_points
 
     name, year = read_measure(measure), read_number(year, 1970, YEAR_MAX)
     points = read_points(file, name, read_number(decimals, 0, _DECIMALS))

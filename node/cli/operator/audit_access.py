@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from node.cli.council import send_call
+from node.backoffice.importer.connection import open_named_key
 from node.cli.operator.audit_options import ReaderOptions
-from node.cli.operator.books_access import open_named_key
-from node.cli.payments import read_time, sign_transaction
-from node.cli.rpc_client import RpcClient
 from node.cli.session import session
-from node.cli.terminal import Failure
-from node.messages.message import Bilingual
-from node.typed_input import read_date, read_file, read_json_file
+from node.client.board import send_call
+from node.client.rpc import RpcClient
+from node.client.transactions import read_time, sign_transaction
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.parsing import read_date, read_file, read_json_file
 from node.wallet.home import CONNECTION_FILE, find_wallet
 from node.wallet.sign_in_proof import sign_proof
 from protocol.addresses import choose_hrp, format_address

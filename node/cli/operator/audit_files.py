@@ -2,17 +2,17 @@
 
 from contextlib import closing
 
-from node.audit.read_log import KIND, ReadLog
+from node.backoffice.audit.access_log import KIND, ReadLog
+from node.backoffice.disclosure import find_year_secret
 from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.errors import disk_errors
-from node.files import write_over
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.privacy import find_year_secret
+from node.common.errors import disk_errors
+from node.common.failure import Exit, Failure
+from node.common.files import write_over
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.parsing import digest_file
 from node.store.store import Store
-from node.typed_input import digest_file
 from protocol.contracts.documents import BY_COMMITMENT, DOCUMENTS
 from protocol.vm.view import View
 

@@ -6,26 +6,26 @@ from typing import Final, get_args
 
 import msgspec
 
-from node.audit.balance_letters import Letter, LetterList, render_letters
-from node.audit.reply_codes import ReplyCode
-from node.audit.sampling import Population
+from node.backoffice.audit.confirmations import Letter, LetterList, render_letters
+from node.backoffice.audit.reply_codes import ReplyCode
+from node.backoffice.audit.sampling import Population
 from node.cli.operator.audit_access import Reader, open_reader
 from node.cli.operator.audit_options import ReaderOptions
 from node.cli.operator.audit_samples import WRITE_FILES, Sample
-from node.cli.payments import find_asset
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.errors import disk_errors
-from node.files import write_whole
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.messages.vocabulary import choose_vocabulary
-from node.rpc.amounts import format_amount
-from node.rpc.values import from_hex
-from node.typed_input import read_json_file
+from node.client.json_values import from_hex
+from node.client.transactions import find_asset
+from node.common.amounts import format_amount
+from node.common.errors import disk_errors
+from node.common.failure import Exit, Failure
+from node.common.files import write_whole
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.parsing import read_json_file
 from node.wallet.home import find_vault
+from node.wallet.member_register import Entry, open_copy
 from node.wallet.memo import derive_view_key
-from node.wallet.register import Entry, open_copy
 from protocol.contracts.audit import methods
 from protocol.contracts.audit.records import NO_TEXT, Scope, Weight
 from protocol.contracts.treasury.records import TREASURER

@@ -7,18 +7,18 @@ from contextlib import closing
 from pathlib import Path
 from typing import Final
 
-from node.accounting.report_forms import REPORTS
-from node.accounting.source import Options, Source, open_source, refuse
-from node.audit.read_log import Reading, ReadLog
+from node.backoffice.accounting.formats import REPORTS
+from node.backoffice.accounting.source import Options, Source, open_source, refuse
+from node.backoffice.audit.access_log import Reading, ReadLog
 from node.cli.exporting import read_days
 from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
-from node.errors import disk_errors
-from node.exports.model import Days
-from node.files import write_whole
-from node.messages.message import Bilingual
-from node.messages.translation import speak
-from node.messages.vocabulary import choose_vocabulary
+from node.common.errors import disk_errors
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import speak
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.journal.model import Days
 from node.store.store import Store
 from node.wallet.envelopes import seal_envelope
 from protocol.addresses import format_address

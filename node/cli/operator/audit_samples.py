@@ -7,21 +7,21 @@ from typing import Any, Final
 
 import msgspec
 
-from node.audit import sampling
-from node.audit.sampling import SAMPLE_ROWS_MAX, SECRET_BYTES, Draw, Population
+from node.backoffice.audit import sampling
+from node.backoffice.audit.sampling import SAMPLE_ROWS_MAX, SECRET_BYTES, Draw, Population
 from node.cli.operator.audit_access import Reader, open_reader
 from node.cli.operator.audit_options import ReaderOptions
-from node.cli.payments import find_asset
 from node.cli.session import say, session
-from node.cli.terminal import Failure
-from node.errors import disk_errors
-from node.exports.postings import format_day
-from node.files import write_new, write_whole
-from node.messages.columns import line_up
-from node.messages.message import Bilingual
-from node.rpc.amounts import format_amount
-from node.rpc.values import from_hex, to_hex
-from node.typed_input import read_file, read_number, straighten
+from node.client.json_values import from_hex, to_hex
+from node.client.transactions import find_asset
+from node.common.amounts import format_amount
+from node.common.errors import disk_errors
+from node.common.failure import Failure
+from node.common.files import write_new, write_whole
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.journal.postings import format_day
+from node.common.parsing import read_file, read_number, straighten
 from protocol.contracts import documents
 from protocol.money import compute_day
 from protocol.types import Seconds

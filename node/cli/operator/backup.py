@@ -10,13 +10,13 @@ from cyclopts import App
 from node.cli.operator.rejoin import find_own
 from node.cli.operator.target_node import read_passphrase
 from node.cli.session import say, session
-from node.cli.terminal import Failure
-from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
-from node.messages.message import Bilingual
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
-    from node.backup.create import OnHeight
-    from node.backup.folder import BackupFolder
+    from node.store.backup.create import OnHeight
+    from node.store.backup.folder import BackupFolder
     from protocol.chain.genesis import Genesis
 
 backup_app = App(name="backup", help="Backups of the books, for a disk in another place.")
@@ -33,12 +33,12 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         folder: Where it lies: a disk in another place, or a folder that is copied there.
         keys_passphrase: Put the keys of this node into it, too, sealed with the passphrase in this file.
     """
-    from node.backup.create import write_backup
-    from node.backup.folder import SETTINGS, BackupFolder
-    from node.backup.key_backup import read_passphrase_file, save_keys
-    from node.backup.last_backup import LastBackup, save_last_backup
-    from node.errors import disk_errors
-    from node.files import write_whole
+    from node.common.errors import disk_errors
+    from node.common.files import write_whole
+    from node.store.backup.create import write_backup
+    from node.store.backup.folder import SETTINGS, BackupFolder
+    from node.store.backup.key_backup import read_passphrase_file, save_keys
+    from node.store.backup.last_backup import LastBackup, save_last_backup
     from node.store.store import Store
 
     os.nice(10)  # the node comes first
@@ -86,9 +86,9 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     """
     from tempfile import TemporaryDirectory
 
-    from node.backup.folder import BackupFolder
-    from node.backup.restore import make_store, open_backup, walk_blocks
-    from node.plugins.loading import install_plugins
+    from node.common.plugins.loading import install_plugins
+    from node.store.backup.folder import BackupFolder
+    from node.store.backup.restore import make_store, open_backup, walk_blocks
 
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
@@ -136,12 +136,12 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         folder: Where the backup lies.
         keys_passphrase: Take the keys of the backup, too; the passphrase in this file opens them.
     """
-    from node.backup.folder import GENESIS, SETTINGS, BackupFolder
-    from node.backup.key_backup import read_passphrase_file, restore_keys
-    from node.backup.restore import make_store, open_backup
-    from node.consensus.consensus_keys import read_kept_passphrase
-    from node.files import write_whole
-    from node.plugins.loading import install_plugins
+    from node.common.files import write_whole
+    from node.common.plugins.loading import install_plugins
+    from node.daemon.consensus.consensus_keys import read_kept_passphrase
+    from node.store.backup.folder import GENESIS, SETTINGS, BackupFolder
+    from node.store.backup.key_backup import read_passphrase_file, restore_keys
+    from node.store.backup.restore import make_store, open_backup
     from node.store.environment import locked
     from node.store.previous_database import Former, replace_store
     from node.wallet.keyring import Keyring
@@ -212,8 +212,8 @@ def _load_founding(config: Config, backup: "BackupFolder") -> "Genesis":
     Raises:
         OperationError: genesis.*; Failure: the two differ.
     """
-    from node.backup.folder import GENESIS, missing
-    from node.store.opening import load_genesis
+    from node.store.backup.folder import GENESIS, missing
+    from node.store.bootstrap import load_genesis
 
     place = backup.path / GENESIS
     if not place.exists():

@@ -4,12 +4,12 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from node.cli.council import Council, load_council, read_council, send_as_council, send_call
-from node.cli.operator.books_access import open_wallet_key
+from node.backoffice.importer.connection import open_wallet_key
 from node.cli.operator.target_node import BOARD_FILE, Place
-from node.cli.payments import sign_transaction
+from node.client.board import Council, load_council, read_council, send_as_council, send_call
+from node.client.transactions import sign_transaction
+from node.common.parsing import find_name
 from node.store.store import Store
-from node.typed_input import find_name
 from node.wallet.keyring import Keyring
 from protocol.addresses import choose_hrp, format_address
 from protocol.codec import Value

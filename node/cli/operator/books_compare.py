@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated
 from cyclopts import Parameter
 
 from node.cli.session import session
-from node.cli.terminal import Exit
+from node.common.failure import Exit
 
 if TYPE_CHECKING:
-    from node.moving.parallel.day_report import Report
+    from node.backoffice.importer.reconcile.day_report import Report
 
 Words = Annotated[tuple[str, ...], Parameter(negative=())]
 
@@ -43,15 +43,15 @@ def compare(
     from contextlib import closing
     from dataclasses import replace
 
-    from node.cli.operator.books_given import GivenOptions, find_given
+    from node.backoffice.importer.opening_book import read_book
+    from node.backoffice.importer.options import GivenOptions, find_given
+    from node.backoffice.importer.parsing.reader import read_books
+    from node.backoffice.importer.reconcile.comparing import Remarks, compare_day
+    from node.backoffice.importer.reconcile.day_end import find_today
+    from node.backoffice.importer.reconcile.day_report import write_json
+    from node.backoffice.importer.reconcile.export_folder import copy_answers, find_export_day
     from node.cli.operator.target_node import find_place
-    from node.messages.vocabulary import choose_vocabulary
-    from node.moving.opening_book import read_book
-    from node.moving.parallel.comparing import Remarks, compare_day
-    from node.moving.parallel.day_end import find_today
-    from node.moving.parallel.day_report import write_json
-    from node.moving.parallel.export_folder import copy_answers, find_export_day
-    from node.moving.reading.reader import read_books
+    from node.common.i18n.vocabulary import choose_vocabulary
     from node.store.store import Store
 
     place, export = find_place(), export or folder
@@ -68,8 +68,8 @@ def compare(
 
 
 def _describe(report: "Report", export: Path) -> str:
-    from node.messages.columns import line_up
-    from node.moving.parallel.day_report import describe_head, list_remarks, list_rows
+    from node.backoffice.importer.reconcile.day_report import describe_head, list_remarks, list_rows
+    from node.common.i18n.columns import line_up
 
     translate = session.terminal.translate
     table = line_up([list(map(translate, row)) for row in list_rows(report)], right=(3, 5))

@@ -6,10 +6,10 @@ from typing import Annotated, Final, Literal
 
 from cyclopts import Parameter
 
-from node.cli.operator.books_access import RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 
 _NO_LETTERS: Final = Bilingual("No letters were made.", "没有生成开户信。")
 
@@ -35,14 +35,14 @@ def letters(
         order: Of the letters; within a village they go by number.
         done: All are printed: erase the files and the codes. From then on only the paper has them.
     """
+    from node.backoffice.importer.activation_codes import has_codes, open_codes
+    from node.backoffice.importer.activation_letters import Sender, list_letters, write_letters
+    from node.backoffice.importer.build import check_may_draw
+    from node.backoffice.importer.opening_book import mark_printed, read_book
     from node.cli.operator.target_node import find_place
-    from node.messages.vocabulary import choose_vocabulary
-    from node.moving.claim_codes import has_codes, open_codes
-    from node.moving.letter_files import Sender, list_letters, write_letters
-    from node.moving.making import check_may_draw
-    from node.moving.opening_book import mark_printed, read_book
+    from node.common.i18n.vocabulary import choose_vocabulary
+    from node.wallet.activation_letter import complete_page
     from node.wallet.paper_key import draw_paper_key
-    from node.wallet.printed_letter import complete_page
 
     if done:
         return _erase(folder, out)
@@ -95,10 +95,10 @@ def _show(folder: Path, out: Path, files: list[str], key: str, count: int, other
 
 
 def _erase(folder: Path, out: Path) -> None:
+    from node.backoffice.importer.activation_codes import erase_codes, has_codes
+    from node.backoffice.importer.activation_letters import erase_letters, find_last_file, find_letter_files
+    from node.backoffice.importer.opening_book import read_book
     from node.cli.operator.target_node import find_place
-    from node.moving.claim_codes import erase_codes, has_codes
-    from node.moving.letter_files import erase_letters, find_last_file, find_letter_files
-    from node.moving.opening_book import read_book
 
     genesis, terminal = find_place().genesis, session.terminal
     last, files = find_last_file(read_book(folder, genesis), out), find_letter_files(out)

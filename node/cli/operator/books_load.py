@@ -7,18 +7,18 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
 from cyclopts import Parameter
 
-from node.cli.operator.books_access import Gateways, RegistrarOptions, open_chain, open_registrar
-from node.cli.operator.books_given import GivenOptions, find_given
+from node.backoffice.importer.connection import Gateways, RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.options import GivenOptions, find_given
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual, Template
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, Template
 
 if TYPE_CHECKING:
-    from node.cli.council import Council
+    from node.backoffice.importer.dry_run import Trial
+    from node.backoffice.importer.opening_book import OpeningBook
+    from node.backoffice.importer.ports import Step
     from node.cli.operator.target_node import Place
-    from node.moving.opening_book import OpeningBook
-    from node.moving.ports import Step
-    from node.moving.trial_run import Trial
+    from node.client.board import Council
 
 STEPS: Final = {
     "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
@@ -58,10 +58,10 @@ def make(
         founding: Folder with founding.toml and the cards, on a node that took no part in the founding.
         again: Replace a book from which letters were printed, or that was proposed.
     """
+    from node.backoffice.importer.book_summary import describe_book, summarize
+    from node.backoffice.importer.build import make_book
+    from node.backoffice.importer.parsing.reader import read_books
     from node.cli.operator.target_node import find_place
-    from node.moving.book_summary import describe_book, summarize
-    from node.moving.making import make_book
-    from node.moving.reading.reader import read_books
 
     place = find_place()
     books = read_books(folder, find_given(folder, given or GivenOptions())).books
@@ -113,11 +113,11 @@ def load(
         gateway: Address of another operator's gateway, for when this node fails; again for each one more.
         dry_run: Run all of it on a copy of this node's state; sign and send nothing.
     """
+    from node.backoffice.importer.book_summary import describe_book, summarize
+    from node.backoffice.importer.dry_run import try_book
+    from node.backoffice.importer.opening_book import read_book
+    from node.backoffice.importer.submit import Stage, find_state, load_book
     from node.cli.operator.target_node import find_place
-    from node.moving.book_summary import describe_book, summarize
-    from node.moving.opening_book import read_book
-    from node.moving.sending import Stage, find_state, load_book
-    from node.moving.trial_run import try_book
 
     place = find_place()
     book, sender = read_book(folder, place.genesis), open_registrar(place, registrar or RegistrarOptions())
@@ -154,7 +154,7 @@ def find_board(folder: Path, *, is_named: bool) -> "Council | None":
     """Return the board, if as many of its keys are here as decide."""
     from dataclasses import replace
 
-    from node.cli.council import read_council
+    from node.client.board import read_council
 
     council = read_council(folder) if is_named or folder.exists() else None
     if council is None or not council.is_complete:
@@ -163,9 +163,9 @@ def find_board(folder: Path, *, is_named: bool) -> "Council | None":
 
 
 def _begin(chain: Gateways, book: "OpeningBook", council: "Council") -> None:
-    from node.cli.council import send_as_council
-    from node.moving.book_summary import describe_book
-    from node.moving.sending import make_begin
+    from node.backoffice.importer.book_summary import describe_book
+    from node.backoffice.importer.submit import make_begin
+    from node.client.board import send_as_council
 
     terminal = session.terminal
     terminal.note("\n".join(map(terminal.translate, describe_book(book))))
@@ -175,8 +175,8 @@ def _begin(chain: Gateways, book: "OpeningBook", council: "Council") -> None:
 
 def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> Proposal:
     """Write the call that the board or the members must decide into the folder."""
-    from node.moving.opening_book import write_decision
-    from node.moving.sending import format_call, make_begin
+    from node.backoffice.importer.opening_book import write_decision
+    from node.backoffice.importer.submit import format_call, make_begin
 
     program = format_call(make_begin(chain, book))
     typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'
@@ -203,7 +203,7 @@ def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_boa
 
 
 def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> None:
-    from node.moving.book_summary import describe_book, summarize
+    from node.backoffice.importer.book_summary import describe_book, summarize
 
     program, command, who = write_proposal(folder, chain, book, by_board=by_board)
     then = Bilingual(
@@ -219,8 +219,8 @@ def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_
 
 
 def _show_trial(book: "OpeningBook", trial: "Trial") -> None:
-    from node.moving.book_summary import describe_book, summarize
-    from node.rpc.amounts import format_amount
+    from node.backoffice.importer.book_summary import describe_book, summarize
+    from node.common.amounts import format_amount
 
     rows = [
         f"  {ledger_class}  {format_amount(balance, book.decimals):>22}"

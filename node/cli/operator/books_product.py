@@ -4,9 +4,9 @@ from pathlib import Path
 from typing import Literal
 
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SIGN_AS_COUNCIL
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 
 
 def product(
@@ -22,16 +22,16 @@ def product(
             "equal instalment", flat, "at the end". Other values: coop product new
         board: Folder of the board's keys.
     """
-    from node.cli.council import load_council, send_as_council
-    from node.cli.operator.books_access import open_chain
+    from node.backoffice.founding.rehearsal import note_product
+    from node.backoffice.importer.chain_facts import ask_facts
+    from node.backoffice.importer.connection import open_chain
+    from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
+    from node.backoffice.terms.products import LOAN, SAVINGS
+    from node.backoffice.terms.toml_writer import format_table
     from node.cli.operator.found_alone import FOUNDING_FOLDER
     from node.cli.operator.target_node import find_place
-    from node.founding.rehearsal import note_product
-    from node.moving.chain_facts import ask_facts
-    from node.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
-    from node.terms.products import LOAN, SAVINGS
-    from node.terms.toml_writer import format_table
-    from node.typed_input import fold_name
+    from node.client.board import load_council, send_as_council
+    from node.common.parsing import fold_name
 
     place, terminal = find_place(), session.terminal
     chain, (kind, section) = open_chain(place), (LOAN, "loans") if form == "loan" else (SAVINGS, "savings")

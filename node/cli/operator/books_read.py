@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from cyclopts import Parameter
 
-from node.cli.operator.books_given import GivenOptions, find_given, find_only
+from node.backoffice.importer.options import GivenOptions, find_given, find_only
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
-    from node.moving.reading.findings import Answer, Question
-    from node.moving.reading.result import Reading
+    from node.backoffice.importer.parsing.findings import Answer, Question
+    from node.backoffice.importer.parsing.result import Reading
 
 Only = Literal["members", "loans", "accounts"]
 Settings = Annotated[tuple[str, ...], Parameter(negative=())]
@@ -35,7 +35,7 @@ def read(
         private: Show places, but no names and no content of cells.
         given: What is known ahead of the files.
     """
-    from node.moving.reading.reader import read_books
+    from node.backoffice.importer.parsing.reader import read_books
 
     options = given or GivenOptions()
     return _show(
@@ -64,8 +64,8 @@ def answer(
         private: Show places, but no names and no content of cells.
         given: What is known ahead of the files.
     """
-    from node.moving.reading.answers_file import save_answers
-    from node.moving.reading.reader import read_books
+    from node.backoffice.importer.parsing.answers_file import save_answers
+    from node.backoffice.importer.parsing.reader import read_books
 
     options = given or GivenOptions()
     known, kind = find_given(folder, options), only or find_only(options)
@@ -91,8 +91,8 @@ def answer(
 
 
 def _show(reading: "Reading", *, private: bool) -> int:
-    from node.moving.reading.json_form import to_json
-    from node.moving.reading.reading_summary import describe_reading
+    from node.backoffice.importer.parsing.json_form import to_json
+    from node.backoffice.importer.parsing.reading_summary import describe_reading
 
     terminal = session.terminal
     value = to_json(reading, terminal.language, private=private) if terminal.json else None
@@ -102,7 +102,7 @@ def _show(reading: "Reading", *, private: bool) -> int:
 
 def _apply(folder: Path, reading: "Reading", settings: list[str]) -> bool:
     """Save and remove the settings that name a question; return whether any did."""
-    from node.moving.reading.answers_file import read_answer, save_answers
+    from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
 
     answers: dict[str, tuple[Question, Answer]] = {}
     count = len(settings)
@@ -130,7 +130,7 @@ def _apply(folder: Path, reading: "Reading", settings: list[str]) -> bool:
 
 def _ask_all(folder: Path, reading: "Reading", passed: set[str], *, private: bool) -> bool:
     """Ask what was not passed over, and save each answer at once; return whether any was given."""
-    from node.moving.reading.answers_file import save_answers
+    from node.backoffice.importer.parsing.answers_file import save_answers
 
     questions = [one for one in reading.questions if one.subject not in passed]
     for count, question in enumerate(questions, 1):
@@ -146,10 +146,10 @@ def _ask_all(folder: Path, reading: "Reading", passed: set[str], *, private: boo
 
 
 def _ask(question: "Question", decimals: int, *, private: bool) -> "Answer | None":
+    from node.backoffice.importer.parsing.answers_file import read_answer
+    from node.backoffice.importer.parsing.reading_summary import describe_choice
     from node.cli.prompts import Unclear, ask
-    from node.moving.reading.answers_file import read_answer
-    from node.moving.reading.reading_summary import describe_choice
-    from node.typed_input import BadInput
+    from node.common.parsing import BadInput
 
     terminal = session.terminal
     lines: list[str] = [describe_choice(choice, private=private) for choice in question.choices]

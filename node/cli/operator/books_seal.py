@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from cyclopts import Parameter
 
-from node.cli.operator.books_access import RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
@@ -62,9 +62,9 @@ def unseal(
     """
     from datetime import datetime, timedelta, timezone
 
+    from node.backoffice.importer.archive import ARCHIVE_BYTES_MAX, unpack, write_files
     from node.cli.operator.target_node import find_place
-    from node.moving.archive import ARCHIVE_BYTES_MAX, unpack, write_files
-    from node.typed_input import read_file
+    from node.common.parsing import read_file
     from protocol.crypto import sha256
 
     sealed = read_file(archive, 2 * ARCHIVE_BYTES_MAX)
@@ -97,10 +97,10 @@ def unseal(
 
 
 def _seal(folder: Path, place: "Place", options: RegistrarOptions) -> None:
-    from node.cli.council import send_call
-    from node.cli.payments import sign_transaction
-    from node.moving.archive import pack, save_archive
-    from node.moving.opening_book import find_opening_folder
+    from node.backoffice.importer.archive import pack, save_archive
+    from node.backoffice.importer.opening_book import find_opening_folder
+    from node.client.board import send_call
+    from node.client.transactions import sign_transaction
     from node.wallet.paper_key import draw_paper_key
     from protocol.contracts import documents
     from protocol.crypto import sha256
@@ -157,17 +157,17 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
 
     import msgspec
 
-    from node.cli.operator.books_given import GivenOptions, find_given
-    from node.moving.archive import list_open_copies, read_files
-    from node.moving.opening_book import BOOK_FILE, find_opening_folder, read_book
-    from node.moving.parallel.both_sides import has_same_balances
-    from node.moving.parallel.export_folder import ANSWER_FILES
-    from node.moving.parallel.run_log import CSV_FILE
-    from node.moving.reading.answers_file import list_answered_cards
-    from node.moving.reading.json_form import to_json
-    from node.moving.reading.reader import read_books
-    from node.moving.reading.reading_summary import describe_reading
-    from node.moving.sending import Stage, find_state
+    from node.backoffice.importer.archive import list_open_copies, read_files
+    from node.backoffice.importer.opening_book import BOOK_FILE, find_opening_folder, read_book
+    from node.backoffice.importer.options import GivenOptions, find_given
+    from node.backoffice.importer.parsing.answers_file import list_answered_cards
+    from node.backoffice.importer.parsing.json_form import to_json
+    from node.backoffice.importer.parsing.reader import read_books
+    from node.backoffice.importer.parsing.reading_summary import describe_reading
+    from node.backoffice.importer.reconcile.balances import has_same_balances
+    from node.backoffice.importer.reconcile.export_folder import ANSWER_FILES
+    from node.backoffice.importer.reconcile.run_log import CSV_FILE
+    from node.backoffice.importer.submit import Stage, find_state
 
     book, language = read_book(folder, place.genesis), session.terminal.language
     if find_state(open_chain(place), book).stage is not Stage.FINISHED:
@@ -204,9 +204,9 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
 
 
 def _erase(folder: Path, place: "Place", typed: str) -> None:
-    from node.moving.archive import erase_archived, find_archive, list_open_copies
-    from node.moving.opening_book import find_opening_folder
-    from node.moving.reading.findings import list_some, printable
+    from node.backoffice.importer.archive import erase_archived, find_archive, list_open_copies
+    from node.backoffice.importer.opening_book import find_opening_folder
+    from node.backoffice.importer.parsing.findings import list_some, printable
 
     path, sealed, files = find_archive(find_opening_folder(folder, place.genesis), _check_key(typed))
     _find_record(place, path, sealed)

@@ -4,7 +4,7 @@ from collections import Counter
 
 from node.cli.operator.finding import Finding, Level
 from node.cli.session import session
-from node.cli.terminal import Exit
+from node.common.failure import Exit
 
 
 def check(*, public: str = "") -> None:

@@ -18,12 +18,12 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
-from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
-from node.errors import OperationError
-from node.files import REMOTE_FILE_SYSTEMS
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
-from node.messages.translation import as_message
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
+from node.common.errors import OperationError
+from node.common.files import REMOTE_FILE_SYSTEMS
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
 
 DIAL_SECONDS: Final = 3.0
 MEMORY_BYTES_MIN: Final = 900 << 20
@@ -91,7 +91,7 @@ def check_machine(home: Path | None) -> list[Finding]:
 def check_program(config: Config) -> Iterator[Finding]:
     """Look whether everything that a node loads is installed."""
     try:
-        import node.daemon  # noqa: F401  # The only sure way to know is to load it.
+        import node.daemon.app  # noqa: F401  # The only sure way to know is to load it.
     except ImportError as failure:
         yield refuse(
             "program",
@@ -100,7 +100,7 @@ def check_program(config: Config) -> Iterator[Finding]:
             Bilingual("install coopd again, with all that it needs", "请重新安装 coopd 及其全部依赖"),
         )
         return
-    from node.plugins.loading import install_plugins
+    from node.common.plugins.loading import install_plugins
 
     install_plugins(config.plugins)
     yield fine(
@@ -116,7 +116,7 @@ def check_program(config: Config) -> Iterator[Finding]:
 
 def check_keys(config: Config) -> Iterator[Finding]:
     """Look whether the keys can be opened as the start opens them, and who else could read them."""
-    from node.consensus.consensus_keys import read_kept_passphrase
+    from node.daemon.consensus.consensus_keys import read_kept_passphrase
     from node.wallet.keyring import Keyring
 
     passphrase, ring = read_kept_passphrase(config), Keyring(config.keys_path)
@@ -156,7 +156,7 @@ def check_keys(config: Config) -> Iterator[Finding]:
 
 def check_record(config: Config) -> Iterator[Finding]:
     """Look at the record of what the consensus key has signed."""
-    from node.consensus.signer import SignKind, load_newest_height
+    from node.daemon.consensus.signer import SignKind, load_newest_height
 
     if not config.guard_path.exists():
         yield warn(
@@ -186,7 +186,7 @@ def check_record(config: Config) -> Iterator[Finding]:
 
 def check_chain(config: Config) -> Iterator[Finding]:
     """Look at the founding document, and whether it names this node and knows where the others are."""
-    from node.store.opening import load_genesis
+    from node.store.bootstrap import load_genesis
     from node.wallet.keyring import Keyring
 
     genesis, ring = load_genesis(config.genesis_path), Keyring(config.keys_path)
@@ -246,7 +246,7 @@ def check_chain(config: Config) -> Iterator[Finding]:
 def check_gateway(config: Config) -> Iterator[Finding]:
     """Look whether the gateway has the token that it needs."""
     if config.gateway_with_node:
-        from node.rpc.gateway import load_access_policy
+        from node.gateway.app import load_access_policy
 
         load_access_policy(config)
         yield fine(
@@ -473,8 +473,8 @@ def find_mount(path: Path, mountinfo: str) -> Mount:
 
 
 def _is_running(config: Config) -> bool:
-    from node.ipc.ask import ask
-    from node.ipc.messages import AskStatus
+    from node.common.ipc.messages import AskStatus
+    from node.common.ipc.request import ask
 
     with suppress(OperationError):
         ask(config.socket_path, AskStatus())

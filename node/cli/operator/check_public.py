@@ -15,11 +15,11 @@ from typing import Any, Final, NamedTuple
 from urllib.parse import urlsplit
 
 from node.cli.operator.finding import Finding, fine, refuse, warn
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure
-from node.config import is_loopback, load
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE
+from node.client.rpc import RpcClient
+from node.common.config import is_loopback, load
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
 
 TIMEOUT_SECONDS: Final = 10.0
 CERTIFICATE_DAYS_MIN: Final = 14
@@ -160,7 +160,7 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
         return
     genesis = load(home).genesis_path
     if genesis.exists():
-        from node.store.opening import load_genesis
+        from node.store.bootstrap import load_genesis
 
         if load_genesis(genesis).compute_hash().hex() != str(info["genesisHash"]).removeprefix("0x"):
             yield refuse(

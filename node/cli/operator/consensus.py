@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.operator.next_epoch import (
+from node.cli.session import say, session
+from node.client.next_epoch import (
     choose_validators,
     list_chosen,
     list_obstacles,
@@ -19,16 +20,15 @@ from node.cli.operator.next_epoch import (
     list_taken_over,
     say_left,
 )
-from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SIGN_AS_COUNCIL
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 from protocol.chain.validators import EngineKind
 from protocol.types import PublicKey
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
-    from node.cli.rpc_client import RpcClient
+    from node.client.rpc import RpcClient
 
 consensus_app = App(name="consensus", help="Which engine and validators certify blocks.")
 migrate_app = App(name="migrate", help="Change engine or validators while the chain runs.")
@@ -130,7 +130,7 @@ def decide(
     Raises:
         Failure: refused, the keys are not here, or the outcome is unknown.
     """
-    from node.cli.council import load_council, send_as_council
+    from node.client.board import load_council, send_as_council
     from protocol.contracts.registry import epochs
 
     council = load_council(board or place.board)
@@ -218,8 +218,8 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     Args:
         board: Folder of the council's keys.
     """
-    from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
+    from node.client.board import load_council, send_as_council
     from protocol.contracts.registry import epochs
 
     place = find_place()

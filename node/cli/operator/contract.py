@@ -9,8 +9,8 @@ from typing import Annotated, Any
 from cyclopts import App, Parameter
 
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 from protocol.types import Hash32
 from protocol.vm.contract import Contract
 
@@ -28,7 +28,7 @@ def contract_check(
         programs: Random programs of each run.
         python: A further interpreter to try; may be given several times.
     """
-    from node.plugins.conformance import check
+    from node.devtools.testkit.conformance import check
 
     report = check(place, programs, python)
     lines = [*report.lines, *[f"FAIL  {problem}" for problem in report.problems]]
@@ -80,7 +80,7 @@ def contract_ls(*, builtin: bool = False) -> None:
 def contract_newer() -> None:
     """Show which newer rules this software has, and what they change."""
     from node.cli.operator.target_node import find_place
-    from node.messages.rule_changes import list_newer, report_newer
+    from node.common.i18n.rule_changes import list_newer, report_newer
 
     found, terminal = list_newer(find_place().client().call), session.terminal
     terminal.show(*report_newer(found, lambda en, zh: zh if terminal.language == "zh" else en))
@@ -96,8 +96,8 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
         from_height: First block that runs it; without it the soonest one.
         board: Folder of the council's keys.
     """
-    from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
+    from node.client.board import load_council, send_as_council
     from protocol.contracts.registry import upgrades
 
     place = find_place()
@@ -139,8 +139,8 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
         number: Of the contract.
         board: Folder of the council's keys.
     """
-    from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
+    from node.client.board import load_council, send_as_council
     from protocol.contracts.registry import upgrades
 
     place = find_place()
@@ -169,10 +169,10 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
 @contract_app.command(name="installed")
 def contract_installed(number: int, version: int, /) -> None:
     """Say, signed with the node key of each node here, that it has a version of a contract."""
-    from node.cli.council import send_call
     from node.cli.operator.target_node import client_of, find_place, read_passphrase
-    from node.cli.payments import sign_transaction
-    from node.config import NODE_KEY
+    from node.client.board import send_call
+    from node.client.transactions import sign_transaction
+    from node.common.config import NODE_KEY
     from node.wallet.keyring import Keyring
     from protocol.contracts.policies import address_of_key
     from protocol.contracts.registry import upgrades
@@ -205,7 +205,7 @@ def contract_installed(number: int, version: int, /) -> None:
 
 def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:
     """List what a chain can decide to run, each with its package; empty: it comes with this program."""
-    from node.plugins.loading import find_installed, load
+    from node.common.plugins.loading import find_installed, load
     from protocol.builtins import LATER_VERSIONS
     from protocol.modules import MODULES
 

@@ -6,17 +6,17 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from node.accounting.report_forms import REPORTS, Writer, Written
-from node.accounting.source import Options, open_source, refuse
+from node.backoffice.accounting.formats import REPORTS, Writer, Written
+from node.backoffice.accounting.source import Options, open_source, refuse
 from node.cli.exporting import read_days, read_form, save_export
 from node.cli.session import say, session
-from node.messages.message import Bilingual
-from node.messages.translation import speak
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import speak
+from node.common.parsing import BadInput, fold_name
 from node.store.journal import find_first_whole_day
 from node.store.store import Store
-from node.typed_input import BadInput, fold_name
-from node.wallet.register import ENTRY_FILE, read_entry
-from node.wallet.vault import Vault
+from node.wallet.kyc_vault import Vault
+from node.wallet.member_register import ENTRY_FILE, read_entry
 
 JOURNAL: Final = "journal"
 _NO_OPTIONS: Final = Options()

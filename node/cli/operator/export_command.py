@@ -5,7 +5,7 @@ from typing import Annotated
 
 from cyclopts import Parameter
 
-from node.messages.vocabulary import choose_vocabulary
+from node.common.i18n.vocabulary import choose_vocabulary
 
 
 def export(
@@ -44,8 +44,8 @@ def export(
         wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
         key: Name of the registrar's key, where there are several.
     """
-    from node.accounting.source import Options
-    from node.cli.operator.books_access import RegistrarOptions, open_registrar
+    from node.backoffice.accounting.source import Options
+    from node.backoffice.importer.connection import RegistrarOptions, open_registrar
     from node.cli.operator.export import export_books, open_names
     from node.cli.operator.target_node import find_place
 

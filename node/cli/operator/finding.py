@@ -3,9 +3,9 @@
 from enum import Enum
 from typing import Any, NamedTuple
 
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.messages.translation import translate
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import translate
 
 
 class Level(Enum):

@@ -6,7 +6,7 @@ from typing import Annotated
 from cyclopts import App, Parameter
 
 from node.cli.session import session
-from node.config import load
+from node.common.config import load
 
 found_app = App(name="found", help="Found a co-operative.")
 

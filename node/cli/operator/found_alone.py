@@ -8,23 +8,23 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from node.backoffice.founding.problems import FoundingRefused
+from node.backoffice.founding.rehearsal import name_rehearsal, read_earlier
+from node.backoffice.founding.single_founder import Sitting, prepare, write_folder
+from node.backoffice.founding.summary import describe_founding
+from node.backoffice.founding.texts import say
 from node.cli.found_output import failure_of_founding
 from node.cli.operator.found_questions import Said, ask_co_op, ask_who
 from node.cli.operator.init import draw_node_keys, make_node_folder
 from node.cli.operator.target_node import BOARD_FILE, own_secrets
 from node.cli.prompts import Unclear, ask
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.config import CONFIG_FILE, Config
-from node.errors import OperationError
-from node.files import write_whole
-from node.founding.problems import FoundingRefused
-from node.founding.rehearsal import name_rehearsal, read_earlier
-from node.founding.single_founder import Sitting, prepare, write_folder
-from node.founding.summary import describe_founding
-from node.founding.words import say
-from node.messages.message import Bilingual
-from node.typed_input import read_passphrase_text
+from node.common.config import CONFIG_FILE, Config
+from node.common.errors import OperationError
+from node.common.failure import Exit, Failure
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.parsing import read_passphrase_text
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
 from node.wallet.phrase import Language, Phrase, new_phrase
@@ -97,8 +97,8 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
 
 def _check_free(config: Config, *, again: bool) -> None:
     """Check that no chain is lost here."""
-    from node.ipc.ask import ask as ask_daemon
-    from node.ipc.messages import AskStatus
+    from node.common.ipc.messages import AskStatus
+    from node.common.ipc.request import ask as ask_daemon
 
     if not config.genesis_path.exists():
         return

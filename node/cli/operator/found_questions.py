@@ -8,17 +8,23 @@ from datetime import datetime, timedelta
 from typing import Final, NamedTuple, TypeVar
 from zoneinfo import ZoneInfo
 
+from node.backoffice.founding.answers import Answers, suggest_chain
+from node.backoffice.founding.cards import is_name
+from node.backoffice.founding.locale_defaults import (
+    find_zone,
+    guess_currency,
+    guess_zone,
+    list_offsets,
+    usual_decimals,
+)
+from node.backoffice.founding.plan_writer import find_usual
+from node.backoffice.founding.texts import say
+from node.backoffice.terms.context import KINDS, Coop, Currency
+from node.backoffice.terms.notation import Money, Unreadable
 from node.cli.prompts import Unclear, ask
 from node.cli.session import session
-from node.founding.answers import Answers, suggest_chain
-from node.founding.cards import is_name
-from node.founding.locale_defaults import find_zone, guess_currency, guess_zone, list_offsets, usual_decimals
-from node.founding.plan_writer import find_usual
-from node.founding.words import say
-from node.messages.message import Bilingual
-from node.messages.translation import as_message
-from node.terms.context import KINDS, Coop, Currency
-from node.terms.notation import Money, Unreadable
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import as_message
 from protocol.params import ASSET_DECIMALS_MAX
 
 T = TypeVar("T")

@@ -7,27 +7,33 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from node.backoffice.founding.cards import OPERATOR, Card, is_host, is_name, write_card
+from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, keep_folder
+from node.backoffice.founding.genesis import (
+    CARDS_FOLDER,
+    FOUNDING_FILE,
+    GENESIS_FILE,
+    Founding,
+    make_founding,
+)
+from node.backoffice.founding.plan_writer import find_lost, write_founding
+from node.backoffice.founding.problems import Fault, FoundingRefused
+from node.backoffice.founding.summary import describe_founding
+from node.backoffice.founding.texts import say
+from node.backoffice.terms.form import BadTerms, describe_problems
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_alone import FOUNDING_FOLDER
 from node.cli.operator.found_questions import Said, ask_co_op
 from node.cli.operator.target_node import own_secrets
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_loopback, render
-from node.errors import disk_errors
-from node.files import write_whole
-from node.founding.cards import OPERATOR, Card, is_host, is_name, write_card
-from node.founding.ceremony import SUMMARY_FILE, Checked, keep_folder
-from node.founding.genesis import CARDS_FOLDER, FOUNDING_FILE, GENESIS_FILE, Founding, make_founding
-from node.founding.plan_writer import find_lost, write_founding
-from node.founding.problems import Fault, FoundingRefused
-from node.founding.summary import describe_founding
-from node.founding.words import say
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_WRITTEN
-from node.terms.form import BadTerms, describe_problems
-from node.toml_file import read_toml_file
-from node.typed_input import read_text_file
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_loopback, render
+from node.common.errors import disk_errors
+from node.common.failure import Exit, Failure
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_WRITTEN
+from node.common.parsing import read_text_file
+from node.common.toml_file import read_toml_file
 from node.wallet.keyring import Keyring
 from protocol.types import PublicKey
 
@@ -184,8 +190,8 @@ def refuse_demo_keys(founding: Founding) -> None:
     Raises:
         FoundingRefused: found.demo_key.
     """
-    from node.localnet.demo_coop import NAMES, STAFF
-    from node.localnet.demo_genesis import demo_key
+    from node.devtools.localnet.demo_coop import NAMES, STAFF
+    from node.devtools.localnet.demo_genesis import demo_key
 
     known = {demo_key(name).public_key for name in (*NAMES, *STAFF)}
     faults = [

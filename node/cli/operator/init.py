@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from node.cli.session import say, session
-from node.cli.terminal import Failure
-from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
-from node.messages.message import Bilingual
-from node.typed_input import read_file
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.parsing import read_file
 from protocol.chain.genesis import GENESIS_BYTES_MAX
 
 if TYPE_CHECKING:
@@ -66,9 +66,9 @@ def make_node_folder(config: Config, drawn: "Mapping[str, SecretKey] | None" = N
     Args:
         drawn: the secret keys by name, when they are there already.
     """
-    from node.consensus.consensus_keys import read_kept_passphrase
-    from node.consensus.signer import Signer
-    from node.files import write_whole
+    from node.common.files import write_whole
+    from node.daemon.consensus.consensus_keys import read_kept_passphrase
+    from node.daemon.consensus.signer import Signer
     from node.wallet.keyring import Keyring
 
     passphrase = read_kept_passphrase(config)
@@ -91,7 +91,7 @@ def draw_node_keys() -> "dict[str, SecretKey]":
 
 def make_token(config: Config) -> Path:
     """Make a new token for the gateway."""
-    from node.files import write_whole
+    from node.common.files import write_whole
 
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
     write_whole(config.token_path, secrets.token_urlsafe(32).encode() + b"\n")

@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from node.cli.session import say, session
-from node.config import CONFIG_FILE, NODE_KEY, Config, load
-from node.errors import OperationError
-from node.messages.message import Bilingual
+from node.common.config import CONFIG_FILE, NODE_KEY, Config, load
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
     from node.wallet.keyring import Keyring
@@ -50,7 +50,7 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
         new_passphrase: File with the new passphrase, instead of typing it.
     """
     from node.cli.operator.target_node import read_passphrase
-    from node.consensus.consensus_keys import read_kept_passphrase, read_passphrase_file
+    from node.daemon.consensus.consensus_keys import read_kept_passphrase, read_passphrase_file
 
     config = load(session.home)
     old, kept = read_passphrase(config), read_kept_passphrase(config)

@@ -6,9 +6,9 @@ from typing import Literal
 from cyclopts import App
 
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NOTHING_SENT
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SENT
 
 load_app = App(name="load", help="Measure a cluster under load.")
 
@@ -30,8 +30,8 @@ def run(
         batch: Transfers in one JSON-RPC batch.
     """
     from node.cli.operator.localnet import localnet_home
-    from node.localnet.cluster import LocalNet
-    from node.localnet.load.run import run_load
+    from node.devtools.localnet.cluster import LocalNet
+    from node.devtools.localnet.load.run import run_load
 
     if not (0 < seconds < math.inf and tps >= 0 and 1 <= batch <= outstanding):
         raise Failure(
@@ -66,8 +66,8 @@ def failover(*, how: Literal["kill", "pause", "cut", "handover"] = "kill", round
         rounds: How often.
     """
     from node.cli.operator.localnet import localnet_home
-    from node.localnet.cluster import LocalNet
-    from node.localnet.load.failover import run_failover
+    from node.devtools.localnet.cluster import LocalNet
+    from node.devtools.localnet.load.failover import run_failover
 
     report = run_failover(LocalNet.open(localnet_home()), how, rounds, _note)
     session.terminal.show(report, session.terminal.translate(report.to_text()))

@@ -16,15 +16,15 @@ from cyclopts import App, Parameter
 
 from node.cli.operator.node_roles import ROLES
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.config import DEFAULT_HOME
-from node.messages.columns import pad
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NO_CLUSTER_MADE, NONE
+from node.common.config import DEFAULT_HOME
+from node.common.failure import Exit, Failure
+from node.common.i18n.columns import pad
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NO_CLUSTER_MADE, NONE
 
 if TYPE_CHECKING:
-    from node.ipc.messages import Status
-    from node.localnet.cluster import LocalNet
+    from node.common.ipc.messages import Status
+    from node.devtools.localnet.cluster import LocalNet
 
 localnet_app = App(name="localnet", help="A demo co-operative of several nodes on this machine.")
 
@@ -70,7 +70,7 @@ def up(
         scenario: Found it as a village of fifty members, or plain: three members and a cashier.
         founded: Found it on a later day, as in 2046-01-31T09:00, and let its clocks go on from there.
     """
-    from node.localnet.cluster import STATE_FILE, LocalNet
+    from node.devtools.localnet.cluster import STATE_FILE, LocalNet
     from protocol.chain.validators import EngineKind
     from protocol.params import BFT_VALIDATORS_MIN
 
@@ -124,7 +124,7 @@ def status() -> None:
 @localnet_app.command
 def kill(node: str, /) -> None:
     """End a node at once, as a power cut would."""
-    from node.localnet import faults
+    from node.devtools.localnet import faults
 
     faults.kill(_open().node(node))
     session.terminal.show(
@@ -135,7 +135,7 @@ def kill(node: str, /) -> None:
 @localnet_app.command
 def pause(node: str, /) -> None:
     """Stop a node in its tracks; `resume` lets it go on."""
-    from node.localnet import faults
+    from node.devtools.localnet import faults
 
     faults.pause(_open().node(node))
     session.terminal.show({"node": node, "paused": True}, say("{node} is paused", "{node} 已暂停", node=node))
@@ -144,7 +144,7 @@ def pause(node: str, /) -> None:
 @localnet_app.command
 def resume(node: str, /) -> None:
     """Let a paused node go on."""
-    from node.localnet import faults
+    from node.devtools.localnet import faults
 
     faults.resume(_open().node(node))
     session.terminal.show(
@@ -159,9 +159,9 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
     Args:
         gateway: Its gateway, too, which reads the same settings.
     """
-    from node.localnet.cluster import is_free
-    from node.localnet.processes import stop_all
-    from node.localnet.time_travel import tell_clock
+    from node.devtools.localnet.cluster import is_free
+    from node.devtools.localnet.processes import stop_all
+    from node.devtools.localnet.time_travel import tell_clock
 
     net = _open()
     found = net.node(node)
@@ -185,10 +185,10 @@ def advance(what: str, /, *, steps: int = 0) -> None:
         what: How long, as in 5m, 12h, 30d, 2w; or until when there, as in 2030-01-31 or 2030-01-31T09:00.
         steps: In how many at most, which is faster: what comes due within one runs at the end of it.
     """
-    from node.cli.rpc_client import RpcClient
-    from node.localnet.processes import is_alive
-    from node.localnet.time_travel import advance as advance_clocks
-    from node.localnet.time_travel import compute_now_ms
+    from node.client.rpc import RpcClient
+    from node.devtools.localnet.processes import is_alive
+    from node.devtools.localnet.time_travel import advance as advance_clocks
+    from node.devtools.localnet.time_travel import compute_now_ms
 
     net = _open()
     offset = net.genesis.utc_offset_seconds
@@ -239,7 +239,7 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilin
     Raises:
         Failure: it is neither.
     """
-    from node.typed_input import BadInput, read_moment, straighten
+    from node.common.parsing import BadInput, read_moment, straighten
 
     text = straighten(text)
     number, unit = text[:-1], {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}.get(text[-1:])
@@ -269,7 +269,7 @@ def _read_founding_ms(text: str) -> int:
     Raises:
         Failure: it is no time, or has passed.
     """
-    from node.localnet.demo_genesis import UTC_OFFSET_SECONDS
+    from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
 
     if not text:
         return 0
@@ -299,7 +299,7 @@ def format_time(seconds: int, utc_offset_seconds: int) -> str:
 @localnet_app.command
 def cut(*nodes: str) -> None:
     """Part some nodes from all others; `heal` joins them again."""
-    from node.localnet import faults
+    from node.devtools.localnet import faults
 
     net = _open()
     faults.cut(net, [net.node(name) for name in nodes])
@@ -311,7 +311,7 @@ def cut(*nodes: str) -> None:
 @localnet_app.command
 def heal() -> None:
     """Let all nodes talk to each other again."""
-    from node.localnet import faults
+    from node.devtools.localnet import faults
 
     faults.heal(_open())
     session.terminal.show({"healed": True}, say("all nodes talk to each other", "所有节点已恢复互通"))
@@ -357,13 +357,13 @@ def logs(node: str, /, *, lines: int = 20) -> None:
 
 
 def _open() -> "LocalNet":
-    from node.localnet.cluster import LocalNet
+    from node.devtools.localnet.cluster import LocalNet
 
     return LocalNet.open(localnet_home())
 
 
 def _row(node: Any) -> dict[str, Any]:
-    from node.localnet.processes import is_alive, is_paused
+    from node.devtools.localnet.processes import is_alive, is_paused
 
     status = None if is_paused(node.daemon) else node.status()
     state = "down"
@@ -407,9 +407,9 @@ def _await_first_block(net: "LocalNet") -> None:
     Raises:
         Failure: no block came, or a node has ended.
     """
-    from node.localnet.cluster import is_free
-    from node.localnet.processes import is_alive
-    from node.localnet.time_travel import compute_now_ms
+    from node.devtools.localnet.cluster import is_free
+    from node.devtools.localnet.processes import is_alive
+    from node.devtools.localnet.time_travel import compute_now_ms
     from protocol.params import HEARTBEAT_BLOCK_SECONDS
 
     def has_ended() -> bool:
@@ -462,7 +462,7 @@ def _screen_json(net: "LocalNet") -> dict[str, Any]:
 
 
 def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> str:
-    from node.localnet.scenarios import SCENARIOS
+    from node.devtools.localnet.scenarios import SCENARIOS
 
     first, spare = net.state.nodes[0], _find_spare(net)
     coopd = _program("coopd") + ("" if net.home == _default_home() else f" --home {net.home}")
@@ -510,7 +510,7 @@ def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> 
 
 def _list_surprises(net: "LocalNet", wanted_port: int) -> Iterator[str]:
     """Say where ports and clocks are not what the user expects."""
-    from node.localnet.time_travel import compute_now_ms
+    from node.devtools.localnet.time_travel import compute_now_ms
 
     if net.state.base_port != wanted_port:
         yield say(
@@ -541,7 +541,7 @@ def _list_examples(coop: str, coopd: str) -> list[str]:
 
 def _find_spare(net: "LocalNet") -> list[str]:
     """Return the nodes that are no validators of the present epoch."""
-    from node.cli.rpc_client import RpcClient
+    from node.client.rpc import RpcClient
 
     client = RpcClient(net.state.nodes[0].url)
     validators = {one["operator"] for one in client.call("node_getInfo")["operators"]}
@@ -579,8 +579,8 @@ def _catch_interrupts() -> threading.Event:
 
 def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
     """Stay in the foreground until interrupted, then end everything that runs, also what was restarted."""
-    from node.localnet.cluster import LocalNet
-    from node.localnet.processes import reap
+    from node.devtools.localnet.cluster import LocalNet
+    from node.devtools.localnet.processes import reap
 
     while not interrupted.wait(0.2):
         reap()

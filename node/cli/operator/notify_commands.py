@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING, Final
 from cyclopts import App
 
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure, slug_of
-from node.config import find_home, load
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE
+from node.common.config import find_home, load
+from node.common.failure import Exit, Failure, slug_of
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
 
 if TYPE_CHECKING:
-    from node.cli.rpc_client import RpcClient
-    from node.notify.notice_words import Letter
-    from node.notify.notify_settings import NotifySettings
+    from node.backoffice.notifier.settings import NotifySettings
+    from node.backoffice.notifier.templates import Letter
+    from node.client.rpc import RpcClient
 
 PAUSE_SECONDS: Final = 2
 """Between two rounds when nothing waits."""
@@ -33,11 +33,11 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
     """
     import time
 
-    from node.cli.rpc_client import ASK_ANOTHER
-    from node.log import get_logger, set_up
-    from node.notify.channels import deliver
-    from node.notify.notice_book import open_notice_book
-    from node.notify.notifier import Notifier
+    from node.backoffice.notifier.channels import deliver
+    from node.backoffice.notifier.database import open_notice_book
+    from node.backoffice.notifier.notifier import Notifier
+    from node.client.rpc import ASK_ANOTHER
+    from node.common.log import get_logger, set_up
 
     settings = _load_settings()
     if dry_run:
@@ -67,8 +67,8 @@ def _show_waiting(settings: "NotifySettings") -> None:
     import sys
     from dataclasses import replace
 
-    from node.notify.notice_book import open_notice_book
-    from node.notify.notifier import Notifier
+    from node.backoffice.notifier.database import open_notice_book
+    from node.backoffice.notifier.notifier import Notifier
 
     letters: list[dict[str, str]] = []
 
@@ -97,10 +97,10 @@ def send_test(address: str, /) -> None:
     """
     import secrets
 
-    from node.notify.channels import Undelivered, deliver
-    from node.notify.notice_words import write_test
-    from node.notify.notify_settings import guess_channel
-    from node.wallet.notice_request import Contact
+    from node.backoffice.notifier.channels import Undelivered, deliver
+    from node.backoffice.notifier.settings import guess_channel
+    from node.backoffice.notifier.templates import write_test
+    from node.wallet.subscription import Contact
 
     contact = Contact(guess_channel(address), address, "zh" if session.terminal.language == "zh" else "en")
     try:
@@ -124,7 +124,7 @@ def send_test(address: str, /) -> None:
 @notify_app.command(name="status")
 def show_status() -> None:
     """Count addresses and letters, and list what may not have arrived; then exit with 1."""
-    from node.notify.notice_book import open_notice_book
+    from node.backoffice.notifier.database import open_notice_book
 
     with open_notice_book(_load_settings().folder, is_copy=True) as book:
         found = book.summarise()
@@ -154,14 +154,14 @@ def show_service(*, user: str = "") -> None:
 
 
 def _load_settings() -> "NotifySettings":
-    from node.notify.notify_settings import SETTINGS_FILE, load_notify_settings
+    from node.backoffice.notifier.settings import SETTINGS_FILE, load_notify_settings
 
     return load_notify_settings((session.home or find_home("coopd")).expanduser().absolute() / SETTINGS_FILE)
 
 
 def _connect(settings: "NotifySettings") -> "RpcClient":
     from node.cli.operator.target_node import client_of
-    from node.cli.rpc_client import RpcClient
+    from node.client.rpc import RpcClient
 
     if settings.gateway:
         return RpcClient(settings.gateway, settings.token, session.terminal.language)

@@ -9,9 +9,9 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import NAME_ONE, SIGN_AS_COUNCIL
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import NAME_ONE, SIGN_AS_COUNCIL
 
 params_app = App(name="params", help="Parameters of the chain: values, bounds, and changes.")
 
@@ -44,8 +44,8 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
         from_height: First block that uses it; without it the soonest one.
         board: Folder of the council's keys.
     """
-    from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
+    from node.client.board import load_council, send_as_council
     from protocol.contracts.registry import values
 
     place = find_place()

@@ -7,7 +7,7 @@ from typing import Final
 from cyclopts import App
 
 from node.cli.session import say, session
-from node.config import CONFIG_FILE, Config, load
+from node.common.config import CONFIG_FILE, Config, load
 
 prometheus_app = App(name="prometheus", help="Watch this node with Prometheus and Grafana.")
 
@@ -54,7 +54,7 @@ def rules() -> None:
 @prometheus_app.command
 def dashboard() -> None:
     """Print a dashboard that Grafana imports (Dashboards, New, Import)."""
-    from node.cli.operator.dashboard import make_dashboard
+    from node.daemon.monitoring.dashboard import make_dashboard
 
     made = make_dashboard()
     session.terminal.show(made, json.dumps(made, indent=2))
@@ -68,4 +68,4 @@ def make_scrape(config: Config) -> str:
 
 def read_rules() -> str:
     """Return the alert rules."""
-    return files("node.cli.operator").joinpath("alerts.yml").read_text(encoding="utf-8")
+    return files("node.daemon.monitoring").joinpath("alerts.yml").read_text(encoding="utf-8")

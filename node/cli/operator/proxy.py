@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Final, Literal
 
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.config import CONFIG_FILE, Config, load
-from node.messages.message import Bilingual
+from node.common.config import CONFIG_FILE, Config, load
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 
 _LABEL: Final = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _HOST: Final = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.ASCII)
@@ -139,7 +139,7 @@ def read_host_name(text: str) -> str:
     Raises:
         Failure: it is no host name.
     """
-    from node.rpc.sign_in import HOST_BYTES_MAX
+    from node.gateway.sign_in import HOST_BYTES_MAX
 
     try:
         host = text.strip().encode("idna").decode("ascii").lower()
@@ -161,7 +161,7 @@ def read_host_name(text: str) -> str:
 
 def render_proxy(server: str, config: Config, host: str, certificate: Path | None, key: Path | None) -> str:
     """Return the configuration of nginx or Caddy in front of a gateway."""
-    from node.rpc.dispatch import TRUSTED_LIMITS
+    from node.gateway.dispatch import TRUSTED_LIMITS
 
     local = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}.get(config.gateway_host, config.gateway_host)
     values = {

@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from node.cli.operator.target_node import read_passphrase
 from node.cli.session import say, session
-from node.cli.terminal import Failure
-from node.config import NODE_KEY, Config, load
-from node.errors import OperationError
-from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import NOBODY
+from node.common.config import NODE_KEY, Config, load
+from node.common.errors import OperationError
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import NOBODY
 from protocol.errors import Rejected
 from protocol.types import Height
 
 if TYPE_CHECKING:
-    from node.sync.peer_heights import PeerAnswer
+    from node.daemon.sync.peer_heights import PeerAnswer
 
 
 class Own(NamedTuple):
@@ -50,7 +50,7 @@ def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
         accept_loss: Go on although no peer says that it is as far as this node: payments of the blocks that
             only this node has are lost, if no other copy turns up.
     """
-    from node.store.opening import load_genesis
+    from node.store.bootstrap import load_genesis
 
     config = load(session.home)
     load_genesis(config.genesis_path)
@@ -110,7 +110,7 @@ def find_own(config: Config) -> Own:
 
 def _find_signed_height(config: Config) -> Height:
     """Return the height that a node had when it voted last; 0 when it never did, or nobody knows."""
-    from node.consensus.signer import SignKind, load_newest_height
+    from node.daemon.consensus.signer import SignKind, load_newest_height
 
     voted = 0
     for guard in (config.guard_path, *config.consensus_path.glob("*.sign_state")):
@@ -123,7 +123,7 @@ def _find_signed_height(config: Config) -> Height:
 def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
     import trio
 
-    from node.sync.peer_heights import ask_peers
+    from node.daemon.sync.peer_heights import ask_peers
     from node.wallet.keyring import Keyring
 
     node_key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))

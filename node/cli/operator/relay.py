@@ -1,9 +1,9 @@
-"""`coopd relay`; its work is done in `relaying.py`, which is loaded when it runs."""
+"""`coopd relay`; its work is done in `relay.py`, which is loaded when it runs."""
 
 from typing import Final
 
 from node.cli.session import session
-from node.cli.terminal import Failure, slug_of
+from node.common.failure import Failure, slug_of
 
 ROUND_SECONDS: Final = 5.0
 
@@ -20,9 +20,9 @@ def relay(url: str, /, *, once: bool = False) -> None:
     """
     import time
 
-    from node.cli.operator.relaying import NOT_CONNECTED, Relay
+    from node.backoffice.relay import NOT_CONNECTED, Relay
     from node.cli.operator.target_node import client_of, find_place, read_passphrase
-    from node.config import NODE_KEY
+    from node.common.config import NODE_KEY
     from node.wallet.keyring import Keyring
 
     place = find_place()

@@ -14,15 +14,15 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 from cyclopts import App, Parameter
 
 from node.cli.session import say, session
-from node.errors import OperationError
-from node.files import write_whole
-from node.messages.columns import pad
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import SENTENCE
-from node.messages.translation import as_message
+from node.common.errors import OperationError
+from node.common.files import write_whole
+from node.common.i18n.columns import pad
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
+from node.common.i18n.translation import as_message
 
 if TYPE_CHECKING:
-    from node.config import Config
+    from node.common.config import Config
     from node.store.store import Store
     from protocol.chain.restart import Restart
 
@@ -53,8 +53,8 @@ def propose(
         keep: Operator of the present epoch that goes on; may be given several times.
         board: Folder of the council's account.
     """
-    from node.cli.council import read_council
-    from node.store.opening import open_store
+    from node.client.board import read_council
+    from node.store.bootstrap import open_store
     from protocol.chain.restart import Restart, check_restart, make_record
     from protocol.chain.validators import EngineKind, read_epoch
 
@@ -102,7 +102,7 @@ def sign(file: Path, /, *, board: Path) -> None:
         file: The restart; signatures are added to it.
         board: Folder of the council's keys.
     """
-    from node.cli.council import read_council
+    from node.client.board import read_council
     from protocol import crypto
 
     council, restart = read_council(board), _read(file)
@@ -165,8 +165,8 @@ def apply(file: Path, /, *, accept: str) -> None:
         file: The restart.
         accept: Its hash, as the co-operative published it.
     """
-    from node.log import get_logger
-    from node.store.opening import open_store
+    from node.common.log import get_logger
+    from node.store.bootstrap import open_store
 
     restart = _read(file)
     if accept.removeprefix("0x") != restart.record.compute_hash().hex():
@@ -232,15 +232,15 @@ def check_fits(restart: "Restart", store: "Store") -> None:
 
 
 def _config() -> "Config":
-    from node.config import load
+    from node.common.config import load
 
     return load(session.home)
 
 
 def _find_votes(config: "Config", newest: int) -> list[str]:
     """Say which keys of this node voted above a height."""
-    from node.consensus.consensus_keys import OwnKeys
-    from node.consensus.signer import SignKind, load_newest_height
+    from node.daemon.consensus.consensus_keys import OwnKeys
+    from node.daemon.consensus.signer import SignKind, load_newest_height
 
     found = []
     votes = SignKind.ACK, SignKind.PREVOTE, SignKind.PRECOMMIT

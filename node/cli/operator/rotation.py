@@ -1,9 +1,9 @@
 """`coopd validator rotate|ls`: give a validator a fresh consensus key, and show which keys certify.
 
 A fresh key is an ordinary change of epoch: it is made beside the old one, said to be ready, and decided by
-the council. From the seal on the running node signs with it by itself (`node/consensus/consensus_keys.py`).
-It can be typed again after any failure: a key that was made and has signed nothing is taken up, not made a
-second time.
+the council. From the seal on the running node signs with it by itself
+(`node/daemon/consensus/consensus_keys.py`). It can be typed again after any failure: a key that was made and
+has signed nothing is taken up, not made a second time.
 """
 
 import time
@@ -13,17 +13,17 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from cyclopts import Parameter
 
 from node.cli.operator.consensus import decide
-from node.cli.operator.next_epoch import list_chosen, list_obstacles, list_suspended
 from node.cli.operator.validator import say_ready
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.messages.message import Bilingual
+from node.client.next_epoch import list_chosen, list_obstacles, list_suspended
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
-    from node.cli.rpc_client import RpcClient
-    from node.config import Config
-    from node.consensus.consensus_keys import OwnKey
+    from node.client.rpc import RpcClient
+    from node.common.config import Config
+    from node.daemon.consensus.consensus_keys import OwnKey
 
 SHOWN_DIGITS: Final = 16
 ASK_SECONDS: Final = 0.1
@@ -208,7 +208,7 @@ def _renew_others(place: "Place", answer: dict[str, Any], rotating: list["Config
 
 
 def _node_key(config: "Config") -> str:
-    from node.config import NODE_KEY
+    from node.common.config import NODE_KEY
     from node.wallet.keyring import Keyring
 
     return "0x" + Keyring(config.keys_path).entry(NODE_KEY).public_key.hex()

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Any
 from cyclopts import App
 
 from node.cli.session import say, session
-from node.config import load
-from node.errors import OperationError
-from node.messages.message import Bilingual
+from node.common.config import load
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
-    from node.sync.snapshot_files import SnapshotFolder
-    from node.sync.snapshots import Progress, Verified
+    from node.store.snapshot_files import SnapshotFolder
+    from node.store.snapshots import Progress, Verified
     from protocol.sync.snapshot import Manifest
 
 snapshot_app = App(name="snapshot", help="Snapshots of the state: how a new node begins without all blocks.")
@@ -26,9 +26,9 @@ def create(*, height: int | None = None) -> None:
     Args:
         height: Of which height; the newest if not said.
     """
+    from node.store.snapshot_files import SnapshotFolder
+    from node.store.snapshots import create_snapshot
     from node.store.store import Store
-    from node.sync.snapshot_files import SnapshotFolder
-    from node.sync.snapshots import create_snapshot
 
     os.nice(10)  # the node comes first
     config = load(session.home)
@@ -44,7 +44,7 @@ def create(*, height: int | None = None) -> None:
 @snapshot_app.command(name="ls")
 def list_() -> None:
     """List the snapshots of this node."""
-    from node.sync.snapshot_files import SnapshotFolder
+    from node.store.snapshot_files import SnapshotFolder
 
     folder = SnapshotFolder(load(session.home).snapshots_path)
     manifests = [folder.load_manifest(height) for height in folder.heights()]
@@ -64,7 +64,7 @@ def verify(height: int | None = None, /, *, source: Path | None = None, block: s
         source: Folder of snapshots; that of this node if not said.
         block: Block id that it must have, as somebody you trust tells you.
     """
-    from node.sync.snapshots import check_rows
+    from node.store.snapshots import check_rows
 
     folder, verified = _open(height, source, block)
     check_rows(verified, folder, _progress(say("checked", "已核对")))
@@ -80,7 +80,7 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
         source: Folder of snapshots; that of this node if not said.
         block: Block id that it must have, as somebody you trust tells you.
     """
-    from node.sync.snapshots import restore_store
+    from node.store.snapshots import restore_store
 
     config = load(session.home)
     folder, verified = _open(height, source, block)
@@ -94,9 +94,9 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
 
 
 def _open(height: int | None, source: Path | None, block: str) -> "tuple[SnapshotFolder, Verified]":
-    from node.store.opening import load_genesis
-    from node.sync.snapshot_files import SnapshotFolder
-    from node.sync.snapshots import open_snapshot
+    from node.store.bootstrap import load_genesis
+    from node.store.snapshot_files import SnapshotFolder
+    from node.store.snapshots import open_snapshot
 
     config = load(session.home)
     genesis = load_genesis(config.genesis_path)

@@ -5,15 +5,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from node.cli.operator.node_roles import ROLES
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure
-from node.config import load
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.messages.translation import translate
+from node.common.config import load
+from node.common.errors import OperationError
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import translate
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:
-    from node.ipc.messages import Network, NodeState, Status
+    from node.common.ipc.messages import Network, NodeState, Status
 
 _ALARMS_SECONDS: Final = 3
 
@@ -58,8 +58,8 @@ def ask_status() -> "Status":
     Raises:
         OperationError: ipc.unreachable.
     """
-    from node.ipc.ask import ask
-    from node.ipc.messages import AskStatus, Status
+    from node.common.ipc.messages import AskStatus, Status
+    from node.common.ipc.request import ask
 
     answer = ask(load(session.home).socket_path, AskStatus())
     assert isinstance(answer, Status)
@@ -72,8 +72,8 @@ def ask_network() -> "Network":
     Raises:
         Failure: it is of an older release.
     """
-    from node.ipc.ask import ask
-    from node.ipc.messages import AskNetwork, Network
+    from node.common.ipc.messages import AskNetwork, Network
+    from node.common.ipc.request import ask
 
     try:
         answer = ask(load(session.home).socket_path, AskNetwork())

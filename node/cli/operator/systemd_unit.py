@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Final
 
 from node.cli.session import say, session
-from node.config import Config, load
+from node.common.config import Config, load
 
 HOMES: Final = (Path("/home"), Path("/root"), Path("/run/user"))
 """What `ProtectHome=` hides."""

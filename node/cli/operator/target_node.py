@@ -9,24 +9,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from node.cli.operator.localnet import localnet_home
-from node.cli.rpc_client import RpcClient
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.config import (
-    CONFIG_FILE,
-    CONSENSUS_KEY,
-    NODE_KEY,
-    Config,
-    find_home,
-    load,
-    read_token,
-)
-from node.messages.message import Bilingual
+from node.client.rpc import RpcClient
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, find_home, load, read_token
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
 from node.wallet.home import FOUNDER_FOLDER, find_wallet
 from protocol.chain.genesis import Genesis, decode_genesis
 
 if TYPE_CHECKING:
-    from node.consensus.consensus_keys import OwnKeys
+    from node.daemon.consensus.consensus_keys import OwnKeys
     from protocol.crypto import SecretKey
 
 BOARD_FOLDER = "board"
@@ -110,7 +102,7 @@ def find_place() -> Place:
         founder = home / FOUNDER_FOLDER
         has_board = (founder / BOARD_FILE).exists()
         return Place((load(home),), founder if has_board else home.parent / BOARD_FOLDER)
-    from node.localnet.cluster import STATE_FILE, LocalNet
+    from node.devtools.localnet.cluster import STATE_FILE, LocalNet
 
     if (cluster / STATE_FILE).exists():
         net = LocalNet.open(cluster)
@@ -134,7 +126,7 @@ def find_place() -> Place:
 
 def own_keys(config: Config) -> "OwnKeys":
     """Open the folder of a node's consensus keys; asks for the passphrase when they are sealed."""
-    from node.consensus.consensus_keys import OwnKeys
+    from node.daemon.consensus.consensus_keys import OwnKeys
 
     return OwnKeys(config, lambda: read_passphrase(config))
 
@@ -149,7 +141,7 @@ def own_secrets(config: Config) -> "dict[str, SecretKey]":
 
 def read_passphrase(config: Config) -> str | None:
     """Return the passphrase of a node's keys: of its file, or typed; None when they lie open."""
-    from node.consensus.consensus_keys import read_kept_passphrase
+    from node.daemon.consensus.consensus_keys import read_kept_passphrase
     from node.wallet.keyring import Keyring
 
     if not Keyring(config.keys_path).entry(NODE_KEY).encrypted:

@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from node.cli.operator.node_roles import ROLES
 from node.cli.operator.status import ask_network, ask_status, list_warnings, node_json, status_json
 from node.cli.session import session
-from node.cli.terminal import Failure
-from node.errors import OperationError
-from node.messages.translation import translate
+from node.common.errors import OperationError
+from node.common.failure import Failure
+from node.common.i18n.translation import translate
 
 if TYPE_CHECKING:
     from rich.console import RenderableType
 
-    from node.ipc.messages import BlockState, Network, NodeState, Status
+    from node.common.ipc.messages import BlockState, Network, NodeState, Status
 
 REFRESH_SECONDS: Final = 1.0
 RATE_SECONDS: Final = 60

@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.session import say, session
-from node.cli.terminal import Exit, Failure, failure_of_error, slug_of
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.messages.stock_phrases import NAME_ONE, NOBODY
+from node.common.errors import OperationError
+from node.common.failure import Exit, Failure, failure_of_error, slug_of
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NAME_ONE, NOBODY
 from protocol.chain.validators import EngineKind
 
 if TYPE_CHECKING:
-    from node.cli.rpc_client import RpcClient
-    from node.config import Config
-    from node.consensus.consensus_keys import OwnKey, OwnKeys
+    from node.client.rpc import RpcClient
+    from node.common.config import Config
+    from node.daemon.consensus.consensus_keys import OwnKey, OwnKeys
 
 validator_app = App(name="validator", help="This node as a validator.")
 
@@ -97,8 +97,8 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
         operator: Who may be in the next epochs again.
         board: Folder of the council's keys.
     """
-    from node.cli.council import load_council, send_as_council
     from node.cli.operator.target_node import find_place
+    from node.client.board import load_council, send_as_council
     from protocol.contracts.registry import conduct
 
     place = find_place()
@@ -189,10 +189,10 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     Raises:
         Failure: it lags, has no key that may sign, or it is refused.
     """
-    from node.cli.council import send_call
     from node.cli.operator.target_node import client_of, own_keys, read_passphrase
-    from node.cli.payments import sign_transaction
-    from node.config import NODE_KEY, VERSION
+    from node.client.board import send_call
+    from node.client.transactions import sign_transaction
+    from node.common.config import NODE_KEY, VERSION
     from node.wallet.keyring import Keyring
     from protocol import crypto
     from protocol.chain.genesis import decode_genesis

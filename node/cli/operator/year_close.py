@@ -1,4 +1,4 @@
-"""`coopd year` and `coopd year close`; what they show is made in `year_standing.py`."""
+"""`coopd year` and `coopd year close`; what they show is made in `year_end.py`."""
 
 from pathlib import Path
 from typing import Annotated
@@ -6,7 +6,7 @@ from typing import Annotated
 from cyclopts import Parameter
 
 from node.cli.session import say, session
-from node.messages.message import Bilingual
+from node.common.i18n.message import Bilingual
 
 
 def show_year(*, currency: str = "") -> None:
@@ -15,8 +15,8 @@ def show_year(*, currency: str = "") -> None:
     Args:
         currency: Its symbol; the first currency of the chain without it.
     """
+    from node.backoffice.accounting.year_end import load_standing
     from node.cli.operator.target_node import find_place
-    from node.cli.operator.year_standing import load_standing
 
     standing = load_standing(find_place().configs[0], currency)
     session.terminal.show(standing.to_json(), lambda: f"{standing.describe()}\n{standing.tell_next()}")
@@ -38,9 +38,9 @@ def close(
         wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
         key: Name of your key, where there are several.
     """
+    from node.backoffice.accounting.year_end import load_standing
     from node.cli.operator.board_access import send_as_board
     from node.cli.operator.target_node import find_place
-    from node.cli.operator.year_standing import load_standing
     from protocol.contracts.treasury.closing import close_year
 
     place = find_place()

@@ -2,10 +2,10 @@
 
 from cyclopts import App
 
+from node.cli.operator.dormant import silent
 from node.cli.operator.year_close import close, show_year
 from node.cli.operator.year_plan import plan, try_plan
 from node.cli.operator.year_report import report
-from node.cli.operator.year_silent import silent
 
 year_app = App(name="year", help="The end of a year: its closing, and the plan for its surplus.")
 year_app.default(show_year)

@@ -6,9 +6,9 @@ from typing import Annotated, Final
 
 from cyclopts import Parameter
 
-from node.cli.rpc_client import RpcClient
 from node.cli.session import say, session
-from node.messages.message import Bilingual
+from node.client.rpc import RpcClient
+from node.common.i18n.message import Bilingual
 
 CONFIRM_SECONDS: Final = 900
 """So long the command waits for the nodes; they go on without it."""
@@ -20,8 +20,8 @@ def try_plan(file: Path, /) -> None:
     Args:
         file: The plan, as docs/year/surplus.md shows it.
     """
+    from node.backoffice.surplus.preview import describe_trial, run_trial, trial_json
     from node.cli.operator.target_node import find_place
-    from node.cli.operator.year_trial import describe_trial, run_trial, trial_json
 
     trial = run_trial(find_place().configs[0], file)
     session.terminal.show(trial_json(trial), lambda: describe_trial(trial))
@@ -37,9 +37,9 @@ def plan(
         wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
         key: Name of your key, where there are several.
     """
+    from node.backoffice.surplus.preview import describe_trial, run_trial
     from node.cli.operator.board_access import send_as_board
     from node.cli.operator.target_node import find_place
-    from node.cli.operator.year_trial import describe_trial, run_trial
     from protocol.contracts.surplus import plans
 
     place = find_place()

@@ -4,14 +4,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from node.cli.session import say, session
-from node.config import VERSION, Config, load
-from node.errors import OperationError, disk_errors
-from node.messages.message import Bilingual
-from node.typed_input import BadInput, fold_name, read_number
+from node.common.config import VERSION, Config, load
+from node.common.errors import OperationError, disk_errors
+from node.common.i18n.message import Bilingual
+from node.common.parsing import BadInput, fold_name, read_number
 
 if TYPE_CHECKING:
-    from node.oversight.annual.proofs import Proofs
-    from node.oversight.day_balances import Books
+    from node.backoffice.annual_report.proofs import Proofs
+    from node.backoffice.risk.day_balances import Books
 
 _NOT_WRITTEN: Final = Bilingual("No report was written.", "没有生成报告。")
 _HAND_OUT: Final = (
@@ -60,8 +60,8 @@ def write_annual_report(
     """
     import msgspec
 
-    from node.oversight.annual.proofs import find_proofs_file, write_report
-    from node.oversight.day_balances import Books
+    from node.backoffice.annual_report.proofs import find_proofs_file, write_report
+    from node.backoffice.risk.day_balances import Books
     from node.store.store import Store
 
     if out.suffix.lower() not in (".html", ".htm"):
@@ -100,12 +100,12 @@ def write_annual_report(
 def _make_proofs(config: Config, books: "Books", asset: int, year: int, budget: Path | None) -> "Proofs":
     from msgspec.structs import astuple
 
-    from node.oversight.annual.from_books import make_basis, prove_records, state_year_ends
-    from node.oversight.annual.proofs import Proofs
-    from node.oversight.budget import load_budget
-    from node.oversight.portfolio import CurrentLoans
-    from node.rpc.methods.epochs import seal_form
-    from node.rpc.values import to_hex
+    from node.backoffice.annual_report.build import make_basis, prove_records, state_year_ends
+    from node.backoffice.annual_report.proofs import Proofs
+    from node.backoffice.risk.budget import load_budget
+    from node.backoffice.risk.portfolio import CurrentLoans
+    from node.client.json_values import to_hex
+    from node.gateway.methods.epochs import seal_form
 
     stated = state_year_ends(books, asset, year, CurrentLoans(asset).catch_up(books))
     basis = make_basis(books, asset, year, stated, load_budget(books.view, config.home, asset, year, budget))

@@ -3,7 +3,7 @@
 `protocol/modules/campaigns/` is the example to copy. A module declares records and their tables
 (`tables.py`), methods and queries (`declare.py`), and what people read of them (`words.py`); `module` makes
 one contract of these. Its functions are given a `Ctx` (`writing.py`) or a `QueryCtx` (`reading.py`).
-`node/plugins/kit.py` runs it on a chain in memory.
+`node/devtools/testkit/kit.py` runs it on a chain in memory.
 """
 
 from typing import Final

@@ -10,20 +10,12 @@ from typing import Any
 import pytest
 
 from node.cli.coop import app
-from node.cli.terminal import (
-    QUIET,
-    Exit,
-    Failure,
-    Terminal,
-    failure_of_error,
-    failure_of_rpc,
-    render_failure,
-    run_command,
-)
-from node.errors import OperationError
-from node.messages.message import Bilingual, join_messages
-from node.messages.stock_phrases import NAME_ONE, NOTHING_SIGNED
-from node.rpc.failure import RpcFailure, error_object
+from node.cli.terminal import QUIET, Terminal, render_failure, run_command
+from node.common.errors import OperationError
+from node.common.failure import Exit, Failure, failure_of_error, failure_of_rpc
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import NAME_ONE, NOTHING_SIGNED
+from node.common.rpc_errors import RpcFailure, error_object
 from protocol.errors import Code, Rejected
 
 

@@ -23,12 +23,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
-from node.errors import OperationError
+from node.common.errors import OperationError
+from node.store.executor import Executor
 from node.store.integrity import check_store
 from node.store.store import Store
 from node.store.tables import SCHEMA
 from node.store.verified_reads import RowDamaged, SoundReader
-from node.transactions.executor import Executor
 from protocol.types import TxId
 from tests.node.small_chain import SmallChain
 

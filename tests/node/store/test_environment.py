@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import OperationError
+from node.common.errors import OperationError
 from node.store import environment as module
 from node.store.environment import (
     DISK_FREE_BYTES_MIN,

@@ -6,17 +6,17 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.demo_genesis import demo_address
+from node.common.journal.job_proof import decode_job_proof, verify_run
+from node.devtools.localnet.demo_genesis import demo_address
+from node.store.bootstrap import found_store
+from node.store.executor import Ahead, Executor
 from node.store.history import JOB_BIT
 from node.store.integrity import check_store
-from node.store.job_proof import decode_job_proof, verify_run
-from node.store.opening import found_store
 from node.store.packing import pack_list, unpack_list
+from node.store.snapshot_files import SnapshotFolder
+from node.store.snapshots import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
 from node.store.tables import JOB_RUNS
-from node.sync.snapshot_files import SnapshotFolder
-from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
-from node.transactions.executor import Ahead, Executor
 from protocol.chain.block import decode_block
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import decode_signed

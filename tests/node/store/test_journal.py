@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from node.exports.postings import check_statement, read_record
-from node.localnet.demo_genesis import CURRENCY_NUMBER, MEMBERS, demo_address
+from node.common.journal.postings import check_statement, read_record
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, MEMBERS, demo_address
 from node.store.history import JOURNAL_ENTRY_BYTES
 from node.store.integrity import check_store
 from node.store.journal import by_place, find_journal_faults, walk_moves, walk_postings

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from node.localnet.demo_genesis import CURRENCY_NUMBER, MEMBERS, demo_address
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, MEMBERS, demo_address
 from node.store.packing import Changes, pack_changes
 from node.store.past_state import PastState
 from node.store.query_journals import StoredJournal

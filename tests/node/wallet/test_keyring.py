@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import OperationError
+from node.common.errors import OperationError
 from node.wallet.derivation import compute_member_key
 from node.wallet.keyring import KEY_FILE_BYTES_MAX, NAME_CHARS_MAX, KeyEntry, Keyring
 from node.wallet.phrase import new_phrase, read_phrase

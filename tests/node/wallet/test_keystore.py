@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import OperationError
+from node.common.errors import OperationError
 from node.wallet import keystore
 from node.wallet.keystore import decrypt, encrypt
 from protocol.crypto import SecretKey

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import OperationError
+from node.common.errors import OperationError
 from node.wallet import memo as m
 from protocol import crypto
 from protocol.contracts.policies import address_of_key

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.founding.programs import call
-from node.localnet.demo_genesis import demo_address, make_genesis, make_operators
+from node.backoffice.founding.programs import call
+from node.devtools.localnet.demo_genesis import demo_address, make_genesis, make_operators
 from protocol.chain.genesis import Genesis, read_founding
 from protocol.codec import Value
 from protocol.errors import Code, Rejected

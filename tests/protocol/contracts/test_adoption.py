@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from node.plugins.kit import CNY, Coop, Refused
-from node.plugins.stories.campaigns import WELL, make_terms, open_the_well, pledge
-from node.terms import context
-from node.terms.form import read_terms
-from node.terms.governance import VOTE
+from node.backoffice.terms import context
+from node.backoffice.terms.form import read_terms
+from node.backoffice.terms.governance import VOTE
+from node.devtools.testkit.kit import CNY, Coop, Refused
+from node.devtools.testkit.scenarios.campaigns import WELL, make_terms, open_the_well, pledge
 from protocol import codec
 from protocol.builtins import REGISTRY
 from protocol.contracts.registry import adoption, upgrades

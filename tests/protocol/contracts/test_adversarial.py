@@ -25,8 +25,8 @@ from pathlib import Path
 
 import pytest
 
-from node.rpc.values import kind_value
-from node.typed_input import BadInput, read_amount
+from node.client.json_values import kind_value
+from node.common.parsing import BadInput, read_amount
 from protocol.codec import Value, decode
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code, Rejected

@@ -7,9 +7,9 @@ from collections import Counter
 
 import pytest
 
-from node.exports import beancount_form
-from node.exports.model import Asset, Place
-from node.exports.postings import Posting, decode_posting, read_record
+from node.client.exports import beancount
+from node.common.journal.model import Asset, Place
+from node.common.journal.postings import Posting, decode_posting, read_record
 from node.store.journal import load_record
 from protocol.addresses import HRP_TEST
 from protocol.contracts.credit.records import SCORE_MAX
@@ -167,8 +167,8 @@ def _read(bank: Year) -> None:
         openings[credit] += move.amount
     assert not any(openings.values()), "the journal holds everything"
     place = Place("year", HRP_TEST, 0, {COOP: Asset("CNY", 2)}, bank.height, bank.time_ms // 1_000)
-    entries, errors, _ = loader.load_string(beancount_form.write_journal(moves, place, {}, closings))
+    entries, errors, _ = loader.load_string(beancount.write_journal(moves, place, {}, closings))
     assert [error.message for error in errors] == []
     assert sum(type(entry).__name__ == "Transaction" for entry in entries) == len(moves) > 500
     wrong = {**closings, max(closings, key=closings.__getitem__): 1}
-    assert loader.load_string(beancount_form.write_journal(moves, place, {}, wrong))[1]
+    assert loader.load_string(beancount.write_journal(moves, place, {}, wrong))[1]

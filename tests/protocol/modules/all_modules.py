@@ -2,8 +2,8 @@
 
 from functools import cache
 
-from node.plugins.drawn_stories import History
-from node.plugins.storytelling import load_stories, tell
+from node.devtools.testkit.coverage import load_stories, tell
+from node.devtools.testkit.random_scenarios import History
 from protocol.modules import MODULES
 from tests.protocol.contracts.coop_world import check_books
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.plugins.storytelling import load_stories
+from node.devtools.testkit.coverage import load_stories
 from tests.protocol.contracts.coop_world import check_books
 
 CASES = [json.loads(path.read_text("utf-8")) for path in sorted(Path(__file__).parent.glob("samples/*.json"))]

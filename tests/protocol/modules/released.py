@@ -7,7 +7,7 @@ import ast
 import hashlib
 import sys
 
-from node.plugins.loading import find_shipped, read_shipped
+from node.common.plugins.loading import find_shipped, read_shipped
 from protocol.modules import MODULES
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.plugins.kit import CNY, Coop
-from node.plugins.stories.bonds import (
+from node.devtools.testkit.kit import CNY, Coop
+from node.devtools.testkit.scenarios.bonds import (
     ROOF,
     ask,
     dairy,

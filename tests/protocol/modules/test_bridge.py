@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from node.plugins.kit import CNY, Coop, Refused
-from node.plugins.stories.bridge import HOUR, PEER, connect, deliver, prove, send, show, sign
+from node.devtools.testkit.kit import CNY, Coop, Refused
+from node.devtools.testkit.scenarios.bridge import HOUR, PEER, connect, deliver, prove, send, show, sign
 from protocol.chain.validators import NO_HASH
 from protocol.errors import Code
 from protocol.modules.bridge import first as bridge

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.plugins.kit import CNY, Coop
-from node.plugins.stories.campaigns import WELL, make_terms, open_the_well, pledge
+from node.devtools.testkit.kit import CNY, Coop
+from node.devtools.testkit.scenarios.campaigns import WELL, make_terms, open_the_well, pledge
 from protocol import codec
 from protocol.contracts.treasury import funds
 from protocol.contracts.treasury.errors import TreasuryError

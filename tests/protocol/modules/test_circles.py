@@ -4,8 +4,8 @@ import random
 
 import pytest
 
-from node.plugins.kit import CNY, Coop, Refused
-from node.plugins.stories.circles import MONDAYS, TERMS, gather, play_round
+from node.devtools.testkit.kit import CNY, Coop, Refused
+from node.devtools.testkit.scenarios.circles import MONDAYS, TERMS, gather, play_round
 from protocol.contracts import grants
 from protocol.contracts.registry.adoption import adopt
 from protocol.contracts.registry.errors import RegistryError

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.plugins.kit import Coop
-from node.plugins.stories.cover import JUNE, RAIN, join, make_terms, sell_ten_units
-from node.plugins.stories.feeds import open_feed, read, report
+from node.devtools.testkit.kit import Coop
+from node.devtools.testkit.scenarios.cover import JUNE, RAIN, join, make_terms, sell_ten_units
+from node.devtools.testkit.scenarios.feeds import open_feed, read, report
 from protocol.contracts.registry.upgrades import put_in_force
 from protocol.modules.cover import first as cover
 from protocol.modules.cover.first import AHEAD_SECONDS_MAX, COVERS, PAID_A_RUN, State

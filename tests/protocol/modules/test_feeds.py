@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.plugins.kit import Coop
-from node.plugins.stories.feeds import FEED, MAIZE, look, open_feed, read, report
+from node.devtools.testkit.kit import Coop
+from node.devtools.testkit.scenarios.feeds import FEED, MAIZE, look, open_feed, read, report
 from protocol.errors import Code
 from protocol.modules.feeds import first as feeds
 from protocol.modules.feeds.first import REPORTERS_MAX, REPORTERS_MIN, Outcome, RoundEnded, State

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.plugins.kit import CNY, Coop, Refused
-from node.plugins.stories.invoices import MILK, TERMS, ana_advances, make_bill, offer, register
+from node.devtools.testkit.kit import CNY, Coop, Refused
+from node.devtools.testkit.scenarios.invoices import MILK, TERMS, ana_advances, make_bill, offer, register
 from protocol.contracts import grants, retirement
 from protocol.contracts.assets.payments import transfer
 from protocol.contracts.registry.adoption import adopt

@@ -5,8 +5,8 @@ from itertools import permutations
 
 import pytest
 
-from node.plugins.kit import Coop
-from node.plugins.stories.market import (
+from node.devtools.testkit.kit import Coop
+from node.devtools.testkit.scenarios.market import (
     EVERY,
     HOURS,
     LOT,

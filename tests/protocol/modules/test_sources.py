@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.plugins.lint import lint
+from node.common.plugins.lint import lint
 from protocol import modules
 from protocol.modules import MODULES
 from protocol.params import MODULE_IDS

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.plugins.conformance import check
-from node.plugins.storytelling import list_missing_words, list_untold
+from node.devtools.testkit.conformance import check
+from node.devtools.testkit.coverage import list_missing_words, list_untold
 from tests.protocol.contracts.coop_world import check_books
 from tests.protocol.modules.all_modules import NEWEST, run_history, tell_stories
 

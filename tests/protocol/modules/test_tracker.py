@@ -4,9 +4,18 @@ import random
 
 import pytest
 
-from node.plugins.kit import Coop, Refused
-from node.plugins.stories.feeds import MAIZE, open_feed, read, report
-from node.plugins.stories.tracker import FUEL, FUND, RESERVES, TERMS, burn, mint, set_price, too_many
+from node.devtools.testkit.kit import Coop, Refused
+from node.devtools.testkit.scenarios.feeds import MAIZE, open_feed, read, report
+from node.devtools.testkit.scenarios.tracker import (
+    FUEL,
+    FUND,
+    RESERVES,
+    TERMS,
+    burn,
+    mint,
+    set_price,
+    too_many,
+)
 from protocol.modules.feeds import first as feeds
 from protocol.modules.tracker import first as tracker
 from protocol.modules.tracker.first import (

@@ -7,8 +7,8 @@ payment is paid there or back here, never both and in the end never neither.
 import random
 from collections import Counter
 
-from node.plugins.kit import Coop, Refused
-from node.plugins.stories.bridge import HOUR, PEER, connect, deliver, prove, send, show
+from node.devtools.testkit.kit import Coop, Refused
+from node.devtools.testkit.scenarios.bridge import HOUR, PEER, connect, deliver, prove, send, show
 from protocol.contracts.treasury.records import TREASURER
 from protocol.errors import Code
 from protocol.modules.bridge import first as bridge

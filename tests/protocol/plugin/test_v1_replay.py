@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from node.plugins.loading import find_project, load
+from node.common.plugins.loading import find_project, load
 from protocol import codec
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import decode_genesis

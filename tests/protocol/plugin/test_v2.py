@@ -4,7 +4,7 @@ from typing import Annotated
 
 import pytest
 
-from node.plugins.kit import CNY, Coop, Refused, StoryFailed
+from node.devtools.testkit.kit import CNY, Coop, Refused, StoryFailed
 from protocol.builtins import REGISTRY
 from protocol.contracts import grants, sched
 from protocol.contracts.periods import Period, Unit

@@ -17,16 +17,16 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from node.catalog import choose_language
+from node.backoffice.importer.parsing.input_files import FILE_BYTES_MAX
+from node.backoffice.importer.workbench import Workbench
 from node.cli.operator.books_page.page_state import Starts, describe_failure, describe_state, encode_json
-from node.cli.operator.books_page.workbench import Workbench
-from node.cli.terminal import Failure, failure_of_error
-from node.errors import OperationError
-from node.messages.message import Bilingual
-from node.messages.translation import as_message
-from node.moving.reading.input_files import FILE_BYTES_MAX
-from node.rpc.page_files import MEDIA_TYPES, load_books_page
-from node.rpc.pages import HEADERS
+from node.common.error_catalog import choose_language
+from node.common.errors import OperationError
+from node.common.failure import Failure, failure_of_error
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import as_message
+from node.gateway.page_files import MEDIA_TYPES, load_books_page
+from node.gateway.pages import HEADERS
 
 LOOPBACK: Final = "127.0.0.1"
 ORDER_BYTES_MAX: Final = 1024 * 1024

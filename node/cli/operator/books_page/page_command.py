@@ -5,15 +5,15 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from cyclopts import Parameter
 
-from node.cli.operator.books_access import RegistrarOptions, open_chain, open_registrar
-from node.cli.operator.books_given import GivenOptions
+from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.options import GivenOptions
 from node.cli.operator.books_load import find_board, find_founding
 from node.cli.session import session
-from node.cli.terminal import Failure, slug_of
-from node.messages.message import Bilingual
+from node.common.failure import Failure, slug_of
+from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
-    from node.cli.operator.books_page.workbench import Destination
+    from node.backoffice.importer.workbench import Destination
 
 _FOLDER: Final = Path("old-books")
 
@@ -40,8 +40,8 @@ def page(
     """
     from contextlib import suppress
 
+    from node.backoffice.importer.workbench import Workbench
     from node.cli.operator.books_page.local_server import BooksServer
-    from node.cli.operator.books_page.workbench import Workbench
 
     folder = folder.expanduser().absolute()
     destination = _open_destination(registrar or RegistrarOptions(), founding, board, gateway)
@@ -62,9 +62,9 @@ def _open_destination(
     options: RegistrarOptions, founding: Path | None, board: Path | None, gateways: tuple[str, ...]
 ) -> "Destination | Failure":
     """Without a node the files can still be read, as by `coopd books read`."""
-    from node.cli.operator.books_page.workbench import Destination
+    from node.backoffice.importer.workbench import Destination
     from node.cli.operator.target_node import find_place
-    from node.messages.vocabulary import choose_vocabulary
+    from node.common.i18n.vocabulary import choose_vocabulary
 
     try:
         place = find_place()

@@ -6,18 +6,11 @@ from typing import Annotated, Any, Final, TypeAlias
 
 import msgspec
 
-from node.cli.council import Council
-from node.cli.operator.books_load import BEGIN_AS_BOARD, STEPS
-from node.cli.operator.books_page.uploads import list_uploads
-from node.cli.operator.books_page.workbench import Destination, Made, Read, Workbench
-from node.cli.terminal import Failure, failure_of_error
-from node.errors import OperationError
-from node.messages.message import Bilingual, join_messages
-from node.moving.book_summary import describe_notes, name_book
-from node.moving.reading.answers_file import ANSWERS_FILE
-from node.moving.reading.counted_cash import name_amount
-from node.moving.reading.findings import Finding, Question, printable
-from node.moving.reading.reading_summary import (
+from node.backoffice.importer.book_summary import describe_notes, name_book
+from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
+from node.backoffice.importer.parsing.counted_cash import name_amount
+from node.backoffice.importer.parsing.findings import Finding, Question, printable
+from node.backoffice.importer.parsing.reading_summary import (
     TITLES,
     TOTAL_HEADS,
     count_rows,
@@ -25,7 +18,14 @@ from node.moving.reading.reading_summary import (
     list_accounts,
     name_reading,
 )
-from node.rpc.values import to_hex
+from node.backoffice.importer.uploads import list_uploads
+from node.backoffice.importer.workbench import Destination, Made, Read, Workbench
+from node.cli.operator.books_load import BEGIN_AS_BOARD, STEPS
+from node.client.board import Council
+from node.client.json_values import to_hex
+from node.common.errors import OperationError
+from node.common.failure import Failure, failure_of_error
+from node.common.i18n.message import Bilingual, join_messages
 
 FINDINGS_SHOWN_MAX: Final = 25
 """Of each list at once; the page turns to the others."""

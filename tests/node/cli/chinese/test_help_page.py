@@ -2,14 +2,16 @@
 
 import json
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from cyclopts import App
 from rich.console import Console
 
 from node.cli import coop, main
+from node.cli.chinese import help_page
 from node.cli.chinese.help_page import ChineseHelp
-from node.cli.chinese.sentences import load_table
+from node.common.i18n.sentences import load_table
 
 
 def list_pages(group: App, *path: str) -> Iterator[tuple[str, ...]]:
@@ -20,7 +22,7 @@ def list_pages(group: App, *path: str) -> Iterator[tuple[str, ...]]:
 
 
 def test_every_paragraph_has_its_chinese_and_none_is_left_over(monkeypatch: pytest.MonkeyPatch) -> None:
-    chinese, table = ChineseHelp(), load_table("help")
+    chinese, table = ChineseHelp(), load_table("help", Path(help_page.__file__).parent)
     console = Console()
     monkeypatch.setattr(console, "print", lambda *_, **__: None)  # Drawing takes most of the time.
     for app in (coop.app, main.app):

@@ -6,12 +6,13 @@ from typing import Any
 
 import pytest
 
-from node.catalog import by_slug, fill
-from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import session
-from node.cli.terminal import Failure, Terminal
-from node.localnet.demo_genesis import demo_phrase
-from tests.node.rpc.conftest import Caller, open_gateway
+from node.cli.terminal import Terminal
+from node.client.profile import Connection, MemberHome
+from node.common.error_catalog import by_slug, fill
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import demo_phrase
+from tests.node.gateway.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 
 

@@ -4,10 +4,10 @@ from typing import Any, cast
 
 import pytest
 
-from node.cli.member.lookups import LIST_ROWS_MAX
-from node.cli.member.submit import ask_all, ask_all_at
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Failure
+from node.client.lookups import LIST_ROWS_MAX
+from node.client.rpc import RpcClient
+from node.client.submit import ask_all, ask_all_at
+from node.common.failure import Failure
 from protocol.params import QUERY_ITEMS_MAX
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.demo_genesis import demo_key, demo_phrase
+from node.devtools.localnet.demo_genesis import demo_key, demo_phrase
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE
 from protocol.params import MEMO_BYTES_MAX
 from tests.node.cli.member.typing_member import Village

@@ -2,7 +2,7 @@
 
 import re
 
-from node.localnet.demo_coop import board_policy
+from node.devtools.localnet.demo_coop import board_policy
 from protocol.contracts.policies import compute_address
 from tests.node.cli.member.typing_member import Village
 

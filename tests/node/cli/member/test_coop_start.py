@@ -15,9 +15,9 @@ from tests.node.cli.member.typing_member import Village
 
 HEAVY = {
     "protocol.builtins",
-    "node.catalog",
-    "node.cli.member.borrowing",
-    "node.terms",
+    "node.common.error_catalog",
+    "node.cli.member.loan",
+    "node.backoffice.terms",
     "markdown_it",
     "trio",
 }

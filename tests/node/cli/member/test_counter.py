@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from node.localnet.demo_genesis import demo_address, demo_key
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account

@@ -6,8 +6,8 @@ import sys
 
 import pytest
 
-from node.messages import vocabulary
-from node.messages.vocabulary import LICENSED, MUTUAL
+from node.common.i18n import vocabulary
+from node.common.i18n.vocabulary import LICENSED, MUTUAL
 from tests.node.cli.member.typing_member import Village
 
 DAY_OF_A_MEMBER = """pay bo 5; pay nobody 5; pay bo 12,50; pay bo 0; me; member; statement; verify receipt

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member.member_home import Connection, MemberHome
-from node.cli.rpc_client import RpcClient
-from node.cli.terminal import Exit, Failure
-from node.localnet.demo_genesis import demo_address, demo_phrase, make_genesis, make_operators
+from node.client.profile import Connection, MemberHome
+from node.client.rpc import RpcClient
+from node.common.failure import Exit, Failure
+from node.devtools.localnet.demo_genesis import demo_address, demo_phrase, make_genesis, make_operators
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
 
 GENESIS = make_genesis(make_operators(1), 1_767_225_600_000)

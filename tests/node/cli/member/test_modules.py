@@ -10,15 +10,15 @@ from pathlib import Path
 import pytest
 
 from node.cli.coop import _keep_help
-from node.cli.member.module_arguments import OFFERED_MAX
 from node.cli.member.module_pages import list_required
-from node.cli.rpc_client import RpcClient
-from node.localnet.demo_coop import NAMES
-from node.localnet.demo_genesis import demo_address
-from node.modules.schema import list_commands, list_newest
-from node.plugins.conformance import check
-from node.plugins.loading import load
-from node.plugins.trial import open_source
+from node.client.describe.schema import list_commands, list_newest
+from node.client.module_arguments import OFFERED_MAX
+from node.client.rpc import RpcClient
+from node.common.plugins.loading import load
+from node.devtools.localnet.demo_coop import NAMES
+from node.devtools.localnet.demo_genesis import demo_address
+from node.devtools.testkit.conformance import check
+from node.devtools.testkit.fuzz import open_source
 from protocol.modules.campaigns.first import PAGE
 from tests.cluster.transcript import ROOT, TRANSCRIPTS
 from tests.module_sample import campaigns_2
@@ -26,7 +26,7 @@ from tests.node.cli.member import typing_member
 from tests.node.cli.member.test_every_command import BAD_TEXTS
 from tests.node.cli.member.typed_transcript import DAY, check_transcript, install, meet_everybody
 from tests.node.cli.member.typing_member import Village, open_village
-from tests.node.rpc.test_read_permissions import ask, proof_of
+from tests.node.gateway.test_read_permissions import ask, proof_of
 from tests.protocol.calls import voting
 
 SAMPLE = ROOT / "tests" / "module_sample"

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.member.cash import list_orders, retry_order
-from node.cli.terminal import Failure
+from node.common.failure import Failure
 from protocol.params import JOB_RETRY_SECONDS
 from tests.node.cli.member.in_process import open_session
 from tests.node.cli.member.typing_member import Village

@@ -10,15 +10,16 @@ from typing import Any
 
 import pytest
 
+from node.backoffice.terms.all_forms import FORMS
 from node.cli.coop import app
 from node.cli.member.board import propose as propose_together
 from node.cli.member.member_session import session
 from node.cli.member.product import new, show
 from node.cli.member.proposing import propose
-from node.cli.terminal import QUIET, Failure
-from node.localnet.demo_coop import board_policy
-from node.localnet.demo_genesis import demo_phrase
-from node.terms.all_forms import FORMS
+from node.cli.terminal import QUIET
+from node.common.failure import Failure
+from node.devtools.localnet.demo_coop import board_policy
+from node.devtools.localnet.demo_genesis import demo_phrase
 from protocol.addresses import format_address
 from protocol.contracts.policies import compute_address
 from tests.node.cli.member.in_process import open_session

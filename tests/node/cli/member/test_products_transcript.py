@@ -10,9 +10,10 @@ import pytest
 
 from node.cli.coop import app
 from node.cli.member.member_session import session
-from node.cli.terminal import QUIET, Failure, render_failure
-from node.localnet.demo_coop import board_policy
-from node.localnet.demo_genesis import demo_phrase
+from node.cli.terminal import QUIET, render_failure
+from node.common.failure import Failure
+from node.devtools.localnet.demo_coop import board_policy
+from node.devtools.localnet.demo_genesis import demo_phrase
 from protocol.addresses import format_address
 from protocol.contracts.policies import compute_address
 from tests.cluster.transcript import TRANSCRIPTS, Step, normalise, read_steps

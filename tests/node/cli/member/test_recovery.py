@@ -1,6 +1,6 @@
 """After a recovery or a rotation the member goes on with the same account."""
 
-from node.localnet.demo_genesis import demo_phrase
+from node.devtools.localnet.demo_genesis import demo_phrase
 from protocol.contracts.recovery import DELAY_SECONDS
 from tests.cluster.transcript import TRANSCRIPTS, check_page, read_steps
 from tests.node.cli.member.typing_member import Village

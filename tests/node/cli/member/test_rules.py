@@ -8,10 +8,11 @@ import pytest
 
 from node.cli.member import rules, votes
 from node.cli.member.member_session import session
-from node.cli.terminal import Failure, Terminal
-from node.localnet import demo_genesis
-from node.messages.rule_changes import explain_upgrade, explain_version, list_newer, make_upgrade
-from node.monitoring.version_announcer import make_announcement
+from node.cli.terminal import Terminal
+from node.common.failure import Failure
+from node.common.i18n.rule_changes import explain_upgrade, explain_version, list_newer, make_upgrade
+from node.daemon.monitoring.version_announcer import make_announcement
+from node.devtools.localnet import demo_genesis
 from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.registry.upgrades import upgrade
 from protocol.contracts.savings.contract import VERSION_2

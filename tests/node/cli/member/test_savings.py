@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.founding.programs import call
-from node.localnet import demo_coop
-from node.localnet.demo_genesis import demo_address
+from node.backoffice.founding.programs import call
+from node.devtools.localnet import demo_coop
+from node.devtools.localnet.demo_genesis import demo_address
 from protocol.contracts.assets.records import AssetKind
 from tests.node.cli.member.typing_member import Village
 

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member.member_home import REMINDERS
-from node.localnet.demo_genesis import demo_key
+from node.client.profile import REMINDERS
+from node.devtools.localnet.demo_genesis import demo_key
 from tests.node.cli.member.typing_member import Village
 
 DAY = 86_400

@@ -9,12 +9,12 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.cli.member.member_home import Connection
-from node.localnet import demo_coop
-from node.localnet.demo_genesis import demo_address, demo_key
-from node.terms.governance import BALLOT
-from node.transactions.ballot_box import CROWD, HOUR_SECONDS, LAST_CALL_SECONDS, RETRY_SECONDS, BallotBox
-from node.transactions.handed_ballots import CLOSING_SECONDS
+from node.backoffice.terms.governance import BALLOT
+from node.client.profile import Connection
+from node.common.ballot_checks import CLOSING_SECONDS
+from node.daemon.mempool.ballot_box import CROWD, HOUR_SECONDS, LAST_CALL_SECONDS, RETRY_SECONDS, BallotBox
+from node.devtools.localnet import demo_coop
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.wallet.ballot_tokens import BlindedBallot
 from protocol import codec
 from protocol.chain.receipt import decode_receipt

@@ -8,16 +8,17 @@ from typing import Any
 
 import pytest
 
-from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import Session, session
 from node.cli.member.overview import me
-from node.cli.member.paying import pay
+from node.cli.member.pay import pay
 from node.cli.member.statements import show_statement
-from node.cli.terminal import Failure, Terminal
-from node.localnet.demo_genesis import demo_address, demo_phrase
+from node.cli.terminal import Terminal
+from node.client.profile import Connection, MemberHome
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import demo_address, demo_phrase
 from protocol.addresses import HRP_TEST, format_address
-from tests.node.rpc.conftest import open_gateway
-from tests.node.rpc.test_live import live
+from tests.node.gateway.conftest import open_gateway
+from tests.node.gateway.test_live import live
 from tests.node.small_chain import SmallChain
 
 BO = format_address(demo_address("bo"), HRP_TEST)

@@ -16,11 +16,11 @@ from beancount import loader
 from node.cli.member import memos
 from node.cli.member.member_session import Session, session
 from node.cli.member.statements import export_statement, show_statement
-from node.cli.payments import build_transaction, sign_transaction
 from node.cli.terminal import Terminal
-from node.errors import OperationError
-from node.localnet.demo_genesis import demo_address, demo_key
-from node.typed_input import BadInput
+from node.client.transactions import build_transaction, sign_transaction
+from node.common.errors import OperationError
+from node.common.parsing import BadInput
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.codec import Value
@@ -28,9 +28,9 @@ from protocol.contracts.periods import Unit
 from protocol.errors import Code, Rejected
 from tests.node.cli.member.in_process import open_session
 from tests.node.cli.member.test_sign_in import Proxied
+from tests.node.gateway.conftest import Caller
+from tests.node.gateway.test_live import live
 from tests.node.job_chain import allow_self
-from tests.node.rpc.conftest import Caller
-from tests.node.rpc.test_live import live
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import assets, savings, sched
 

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member import submit
 from node.cli.member.member_session import session
 from node.cli.member.proposing import call_election, call_priorities, propose
 from node.cli.member.votes import open_ballot, seal
-from node.cli.terminal import Failure
-from node.localnet.demo_genesis import demo_phrase
+from node.client import submit
+from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import demo_phrase
 from protocol.contracts.voting.elections import SEATS_MAX
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain

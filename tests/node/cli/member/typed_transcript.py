@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from node.localnet.demo_coop import NAMES, NEWCOMERS, STAFF, board_policy
-from node.localnet.demo_genesis import demo_key
+from node.devtools.localnet.demo_coop import NAMES, NEWCOMERS, STAFF, board_policy
+from node.devtools.localnet.demo_genesis import demo_key
 from protocol.builtins import REGISTRY
 from protocol.contracts.policies import compute_address
 from protocol.vm.contract import Contract

@@ -11,13 +11,13 @@ from typing import Any, NamedTuple
 import pytest
 
 from node.cli.coop import app
-from node.cli.member.member_home import Connection, MemberHome
 from node.cli.member.member_session import Session, session
-from node.cli.rpc_client import RpcClient
 from node.cli.terminal import QUIET, run_command
-from node.localnet.demo_genesis import demo_address, demo_key
+from node.client.profile import Connection, MemberHome
+from node.client.rpc import RpcClient
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol.chain.transaction import decode_signed
-from tests.node.rpc.conftest import Caller, open_gateway
+from tests.node.gateway.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 
 FOUNDED_MS = 2_208_988_800_000

@@ -8,12 +8,13 @@ from typing import Any
 
 import pytest
 
-from node.backup.last_backup import load_last_backup
 from node.cli.operator import backup
 from node.cli.session import session
-from node.cli.terminal import Failure, Terminal
-from node.config import CONSENSUS_KEY, NODE_KEY, Config
-from node.errors import OperationError
+from node.cli.terminal import Terminal
+from node.common.config import CONSENSUS_KEY, NODE_KEY, Config
+from node.common.errors import OperationError
+from node.common.failure import Failure
+from node.store.backup.last_backup import load_last_backup
 from node.store.previous_database import former_path
 from node.store.store import Store
 from node.wallet.keyring import Keyring

@@ -9,13 +9,13 @@ from urllib.parse import urlencode, urlsplit
 
 import pytest
 
-from node.cli.operator.books_given import GivenOptions
+from node.backoffice.importer.options import GivenOptions
+from node.backoffice.importer.parsing.input_files import FILE_BYTES_MAX
+from node.backoffice.importer.uploads import FILES_MAX, NAME_BYTES_MAX, save_upload
+from node.backoffice.importer.workbench import Task, Workbench
 from node.cli.operator.books_page.local_server import ORDER_BYTES_MAX
-from node.cli.operator.books_page.uploads import FILES_MAX, NAME_BYTES_MAX, save_upload
-from node.cli.operator.books_page.workbench import Task, Workbench
-from node.errors import OperationError
-from node.moving.reading.input_files import FILE_BYTES_MAX
-from node.rpc.pages import POLICY
+from node.common.errors import OperationError
+from node.gateway.pages import POLICY
 from tests.patience import PATIENCE_SECONDS
 from tests.web.books_command import page_without_node
 

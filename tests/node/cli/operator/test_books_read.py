@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from node.moving.reading.reader import read_books
+from node.backoffice.importer.parsing.reader import read_books
 from tests.bench.bench_reading import measure
 from tests.bench.old_books_folder import write_folder
-from tests.node.moving.reading.folders import MEMBERS, Sample
+from tests.node.backoffice.importer.parsing.folders import MEMBERS, Sample
 
 COOPD = Path(sys.executable).with_name("coopd")
 

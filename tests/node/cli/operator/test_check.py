@@ -18,9 +18,10 @@ from node.cli.operator.check_machine import MEMORY_BYTES_MIN, OPEN_FILES_MIN, ch
 from node.cli.operator.check_public import CERTIFICATE_DAYS_MIN, check_public, judge_certificate
 from node.cli.operator.finding import Level
 from node.cli.session import session
-from node.cli.terminal import Failure, Terminal
-from node.config import CONFIG_FILE, CONSENSUS_KEY, Config, load, render
-from node.localnet.cluster import LocalNet
+from node.cli.terminal import Terminal
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, Config, load, render
+from node.common.failure import Failure
+from node.devtools.localnet.cluster import LocalNet
 from node.wallet.keyring import Keyring
 
 FINE, WARNING, REFUSED = Level.FINE.value, Level.WARNING.value, Level.REFUSED.value
@@ -96,7 +97,7 @@ def test_what_is_wrong_with_the_folder_is_found(node: Checked) -> None:
 def test_what_is_wrong_with_the_machine_is_found(node: Checked, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.store.environment.free_disk_bytes", lambda path: 1 << 30)
     monkeypatch.setattr(time, "time", lambda: 1.0)
-    monkeypatch.setitem(sys.modules, "node.daemon", None)
+    monkeypatch.setitem(sys.modules, "node.daemon.app", None)
     monkeypatch.setattr(os, "sysconf", lambda name: 1 << 14)
     monkeypatch.setattr(check_machine, "find_mount", lambda *_: check_machine.Mount(Path("/"), "nfs4"))
     with socket.create_server((node.config.gateway_host, node.config.gateway_port)):

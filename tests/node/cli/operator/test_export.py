@@ -11,15 +11,15 @@ from typing import Any
 
 import pytest
 
-from node.backup.create import write_backup
-from node.backup.folder import BackupFolder
-from node.backup.restore import make_store, open_backup
 from node.cli.operator.export import export_books, write_books
-from node.errors import OperationError
+from node.common.errors import OperationError
+from node.common.parsing import BadInput
+from node.store.backup.create import write_backup
+from node.store.backup.folder import BackupFolder
+from node.store.backup.restore import make_store, open_backup
+from node.store.snapshot_files import SnapshotFolder
+from node.store.snapshots import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
-from node.sync.snapshot_files import SnapshotFolder
-from node.sync.snapshots import create_snapshot, open_snapshot, restore_store
-from node.typed_input import BadInput
 from tests.node.job_chain import make_job_chain
 from tests.node.small_chain import SmallChain
 from tests.released.stored_books import ARCHIVES, unpack_books

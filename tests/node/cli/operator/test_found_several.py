@@ -7,7 +7,7 @@ import pytest
 
 from node.cli.operator.found_questions import Said
 from node.cli.operator.found_several import begin
-from node.cli.terminal import Failure
+from node.common.failure import Failure
 
 NOTHING_SAID = Said(*[None] * len(Said._fields))
 SHORT = """\

@@ -6,10 +6,11 @@ import pytest
 
 from node.cli.operator.keys import keys_seal, keys_show, keys_unseal
 from node.cli.session import session
-from node.cli.terminal import Failure, Terminal
-from node.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
-from node.consensus.consensus_keys import OwnKeys, read_kept_passphrase
-from node.errors import OperationError
+from node.cli.terminal import Terminal
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
+from node.common.errors import OperationError
+from node.common.failure import Failure
+from node.daemon.consensus.consensus_keys import OwnKeys, read_kept_passphrase
 from node.wallet import keystore
 from node.wallet.keyring import Keyring
 

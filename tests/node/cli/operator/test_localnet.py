@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.operator.localnet import format_time, read_time_ms, up
-from node.cli.terminal import Exit, Failure
+from node.common.failure import Exit, Failure
 
 NOW_MS = 1_767_225_600_000  # 2026-01-01 08:00 in a co-op eight hours east
 EAST = 8 * 3_600

@@ -5,9 +5,9 @@ from typing import Any
 import pytest
 
 from node.cli.operator.params import find_row, format_row
-from node.cli.terminal import Failure
+from node.common.failure import Failure
 from protocol.contracts.parameters import PARAMETERS, RAFT_RETURN
-from tests.node.rpc.conftest import spare_gateway  # noqa: F401
+from tests.node.gateway.conftest import spare_gateway  # noqa: F401
 from tests.protocol.calls import registry
 
 

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.operator.dashboard import GRID_WIDTH, make_dashboard
 from node.cli.operator.prometheus import make_scrape, read_rules
-from node.config import Config
-from node.monitoring.health import KINDS
+from node.common.config import Config
+from node.daemon.monitoring.dashboard import GRID_WIDTH, make_dashboard
+from node.daemon.monitoring.health import KINDS
 from tests.system_tools import find_tool
 
 MINUTES = 90

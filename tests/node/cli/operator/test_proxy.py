@@ -7,7 +7,8 @@ import pytest
 
 from node.cli.operator.proxy import proxy, read_host_name
 from node.cli.session import session
-from node.cli.terminal import Failure, Terminal
+from node.cli.terminal import Terminal
+from node.common.failure import Failure
 from tests.system_tools import find_tool
 
 

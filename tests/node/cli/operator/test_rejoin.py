@@ -3,8 +3,8 @@
 import pytest
 
 from node.cli.operator.rejoin import Own, find_first_block
-from node.cli.terminal import Failure
-from node.sync.peer_heights import PeerAnswer
+from node.common.failure import Failure
+from node.daemon.sync.peer_heights import PeerAnswer
 from protocol.types import Height
 
 OWN = Own(Height(100), is_there=True, is_whole=True)

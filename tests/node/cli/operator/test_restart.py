@@ -9,16 +9,17 @@ from typing import Any
 
 import pytest
 
-from node.cli.member.epoch_chain import EpochChain, Seal
 from node.cli.operator.restart import _describe, _read, check_fits, find_promises, sign
 from node.cli.session import session
-from node.cli.terminal import Failure, Terminal
-from node.config import CONSENSUS_KEY, Config
-from node.consensus.signer import Place, Signer, SignKind
-from node.errors import OperationError
-from node.localnet.cluster import write_board
-from node.localnet.demo_genesis import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
-from node.transactions.executor import Executor
+from node.cli.terminal import Terminal
+from node.client.verify.epochs import EpochChain, Seal
+from node.common.config import CONSENSUS_KEY, Config
+from node.common.errors import OperationError
+from node.common.failure import Failure
+from node.daemon.consensus.signer import Place, Signer, SignKind
+from node.devtools.localnet.cluster import write_board
+from node.devtools.localnet.demo_genesis import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
+from node.store.executor import Executor
 from node.wallet.keyring import Keyring
 from protocol import codec, crypto
 from protocol.chain.restart import RESTART_BYTES_MAX, Restart, decode_restart, make_record

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.operator.systemd_unit import HOMES, make_unit
-from node.config import Config
+from node.common.config import Config
 from tests.system_tools import find_tool
 
 EXPOSURE_MAX = 15

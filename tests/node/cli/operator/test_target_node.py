@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.council import load_council
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
-from node.cli.terminal import Exit, Failure
-from node.localnet.cluster import LocalNet
+from node.client.board import load_council
+from node.common.failure import Exit, Failure
+from node.devtools.localnet.cluster import LocalNet
 
 
 @pytest.fixture

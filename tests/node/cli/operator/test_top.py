@@ -23,10 +23,10 @@ from node.cli.operator.top import (
     draw,
     mark_blocks,
 )
-from node.config import VERSION
-from node.ipc.messages import BLOCKS_LISTED_MAX, BlockState, Network, NodeState, Status
+from node.common.config import VERSION
+from node.common.ipc.messages import BLOCKS_LISTED_MAX, BlockState, Network, NodeState, Status
 from protocol.types import Height, TimeMs
-from tests.node.test_daemon import PATIENCE_SECONDS, Cluster, cluster
+from tests.node.daemon.test_app import PATIENCE_SECONDS, Cluster, cluster
 
 NOW = 1_800_000_000_000
 

@@ -8,9 +8,10 @@ import pytest
 
 from node.cli.operator import target_node, validator
 from node.cli.operator.validator import LAG_BLOCKS_MAX, say_ready, validator_ready
-from node.cli.terminal import Failure, render_failure
-from node.config import Config
-from node.errors import OperationError
+from node.cli.terminal import render_failure
+from node.common.config import Config
+from node.common.errors import OperationError
+from node.common.failure import Failure
 
 
 @pytest.mark.parametrize("behind", [LAG_BLOCKS_MAX, LAG_BLOCKS_MAX + 1])

@@ -1,4 +1,0 @@
-"""The reports of a node's books that accountants ask for, in the forms that their programs read.
-
-`report_forms.py` lists the reports with their forms; `source.py` is what each of them reads.
-"""

@@ -1,0 +1,1 @@
+"""The business of staff and board, as plain functions that commands and the gateway both call."""

@@ -1,0 +1,195 @@
+"""What is missing before a year is closed, as far as the books can tell."""
+
+from collections.abc import Iterator
+from functools import partial
+from itertools import takewhile
+from typing import Final, NamedTuple
+
+from node.backoffice.risk.day_balances import Books
+from node.common.i18n.message import Bilingual
+from node.common.journal.model import write_amount
+from node.common.journal.postings import format_day
+from protocol.addresses import choose_hrp, format_address
+from protocol.contracts.assets.custody import compute_books
+from protocol.contracts.assets.records import CUSTODIANS, Custodian, get_asset
+from protocol.contracts.audit.records import FINDINGS, UNSETTLED
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.months import find_closing
+from protocol.contracts.opening import BOOKS, BookState
+from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
+from protocol.contracts.treasury.general import GeneralClass
+from protocol.contracts.treasury.records import OPEN_PAYMENTS, PAYMENTS, get_fund, get_line
+from protocol.contracts.treasury.years import LATE, Late, find_year_end, get_calendar
+from protocol.types import Address
+from protocol.vm.view import View
+
+_NUMBERS_SHOWN: Final = 10
+
+
+class Missing(NamedTuple):
+    """Something to be done.
+
+    Args:
+        kind: a name for programs.
+    """
+
+    kind: str
+    what: Bilingual
+    command: str
+
+
+def list_missing(books: Books, asset: int, year: int) -> list[Missing]:
+    """List what should be done before a year is closed; only old books on their way stop the closing."""
+    return [
+        *_check_statements(books, asset, year),
+        *_check_waiting(books.view, asset, year),
+        *_check_classes(books.view, asset, year),
+        *_check_old_books(books.view, asset, year),
+    ]
+
+
+def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
+    last_day = books.find_midnight(get_calendar(books.view).compute_last_day(year))
+    rows = [row for _, row in CUSTODIANS.scan(books.view, asset)]
+    if old := [row for row in rows if row.as_of < last_day]:
+        what = Bilingual(
+            "Bank accounts without an attested statement of the year's last day or later: {n}",
+            "尚无年末或此后对账单证明的银行账户：{n} 个",
+            n=len(old),
+        )
+        yield Missing("statements", what, "coop call assets attest")
+    for key, row in CUSTODIANS.scan(books.view, asset):
+        yield from _compare_statement(books, asset, CUSTODIANS.parts(key)[1], row)
+
+
+def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian) -> Iterator[Missing]:
+    """Compare the newest statement with the books of its time, where this node has their rows."""
+    who = format_address(keeper, choose_hrp(books.genesis.is_dev))
+    if row.is_short:
+        what = Bilingual(
+            "The bank account of {who} counts as short until an auditor confirms a sufficient statement",
+            "{who} 保管的银行账户少于账面，须由审计员确认一份足额的对账单",
+            who=who,
+        )
+        yield Missing("short", what, "coop call assets confirm_attestation")
+    day = books.day_of(row.as_of)
+    if not row.as_of or (books.store.base() and day <= books.first_day):
+        return
+    since = takewhile(
+        lambda one: one.time > row.as_of, books.walk_back(account_key(keeper, Chart.BANK, asset))
+    )
+    booked = compute_books(books.view, keeper, asset) - sum(one.signed for one in since)
+    if abs(row.attested - booked) > row.tolerance:
+        decimals = get_asset(books.view, asset).decimals
+        what = Bilingual(
+            "The bank account of {who} had {attested} on {day} by its statement, and {booked} by the books",
+            "{who} 保管的银行账户 {day} 的对账单余额为 {attested}，账面为 {booked}",
+            who=who,
+            day=format_day(day),
+            attested=write_amount(row.attested, decimals),
+            booked=write_amount(booked, decimals),
+        )
+        yield Missing("differs", what, "coopd export csv --report ledger --out FILE")
+
+
+def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:
+    book = [None, *[row for _, row in BOOKS.scan(view) if row.asset == asset]][-1]
+    if book is not None and book.state == BookState.OPEN:
+        what = Bilingual(
+            "Old books are being brought in, {done:,} of {parts:,} parts so far; no year closes meanwhile",
+            "旧账正在导入，共 {parts:,} 部分，已导入 {done:,} 部分；其间不能结账",
+            done=book.done,
+            parts=book.parts,
+        )
+    elif book is not None and book.state == BookState.STOPPED and book.done:
+        what = Bilingual(
+            "The old books have stopped after {done:,} of {parts:,} parts",
+            "旧账导入已中止，共 {parts:,} 部分，已导入 {done:,} 部分",
+            done=book.done,
+            parts=book.parts,
+        )
+    elif amount := _write_year_end(view, asset, Chart.OPENING_BALANCE, year):
+        what = Bilingual(
+            "The old books are in but for {amount} (class 3990)",
+            "旧账还差 {amount} 没有导入（科目 3990）",
+            amount=amount,
+        )
+    else:
+        return
+    yield Missing("opening", what, "coopd books load FOLDER")
+
+
+def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
+    bookings, payments = [], []
+    for (number,) in BOOKINGS.scan_index(view, OPEN_BOOKINGS):
+        booking = BOOKINGS.get(view, BOOKINGS.key(number))
+        if booking is not None and (booking.entry.asset, booking.entry.year) == (asset, year):
+            bookings.append(number)
+    for _, number in PAYMENTS.scan_index(view, OPEN_PAYMENTS):
+        payment = PAYMENTS.get(view, PAYMENTS.key(number))
+        line = payment and get_line(view, payment.line)
+        if line and line.year <= year and get_fund(view, line.fund).asset == asset:
+            payments.append(number)
+    if bookings:
+        what = Bilingual(
+            "Bookings for the year that are not posted: no. {numbers}",
+            "属于该年度、尚未入账的记账申请：{numbers} 号",
+            numbers=_join(bookings),
+        )
+        yield Missing("bookings", what, "coop treasury book list")
+    if payments:
+        what = Bilingual(
+            "Bills of its budget that are not paid, and so are no cost of it: no. {numbers}",
+            "该年度预算中尚未支付、因而不计入其成本的付款申请：{numbers} 号",
+            numbers=_join(payments),
+        )
+        yield Missing("bills", what, f"coop treasury book 5020 2110 AMOUNT --year {year}")
+    if findings := [number for _, number in FINDINGS.scan_index(view, UNSETTLED)]:
+        what = Bilingual(
+            "Findings that are open: no. {numbers}",
+            "尚未了结的审计发现：{numbers} 号",
+            numbers=_join(findings),
+        )
+        yield Missing("findings", what, "coop audit findings")
+
+
+def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
+    find = partial(_write_year_end, view, asset, year=year)
+    if (amount := find(GeneralClass.EQUIPMENT)) and not _is_written_down(view, asset, year):
+        what = Bilingual(
+            "Equipment of {amount} was not written down in the year",
+            "固定资产 {amount} 本年度未计提折旧",
+            amount=amount,
+        )
+        yield Missing("depreciation", what, f"coop treasury book 5020 1510 AMOUNT --year {year}")
+    if amount := find(GeneralClass.SUSPENSE):
+        what = Bilingual(
+            "{amount} are not clear yet (class 2190)", "还有 {amount} 待查（科目 2190）", amount=amount
+        )
+        yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")
+
+
+def _write_year_end(view: View, asset: int, account_class: int, year: int) -> str:
+    """Write the balance of a class at the end of a year; nothing for 0."""
+    balance = find_year_end(view, asset, account_class, year)
+    return write_amount(abs(balance), get_asset(view, asset).decimals) if balance else ""
+
+
+def _is_written_down(view: View, asset: int, year: int) -> bool:
+    """Return whether equipment was credited in a year or for it, beyond what was for the year before."""
+    calendar, equipment = get_calendar(view), GeneralClass.EQUIPMENT
+
+    def sum_credits(until: int) -> int:
+        late = LATE.get(view, LATE.key(asset, until, equipment)) or Late()
+        return find_closing(view, asset, equipment, calendar.compute_last_month(until)).credits + max(
+            -late.balance, 0
+        )
+
+    return sum_credits(year) > sum_credits(year - 1)
+
+
+def _join(numbers: list[int]) -> str:
+    return ", ".join(map(str, sorted(numbers)[:_NUMBERS_SHOWN])) + (
+        ", ..." if len(numbers) > _NUMBERS_SHOWN else ""
+    )

@@ -1,0 +1,103 @@
+"""The trial balance of any days: the journal added up, and held against the totals of the state."""
+
+from typing import Final, NamedTuple
+
+from node.backoffice.accounting.source import Source, refuse
+from node.backoffice.risk.day_balances import Sums
+from node.client.exports.beancount import name_asset, name_class_account, quote
+from node.client.exports.class_names import name_class
+from node.client.exports.report_table import Cell, Table, make_columns
+from node.common.i18n.message import Bilingual
+from node.common.journal.postings import format_day
+
+_COLUMNS: Final = make_columns(
+    class_="科目",
+    name="科目名称",
+    opening="期初余额",
+    debits="借方发生额",
+    credits="贷方发生额",
+    closing="期末余额",
+)
+
+
+class ClassRow(NamedTuple):
+    """A class in some days; balances are debits less credits."""
+
+    class_: int
+    opening: int
+    debits: int
+    credits: int
+
+    @property
+    def closing(self) -> int:
+        """Return its balance at the end."""
+        return self.opening + self.debits - self.credits
+
+
+def load_trial_balance(source: Source) -> list[ClassRow]:
+    """Load each class that has a balance or has moved.
+
+    Raises:
+        OperationError: export.differs when the journal is not what the state says; books.no_journal.
+    """
+    books, asset, last = source.books, source.asset, source.last_day
+    first = min(source.first_day, last + 1)
+    before, moved = books.sum_until(asset, first - 1), books.sum_days(asset, first, last)
+    rows = []
+    for class_, closing in books.sum_until(asset, last).items():
+        old, new = before[class_], moved.get(class_, Sums())
+        if (old.debits + new.debits, old.credits + new.credits) != closing:
+            raise refuse(
+                "export.differs",
+                Bilingual(
+                    "the journal of class {class_} does not add up to what the ledger says of {day}.",
+                    "科目 {class_} 的明细相加，与账本在 {day} 的合计不符。",
+                    class_=class_,
+                    day=format_day(last),
+                ),
+                Bilingual("check this node: coopd db check --books", "请检查本节点：coopd db check --books"),
+            )
+        rows.append(ClassRow(class_, old.debits - old.credits, *new))
+    return [row for row in rows if row.opening or row.debits or row.credits]
+
+
+def tabulate_trial_balance(source: Source) -> Table:
+    """Return the trial balance with its sums, which are 0 for both balances."""
+    say, rows = source.place.say, list[tuple[Cell, ...]]()
+    totals = [0] * 4
+    for row in load_trial_balance(source):
+        amounts = (row.opening, row.debits, row.credits, row.closing)
+        totals = [total + amount for total, amount in zip(totals, amounts, strict=True)]
+        rows.append((row.class_, name_class(row.class_, say), *map(source.figure, amounts)))
+    rows.append((None, say("total", "合计"), *map(source.figure, totals)))
+    return Table(say("Trial balance", "试算平衡表"), _COLUMNS, rows)
+
+
+def write_beancount(source: Source) -> str:
+    """Write the trial balance as two transactions, and a `balance` of each class that the reader checks."""
+    place, rows = source.place, load_trial_balance(source)
+    first, last = format_day(min(source.first_day, source.last_day)), format_day(source.last_day)
+    symbol, end = name_asset(source.asset, place), format_day(source.last_day + 1)
+    names = {row.class_: name_class_account(row.class_) for row in rows}
+    lines = [
+        f'option "title" {quote(f"{place.name}, height {place.height}")}',
+        "",
+        f"{first} commodity {symbol}",
+    ]
+    for class_, name in names.items():
+        lines += [f"{first} open {name}", f"  name: {quote(name_class(class_, place.say))}"]
+    for day, words, legs in (
+        (first, place.say("opening balance", "期初余额"), [(row.class_, row.opening) for row in rows]),
+        (
+            last,
+            place.say("debits and credits", "本期发生额"),
+            [(row.class_, amount) for row in rows for amount in (row.debits, -row.credits)],
+        ),
+    ):
+        posted = [f"  {names[class_]}  {source.figure(amount)} {symbol}" for class_, amount in legs if amount]
+        lines += ["", f"{day} * {quote(words)}", *posted] if posted else []
+    lines += [
+        "",
+        *[f"{end} balance {names[r.class_]}  {source.figure(r.closing)} ~ 0 {symbol}" for r in rows],
+    ]
+    return "\n".join(lines) + "\n"

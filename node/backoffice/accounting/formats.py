@@ -1,0 +1,91 @@
+"""The reports by name, each with the forms that it has."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final, NamedTuple, TypeAlias
+
+from node.backoffice.accounting import class_sums, journals, member_lists, saft, year_results
+from node.backoffice.accounting.source import Source, date_of
+from node.client.exports import beancount, csv, formats
+from node.client.exports.report_table import Cell, Table, tabulate_account, tabulate_journal
+
+
+class Written(NamedTuple):
+    """A report in one form, and how many rows or movements it has."""
+
+    content: str | bytes
+    rows: int
+
+
+Writer: TypeAlias = Callable[[Source], Written]
+
+
+def _write_table(tabulate: Callable[[Source], Table], form: str, source: Source) -> Written:
+    table, count = tabulate(source), 0
+
+    def walk_rows() -> Iterator[Sequence[Cell]]:
+        nonlocal count
+        for row in table.rows:
+            count += 1
+            yield row
+
+    counted, say = replace(table, rows=walk_rows()), source.place.say
+    if form == "csv":
+        return Written(csv.write_table(counted), count)
+    from node.client.exports import xlsx  # openpyxl takes longer to load than most reports to write
+
+    about: list[tuple[str, Cell]] = [(say("currency", "币种"), source.place.asset(source.asset).symbol)]
+    about += [] if source.days.first is None else [(say("first day", "开始日期"), date_of(source.days.first))]
+    about += [(say("last day", "结束日期"), date_of(source.last_day))]
+    return Written(xlsx.write_table(counted, source.place, about), count)
+
+
+def _as_tables(tabulate: Callable[[Source], Table]) -> dict[str, Writer]:
+    return {form: partial(_write_table, tabulate, form) for form in ("csv", "xlsx")}
+
+
+def _tabulate_journal(source: Source) -> Table:
+    return tabulate_journal(journals.load_journal(source).moves, journals.name_owners(source))
+
+
+def _tabulate_statement(source: Source) -> Table:
+    return tabulate_account(journals.load_statement(source), journals.name_owners(source))
+
+
+def _write_beancount(source: Source) -> Written:
+    journal, place = journals.load_journal(source), journals.name_owners(source)
+    text = beancount.write_journal(journal.moves, place, journal.openings, journal.closings, source.days)
+    return Written(text, len(journal.moves))
+
+
+def _write_statement(form: str, source: Source) -> Written:
+    export = journals.load_statement(source)
+    return Written(formats.FORMS[form](export, journals.name_owners(source)), len(export.postings))
+
+
+def _write_trial_balance(write: Callable[[Source], str], source: Source) -> Written:
+    return Written(write(source), len(class_sums.load_trial_balance(source)))
+
+
+_OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
+    "beancount": _write_beancount,
+    "saft": lambda source: Written(*saft.write_saft(source, journals.load_journal(source).moves)),
+}
+REPORTS: Final[dict[str, dict[str, Writer]]] = {
+    "journal": _as_tables(_tabulate_journal) | _OF_ALL_POSTINGS,
+    "ledger": _as_tables(journals.tabulate_ledger) | _OF_ALL_POSTINGS,
+    "trial-balance": {
+        **_as_tables(class_sums.tabulate_trial_balance),
+        "beancount": partial(_write_trial_balance, class_sums.write_beancount),
+        "saft": partial(_write_trial_balance, lambda source: saft.write_saft(source)[0]),
+    },
+    "results": _as_tables(year_results.tabulate_results),
+    "balance-sheet": _as_tables(year_results.tabulate_balance_sheet),
+    "balances": _as_tables(member_lists.tabulate_balances),
+    "late-loans": _as_tables(member_lists.tabulate_late_loans),
+    "tax": _as_tables(member_lists.tabulate_tax),
+    "plan": _as_tables(member_lists.tabulate_plan),
+    "statement": {form: partial(_write_statement, form) for form in formats.FORMS}
+    | _as_tables(_tabulate_statement),
+}

@@ -1,0 +1,202 @@
+"""The reports that list postings: journal, general ledger, and the statement of one account.
+
+They show accounts by address and members by their own numbers, never by those of the year, which an address
+beside them would give away.
+
+Cost: about 0.1 ms and 1 KiB of memory for each movement of the days.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from functools import cache, partial
+from typing import Final
+
+from node.backoffice.accounting.source import Source, date_of, refuse
+from node.client.exports.class_names import name_class
+from node.client.exports.descriptions import describe, name_party, tell_memo
+from node.client.exports.remarks import add_remarks
+from node.client.exports.report_table import Cell, Table, make_columns
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.journal.model import AccountExport, Place, show_ref
+from node.common.journal.postings import Posting, format_day, read_record
+from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
+from protocol.addresses import parse_address
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key, compute_balance
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.members.records import find_by_account, get_member
+from protocol.errors import Rejected
+from protocol.types import Address
+
+_ACCOUNT: Final = re.compile(r"([^/]+)(?:/([0-9]{4})(?:/([0-9]{1,10}))?)?")
+_LEDGER: Final = make_columns(
+    class_="科目",
+    name="科目名称",
+    account="账户",
+    party="户名",
+    date="日期",
+    height="区块",
+    description="摘要",
+    contra="对方账户",
+    debit="借方",
+    credit="贷方",
+    balance="余额",
+    reference="单据号",
+    memo="附言",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Journal:
+    """The movements of some days in order, with debits less credits of each account before and after."""
+
+    moves: list[Posting]
+    openings: Mapping[bytes, int]
+    closings: Mapping[bytes, int]
+
+
+def load_journal(source: Source) -> Journal:
+    """Load the movements of all currencies, or of the one that was named.
+
+    Raises:
+        OperationError: export.incomplete, export.currency.
+    """
+    state, days, place = source.books.state, source.days, source.place
+    whole_from = find_first_whole_day(source.books.store)
+    if format_day(days.first or 0) < whole_from:
+        raise _days_missing(whole_from)
+    asset = source.asset.to_bytes(4, "big") if source.options.currency else b""
+    closings: dict[bytes, int] = defaultdict(int)
+    for key, value in state.scan(ACCOUNT.prefix):
+        account = key[len(ACCOUNT.prefix) :]
+        if account.startswith(asset, 22):
+            closings[account] = compute_balance(account, 1, 0) * read_record(account, value).balance
+    moves = []
+    for move in walk_moves(source.peek, state):
+        if days.last is not None and move.time >= place.begin_of(days.last + 1):
+            _take_back(closings, [move] if move.account in closings else [])
+        elif move.time >= place.begin_of(days.first or 0) and move.account in closings:
+            moves.append(move)
+    moves = _add_remarks(source, sorted(moves, key=by_place))
+    return Journal(moves, _take_back(closings.copy(), moves), closings)
+
+
+def _take_back(balances: dict[bytes, int], moves: Iterable[Posting]) -> dict[bytes, int]:
+    """Take movements out of balances: older ones may lie below a snapshot, so nothing is added up."""
+    for move in moves:
+        balances[move.debit] -= move.amount
+        balances[move.credit] += move.amount
+    return balances
+
+
+def _add_remarks(source: Source, postings: Iterable[Posting]) -> list[Posting]:
+    return list(add_remarks(postings, partial(read_receipt, source.peek)))
+
+
+def name_owners(source: Source) -> Place:
+    """Return the place at which members go by number, and by name if names are asked for."""
+    view, place, find_name = source.books.view, source.place, source.options.find_name
+
+    def name_of(owner: Address) -> str:
+        number = find_by_account(view, owner)
+        if number is None:
+            return place.owner(owner)
+        name = find_name(get_member(view, number).kyc_commit) if find_name else ""
+        return f"{place.say('member {n}', '{n} 号社员', n=number)} {name}".rstrip()
+
+    return replace(place, name_of=cache(name_of))
+
+
+def tabulate_ledger(source: Source) -> Table:
+    """Return the general ledger: by class and account the opening balance, each posting, and the closing."""
+    place, say = name_owners(source), source.place.say
+    currency = replace(source.options, currency=place.asset(source.asset).symbol)
+    journal, moved = load_journal(replace(source, options=currency)), defaultdict(list)
+    for move in journal.moves:
+        moved[move.debit].append((move, move.amount, move.credit))
+        moved[move.credit].append((move, -move.amount, move.debit))
+    accounts = {*moved, *[account for account, balance in journal.openings.items() if balance]}
+
+    def walk_rows(account: bytes) -> Iterator[tuple[Cell, ...]]:
+        class_, balance = AccountName.from_key(account).class_, journal.openings[account]
+        head = (class_, name_class(class_, say), place.account(account), name_party(account, place))
+
+        def edge(day: int, words: str) -> tuple[Cell, ...]:
+            return *head, date_of(day), None, words, None, None, None, source.figure(balance), None, None
+
+        yield edge(source.first_day, say("opening balance", "期初余额"))
+        for move, debited, contra in moved[account]:
+            balance += debited
+            sides = [source.figure(side) if side > 0 else None for side in (debited, -debited)]
+            when = (date_of(source.books.day_of(move.time)), move.height)
+            words = (show_ref(move.ref), tell_memo(move, place))
+            yield (
+                *head,
+                *when,
+                describe(move, place),
+                place.account(contra),
+                *sides,
+                source.figure(balance),
+                *words,
+            )
+        yield edge(source.last_day, say("closing balance", "期末余额"))
+
+    ordered = sorted(accounts, key=lambda account: (account[20:22], account))
+    return Table(
+        say("General ledger", "明细分类账"), _LEDGER, (row for one in ordered for row in walk_rows(one))
+    )
+
+
+def load_statement(source: Source) -> AccountExport:
+    """Load the postings of the account that was named.
+
+    Raises:
+        OperationError: export.account, books.no_journal.
+    """
+    account = _read_account(source)
+    postings = list(source.walk_days(account, source.first_day, source.last_day))[::-1]
+    opening = source.find_balance(account, source.first_day - 1)
+    return AccountExport(account, opening, _add_remarks(source, postings), source.days)
+
+
+def _read_account(source: Source) -> bytes:
+    text = source.options.account.strip()
+    found = _ACCOUNT.fullmatch(text)
+    try:
+        hrp, owner = parse_address(found[1] if found else "")
+    except Rejected:
+        hrp, owner = "", Address(b"")
+    if found and hrp == source.place.hrp and int(found[3] or 0) < 1 << 32:
+        account = account_key(owner, int(found[2] or Chart.FREE_BALANCE), source.asset, int(found[3] or 0))
+        if source.books.state.get(ACCOUNT.prefix + account) is not None:
+            return account
+    raise refuse(
+        "export.account",
+        Bilingual("there is no account {text!r}.", "没有 {text!r} 这个账户。", text=text[:80]),
+        Bilingual(
+            "name it with --account: an address for its free balance, or ADDRESS/CLASS/SUB as in the journal",
+            "请用 --account 指定：地址表示其可用余额，或照日记账写成 地址/科目/明细号",
+        ),
+    )
+
+
+def _days_missing(first_day: str) -> OperationError:
+    return OperationError(
+        "export.incomplete",
+        Bilingual(
+            "Nothing was exported: this node does not have the first days.",
+            "没有导出：本节点没有最初几天的账目。",
+        ),
+        Bilingual(
+            "it began with a snapshot, and its books are complete from {first_day} on.",
+            "它从快照开始，账目自 {first_day} 起完整。",
+            first_day=first_day,
+        ),
+        Bilingual(
+            "export it on a node that has all blocks, or begin there: --from-day {first_day}",
+            "请在有全部区块的节点上导出，或从该日开始：--from-day {first_day}",
+            first_day=first_day,
+        ),
+    )

@@ -1,0 +1,153 @@
+"""What every report reads: the books of a node at one block, one currency, some days, and names."""
+
+import datetime
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import dropwhile, takewhile
+from pathlib import Path
+
+from node.backoffice.risk.day_balances import Books
+from node.client.exports.report_table import Figure
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import Say
+from node.common.journal.model import Asset, Days, Place
+from node.common.journal.postings import Posting, format_day, read_record
+from node.store.environment import Peek
+from node.store.store import Store
+from protocol.addresses import choose_hrp
+from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.ledger.accounts import ACCOUNT
+from protocol.contracts.members.records import MEMBERS, Member
+from protocol.types import Address
+
+
+def refuse(slug: str, why: Bilingual, do: Bilingual) -> OperationError:
+    """Return the error of an export that cannot be made."""
+    return OperationError(slug, Bilingual("Nothing was exported.", "没有导出。"), why, do)
+
+
+@dataclass(frozen=True)
+class Options:
+    """What a report is asked with.
+
+    Args:
+        home: of the node, where the secrets of the years' numbers are.
+        find_name: of a member by the commitment to their papers; None: lists have no names.
+        plan: 0: the newest.
+    """
+
+    home: Path = Path()
+    currency: str = ""
+    find_name: Callable[[bytes], str] | None = None
+    account: str = ""
+    plan: int = 0
+    budget: Path | None = None
+    settings: Path | None = None
+
+
+@dataclass(frozen=True)
+class Source:
+    """The books, and what is asked of them; valid as long as the store is open."""
+
+    books: Books
+    peek: Peek
+    place: Place
+    days: Days
+    options: Options
+
+    @cached_property
+    def asset(self) -> int:
+        """Return the number of the currency.
+
+        Raises:
+            OperationError: export.currency.
+        """
+        wanted = self.options.currency.strip().upper()
+        for number, asset in self.place.assets.items():
+            if wanted in ("", asset.symbol):
+                return number
+        symbols = ", ".join(asset.symbol for asset in self.place.assets.values())
+        raise refuse(
+            "export.currency",
+            Bilingual("there is no currency {text!r}.", "没有 {text!r} 这个币种。", text=wanted[:20]),
+            Bilingual("use {names}", "请用 {names}", names=symbols),
+        )
+
+    @property
+    def last_day(self) -> int:
+        """Return the last day of the report; the books know none after that of their newest block."""
+        return self.books.last_day if self.days.last is None else min(self.days.last, self.books.last_day)
+
+    @property
+    def first_day(self) -> int:
+        """Return the first day of the report: that of the founding unless another was asked for."""
+        founded = self.books.day_of(self.books.genesis.time_ms // 1_000)
+        return min(founded, self.last_day) if self.days.first is None else self.days.first
+
+    @cached_property
+    def members(self) -> Mapping[int, Member]:
+        """Return all who ever belonged or applied, by number."""
+        return {MEMBERS.parts(key)[0]: row for key, row in MEMBERS.scan(self.books.view)}
+
+    @cached_property
+    def member_of(self) -> Mapping[Address, int]:
+        """Return the newest membership of each account."""
+        return {row.account: number for number, row in self.members.items()}
+
+    def figure(self, minor: int) -> Figure:
+        """Return an amount of the currency."""
+        return Figure(minor, self.place.asset(self.asset).decimals)
+
+    def walk_days(self, account: bytes, first_day: int, last_day: int) -> Iterator[Posting]:
+        """Walk the postings of an account in some days, newest first.
+
+        Raises:
+            OperationError: books.no_journal.
+        """
+        self.books.check_journal(first_day - 1)
+        begin, end = self.books.find_midnight(first_day), self.books.find_midnight(last_day + 1)
+        earlier = dropwhile(lambda posting: posting.time >= end, self.books.walk_back(account))
+        return takewhile(lambda posting: posting.time >= begin, earlier)
+
+    def find_balance(self, account: bytes, day: int) -> int:
+        """Return the balance of an account at the end of a day.
+
+        Raises:
+            OperationError: books.no_journal.
+        """
+        balance = read_record(account, self.books.state.get(ACCOUNT.prefix + account)).balance
+        later = self.walk_days(account, day + 1, self.books.last_day) if day < self.books.last_day else ()
+        return balance - sum(posting.signed for posting in later)
+
+
+@contextmanager
+def open_source(
+    store: Store, say: Say, read_days: Callable[[str], Days], options: Options
+) -> Iterator[Source]:
+    """Open the books at the newest block.
+
+    Args:
+        read_days: is given the day of that block.
+    """
+    with store.journal_walk() as (peek, state):
+        books = Books(store, state)
+        genesis, rows = books.genesis, ASSETS.scan(books.view)
+        place = Place(
+            genesis.name,
+            choose_hrp(genesis.is_dev),
+            genesis.utc_offset_seconds,
+            {ASSETS.parts(key)[0]: Asset(row.symbol, row.decimals) for key, row in rows},
+            state.head.height,
+            state.head.time_ms // 1_000,
+            genesis.compute_hash(),
+            say,
+        )
+        yield Source(books, peek, place, read_days(place.day(place.time)), options)
+
+
+def date_of(day: int) -> datetime.date:
+    """Return a day of the co-op's calendar as a date."""
+    return datetime.date.fromisoformat(format_day(day))

@@ -1,0 +1,232 @@
+"""How far the end of a year has come, read from a node's database."""
+
+from collections.abc import Callable
+from contextlib import closing
+from dataclasses import dataclass
+from typing import Any
+
+from node.backoffice.accounting.checklist import Missing, list_missing
+from node.backoffice.accounting.source import Options, Source, open_source
+from node.backoffice.surplus.plan_states import find_refusal, find_votes
+from node.cli.session import say, session
+from node.common.amounts import format_amount
+from node.common.config import Config
+from node.common.error_catalog import by_code, fill
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.journal.model import ALL_DAYS
+from node.common.journal.postings import format_day
+from node.store.store import Store
+from protocol.contracts.ledger.books import sum_leading
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.surplus.notes import find_changed
+from protocol.contracts.surplus.records import DECLARATIONS, PLANS, PLANS_OF_YEAR, Plan, PlanState, get_plan
+from protocol.contracts.treasury.closing import YearsAnswer, query_year, query_years
+from protocol.contracts.treasury.records import ID as TREASURY
+from protocol.contracts.treasury.years import YEARS_VERSION, list_results
+from protocol.types import Seconds
+from protocol.vm.context import QueryContext
+from protocol.vm.view import View
+
+
+@dataclass(frozen=True, slots=True)
+class Standing:
+    """A business year.
+
+    Args:
+        result: with which it was closed, or as it stands.
+        plan: number and record of the declared plan, else of the newest one that can be declared.
+        proposal: the undecided vote on that plan.
+        refusal: code of the rule that it breaks as the books stand; 0: none.
+    """
+
+    asset: int
+    year: int
+    first_day: int
+    last_day: int
+    is_over: bool
+    is_closed: bool
+    result: int
+    missing: list[Missing]
+    plan: tuple[int, Plan] | None
+    proposal: int | None
+    refusal: int
+    money: Callable[[int], str]
+
+    def to_json(self) -> dict[str, Any]:
+        """Return it for programs."""
+        translate = session.terminal.translate
+        return {
+            "year": self.year,
+            "firstDay": format_day(self.first_day),
+            "lastDay": format_day(self.last_day),
+            "state": "closed" if self.is_closed else "over" if self.is_over else "running",
+            "result": str(self.result),
+            "missing": [one._asdict() | {"what": translate(one.what)} for one in self.missing],
+            "plan": self.plan and {"plan": self.plan[0], "state": PlanState.words()[self.plan[1].state]},
+        }
+
+    def describe(self) -> str:
+        """Say what the year has brought, and what is missing."""
+        if self.is_closed:
+            state = say("is closed", "已结账")
+        else:
+            state = (
+                say("is over, and not closed", "已结束，尚未结账") if self.is_over else say("runs", "进行中")
+            )
+        lines = [
+            say(
+                "{year} ({first} to {last}) {state}. Result: {result}",
+                "{year} 年度（{first} 至 {last}）{state}。盈余：{result}",
+                year=self.year,
+                first=format_day(self.first_day),
+                last=format_day(self.last_day),
+                state=state,
+                result=self.money(self.result),
+            )
+        ]
+        for one in self.missing:
+            lines += [f"  - {session.terminal.translate(one.what)}", f"      {one.command}"]
+        if self.is_over and not self.is_closed:
+            lines.append(
+                say(
+                    "Bills of that year that came since are booked for it until it is closed: "
+                    "coop treasury book 5020 2110 AMOUNT --year {year}",
+                    "此后收到的该年度账单，结账前仍可记入该年度："
+                    "coop treasury book 5020 2110 AMOUNT --year {year}",
+                    year=self.year,
+                )
+            )
+        return "\n".join(lines)
+
+    def tell_next(self) -> str:
+        """Say what comes next."""
+        if not self.is_over:
+            return say(
+                "It can be closed from {day} on.", "{day} 起可以结账。", day=format_day(self.last_day + 1)
+            )
+        if not self.is_closed:
+            return say("Next: coopd year close {year}", "下一步：coopd year close {year}", year=self.year)
+        if self.plan is None:
+            return say("Next: coopd year try plan.toml", "下一步：coopd year try plan.toml")
+        number, plan = self.plan
+        if self.refusal:
+            return say(
+                "Plan {n} can no longer be paid. {why} Next: coopd year try plan.toml",
+                "{n} 号方案已无法发放。{why}下一步：coopd year try plan.toml",
+                n=number,
+                why=fill(by_code(self.refusal), session.terminal.language, {}).what,
+            )
+        if self.proposal is not None and plan.state == PlanState.CONFIRMED:
+            return say(
+                "Members decide on plan {n}: coop vote show {proposal}",
+                "{n} 号方案已交社员表决：coop vote show {proposal}",
+                n=number,
+                proposal=self.proposal,
+            )
+        words = {
+            PlanState.PLANNED: (
+                "The nodes compute the list of plan {n}.",
+                "各节点正在计算 {n} 号方案的清单。",
+            ),
+            PlanState.CONFIRMED: (
+                "Plan {n} waits for the members' vote: coop year propose {n}",
+                "{n} 号方案等待社员表决：coop year propose {n}",
+            ),
+            PlanState.DECLARED: (
+                "Plan {n} is being paid: {paid} of {parts} parts.",
+                "{n} 号方案正在发放：共 {parts} 部分，已发 {paid} 部分。",
+            ),
+            PlanState.PAID: ("Plan {n} is paid.", "{n} 号方案已发放完毕。"),
+        }[plan.state]
+        return say(*words, n=number, paid=plan.parts_paid, parts=plan.summary.parts if plan.summary else 0)
+
+
+def load_standing(config: Config, currency: str, to_close: int | None = None) -> Standing:
+    """Read a year that is to be closed; without one that which needs work next, else the running one.
+
+    Raises:
+        Failure: the chain has older rules, or that year cannot be closed now.
+        OperationError: those of the store; export.currency.
+    """
+    choose_vocabulary(config.chinese_words)
+    with (
+        closing(Store.open(config.store_path, readonly=True)) as store,
+        open_source(store, say, lambda _: ALL_DAYS, Options(currency=currency)) as source,
+    ):
+        view, place = source.books.view, source.place
+        if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:
+            raise Failure(
+                Bilingual("This co-op cannot close a year by its months yet.", "本社还不能按月份结算年度。"),
+                Bilingual("it runs the first rules of the treasury.", "财务规则还是第 1 版。"),
+                Bilingual(
+                    "let members take the newer ones: coop rules propose",
+                    "请由社员表决采用新规则：coop rules propose",
+                ),
+                "year.old_rules",
+            )
+        context = QueryContext(view, Seconds(place.time), None, place.utc_offset_seconds)
+        years = query_years(context, source.asset)
+        year = _choose_year(source, years) if to_close is None else _check_closable(years, to_close)
+        answer = query_year(context, source.asset, year)
+        results, asset = list_results(view, source.asset, year, year), place.asset(source.asset)
+        is_closed, result = answer.closed_with is not None, sum_leading(results, 4) - sum_leading(results, 5)
+        plan = _find_plan(view, source.asset, year)
+        return Standing(
+            source.asset,
+            year,
+            answer.first_day,
+            answer.last_day,
+            year < years.running,
+            is_closed,
+            result if answer.closed_with is None else answer.closed_with,
+            list_missing(source.books, source.asset, year) if not is_closed and year < years.running else [],
+            plan,
+            find_votes(view).get(plan[0]) if plan else None,
+            find_refusal(view, plan[1]) if plan else 0,
+            lambda minor: format_amount(minor, asset.decimals, asset.symbol),
+        )
+
+
+def _choose_year(source: Source, years: YearsAnswer) -> int:
+    """A year before the founding needs no work, unless old books have brought something of it."""
+    view, year = source.books.view, years.to_close
+    if year is not None and (years.closed or any(n for _, n in list_results(view, source.asset, year, year))):
+        return year
+    return years.closed or years.running
+
+
+def _check_closable(years: YearsAnswer, year: int) -> int:
+    if year == years.to_close:
+        return year
+    if year >= years.running:
+        why = Bilingual(
+            "it is not over: {n} is running.", "这个年度还没有结束：现在是 {n} 年度。", n=years.running
+        )
+    elif years.closed and year <= years.closed:
+        why = Bilingual(
+            "the years up to {n} are closed already.", "{n} 年及以前的年度已经结账。", n=years.closed
+        )
+    else:
+        why = Bilingual(
+            "years close in their order, and {n} is next.",
+            "须按顺序结账，下一个是 {n} 年。",
+            n=years.to_close,
+        )
+    what = Bilingual("{year} was not closed.", "没有结清 {year} 年的账目。", year=year)
+    raise Failure(
+        what,
+        why,
+        Bilingual("see what is to be done: coopd year", "请查看待办事项：coopd year"),
+        "year.not_next",
+    )
+
+
+def _find_plan(view: View, asset: int, year: int) -> tuple[int, Plan] | None:
+    declared = DECLARATIONS.get(view, DECLARATIONS.key(year, asset))
+    numbers = (
+        [declared.plan] if declared else [n for *_, n in PLANS.scan_index(view, PLANS_OF_YEAR, asset, year)]
+    )
+    plans = ((number, get_plan(view, number)) for number in reversed(numbers))
+    return next((one for one in plans if find_changed(view, *one) is None), None)

@@ -1,0 +1,196 @@
+"""Results and balance sheet, beside the same days of last year and the budget.
+
+Unlike journal and trial balance they count what was booked late in the year that it belongs to, and no
+closing changes them.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from node.backoffice.accounting.source import Source, refuse
+from node.backoffice.risk.budget import load_budget, read_planned_income
+from node.backoffice.risk.day_balances import find_month_end
+from node.client.exports.class_names import name_class
+from node.client.exports.report_table import Cell, Figure, Table, make_columns
+from node.common.i18n.message import Bilingual
+from node.common.journal.postings import format_day
+from protocol.contracts.ledger.accounts import account_key, compute_balance
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, FUNDS, LINES, Line
+from protocol.contracts.treasury.years import LATE_DAYS, get_calendar, is_income_or_cost
+from protocol.money import Rounding, add_months, mul_div
+
+_BESIDE_LAST_YEAR: Final = make_columns(
+    class_="科目", name="项目", amount="本期", last_year="上年同期", difference="增减", per_cent="增减 %"
+)
+_BESIDE_BUDGET: Final = make_columns(
+    budget="全年预算", budget_difference="与预算差额", budget_per_cent="与预算相差 %"
+)
+
+
+def tabulate_results(source: Source) -> Table:
+    """Return income and cost of some days of a business year; without a first day, from its beginning.
+
+    Raises:
+        OperationError: export.period; those of the budget; books.no_journal.
+    """
+    say, calendar, last = source.place.say, get_calendar(source.books.view), source.last_day
+    year = calendar.compute_year(last)
+    first = calendar.compute_first_day(year) if source.days.first is None else source.days.first
+    if calendar.compute_year(first) != year:
+        raise refuse(
+            "export.period",
+            Bilingual("results are those of one business year.", "损益表只能列一个会计年度之内的数字。"),
+            Bilingual(
+                "leave --from-day out, or name a day from {first} to {last}",
+                "请去掉 --from-day，或改用 {first} 至 {last} 之间的日期",
+                first=format_day(calendar.compute_first_day(year)),
+                last=format_day(last),
+            ),
+        )
+    now = _sum_results(source, first - 1, last)
+    before = _sum_results(source, _year_before(first - 1), _year_before(last))
+    lines = _list_lines(source, year)
+    planned = _load_planned_income(source, year)
+    if lines:
+        planned[Chart.EXPENSES] = sum(line.amount for line in lines.values())
+    rows: list[tuple[Cell, ...]] = []
+    totals: list[tuple[int, int, int | None]] = []
+    for leading, words in ((4, say("income", "收入合计")), (5, say("cost", "支出合计"))):
+        classes = sorted(one for one in {*now, *before, *planned} if one // 1_000 == leading)
+        for one in classes:
+            rows.append(_compare(source, one, name_class(one, say), now[one], before[one], planned.get(one)))
+            rows += _walk_lines(source, lines if one == Chart.EXPENSES else {}, first)
+        budget = [planned[one] for one in classes if one in planned]
+        totals.append(
+            (sum(now[c] for c in classes), sum(before[c] for c in classes), sum(budget) if budget else None)
+        )
+        rows.append(_compare(source, None, words, *totals[-1]))
+    (income, old_income, planned_income), (cost, old_cost, planned_cost) = totals
+    planned_result = None if planned_income is None else planned_income - (planned_cost or 0)
+    rows.append(
+        _compare(source, None, say("result", "盈余"), income - cost, old_income - old_cost, planned_result)
+    )
+    return Table(say("Results", "损益表"), (*_BESIDE_LAST_YEAR, *_BESIDE_BUDGET), rows)
+
+
+def tabulate_balance_sheet(source: Source) -> Table:
+    """Return what the co-op owns and owes at the end of the last day.
+
+    Raises:
+        OperationError: books.no_journal.
+    """
+    say, rows = source.place.say, list[tuple[Cell, ...]]()
+    (now, result), (before, old_result) = (
+        _load_sheet(source, d) for d in (source.last_day, _year_before(source.last_day))
+    )
+
+    def add(class_: int | None, words: str, amount: int, last_year: int) -> None:
+        rows.append(_compare(source, class_, words, amount, last_year, None)[: len(_BESIDE_LAST_YEAR)])
+
+    sums = (say("assets", "资产合计"), say("liabilities", "负债合计"), say("equity", "所有者权益合计"))
+    for leading, words in enumerate(sums, 1):
+        classes = sorted(
+            one for one in {*now, *before} if one // 1_000 == leading and (now[one] or before[one])
+        )
+        for one in classes:
+            add(one, name_class(one, say), now[one], before[one])
+        more, old_more = (result, old_result) if leading == 3 else (0, 0)
+        if leading == 3:
+            add(None, say("result of the year", "本年盈余"), result, old_result)
+        add(
+            None,
+            words,
+            sum(now[one] for one in classes) + more,
+            sum(before[one] for one in classes) + old_more,
+        )
+    return Table(say("Balance sheet", "资产负债表"), _BESIDE_LAST_YEAR, rows)
+
+
+def _load_planned_income(source: Source, year: int) -> dict[int, int]:
+    view, asset, options = source.books.view, source.asset, source.options
+    budget = load_budget(view, options.home, asset, year, options.budget)
+    offset = source.books.genesis.utc_offset_seconds
+    return read_planned_income(view, budget, asset, year, offset).amounts if budget else {}
+
+
+def _load_sheet(source: Source, day: int) -> tuple[Counter[int], int]:
+    """Return the balances of a day, with all earlier results in the surplus, and the result of its year."""
+    calendar, balances = get_calendar(source.books.view), _load_balances(source, day)
+    result = _compute_result(
+        _sum_results(source, calendar.compute_first_day(calendar.compute_year(day)) - 1, day)
+    )
+    balances[Chart.SURPLUS] += _compute_result(balances) - result
+    return balances, result
+
+
+def _compute_result(balances: Mapping[int, int]) -> int:
+    return sum({4: 1, 5: -1}.get(one // 1_000, 0) * balance for one, balance in balances.items())
+
+
+def _load_balances(source: Source, day: int) -> Counter[int]:
+    """Return the balances at the end of a day, with what was booked afterwards for a year that had ended."""
+    books, asset = source.books, source.asset
+    found, ended = (
+        Counter(books.list_balances(asset, day)),
+        get_calendar(books.view).compute_year(day + 1) - 1,
+    )
+    for key, late in LATE_DAYS.scan(books.view, asset, ended):
+        _, _, booked, class_ = LATE_DAYS.parts(key)
+        if booked > day:
+            found[class_] += compute_balance(account_key(ADDRESS_OF, class_, asset), late.balance, 0)
+    return found
+
+
+def _sum_results(source: Source, before: int, last: int) -> Counter[int]:
+    """Return income and cost by class after one day up to another, without closings of version 1."""
+    old, found = _load_balances(source, before), Counter[int]()
+    for class_, balance in _load_balances(source, last).items():
+        if is_income_or_cost(class_):
+            closed = source.books.walk_back(account_key(ADDRESS_OF, class_, source.asset, CLOSING_SUB))
+            swept = sum(one.signed for one in closed if before < source.books.day_of(one.time) <= last)
+            found[class_] = balance - old[class_] - swept
+    return Counter({class_: amount for class_, amount in found.items() if amount})
+
+
+def _year_before(day: int) -> int:
+    """Return the same day of the year before; that of a month's end is a month's end."""
+    earlier = add_months(day, -12)
+    return find_month_end(earlier) if day == find_month_end(day) else earlier
+
+
+def _list_lines(source: Source, year: int) -> dict[int, Line]:
+    view = source.books.view
+    funds = {FUNDS.parts(key)[0] for key, fund in FUNDS.scan(view) if fund.asset == source.asset}
+    return {
+        LINES.parts(key)[0]: line
+        for key, line in LINES.scan(view)
+        if line.year == year and line.fund in funds
+    }
+
+
+def _walk_lines(source: Source, lines: Mapping[int, Line], first: int) -> Iterator[tuple[Cell, ...]]:
+    for number, line in lines.items():
+        account = account_key(ADDRESS_OF, Chart.EXPENSES, source.asset, number)
+        spent = source.find_balance(account, source.last_day) - source.find_balance(account, first - 1)
+        words = source.place.say("of it: {name}", "其中：{name}", name=line.name)
+        yield _compare(source, None, words, spent, None, line.amount)
+
+
+def _compare(
+    source: Source, class_: int | None, words: str, amount: int, last_year: int | None, budget: int | None
+) -> tuple[Cell, ...]:
+    cells: list[Cell] = [class_, words, source.figure(amount)]
+    for other in (last_year, budget):
+        if other is None:
+            cells += [None] * 3
+            continue
+        more = amount - other
+        bp = mul_div(abs(more), 10_000, abs(other), Rounding.HALF_EVEN) if other else None
+        cells += [
+            source.figure(other),
+            source.figure(more),
+            None if bp is None else Figure(bp if more > 0 else -bp, 2),
+        ]
+    return tuple(cells)

@@ -1,0 +1,114 @@
+"""Letters that ask members whether their balances are right, and the auditor's list of them."""
+
+from collections.abc import Mapping, Sequence
+from html import escape
+from typing import Final, Literal, TypeAlias
+
+import msgspec
+
+from node.backoffice.audit.reply_codes import ReplyCode
+from node.common.i18n.translation import speak
+from node.common.i18n.vocabulary import reword
+
+SECOND_LETTER_SECONDS: Final = 14 * 86_400
+"""Who is silent for so long gets a second letter."""
+
+Answer: TypeAlias = Literal["agrees", "differs", "silent"]
+
+_LABELS: Final = {
+    "shares": ("Shares", "股金"),
+    "balances": ("Free balance", "可用余额"),
+    "savings": ("Savings", "存款"),
+    "loans": ("Loans, without interest", "贷款本金"),
+}
+_STYLE: Final = (
+    "body{font:12pt/1.5 sans-serif}section{break-after:page;max-width:40em;margin:3em auto}"
+    "td{padding:.2em 2em .2em 0}td+td{text-align:right}code{font-size:120%}"
+)
+
+
+class Letter(msgspec.Struct, rename="camel"):
+    """A letter, and what became of it.
+
+    Args:
+        amounts: as they are printed, by population.
+        written: times of the first letter and of the second.
+    """
+
+    member: int
+    number: int
+    amounts: dict[str, str]
+    written: list[int]
+    answer: Answer = "silent"
+
+    def needs_second(self, now: int) -> bool:
+        """Return whether the time for a second letter has come."""
+        is_silent = self.answer == "silent" and len(self.written) == 1
+        return is_silent and now - self.written[0] >= SECOND_LETTER_SECONDS
+
+
+class LetterList(msgspec.Struct, rename="camel"):
+    """The letters of one sample and day."""
+
+    engagement: int
+    commitment: str
+    day: str
+    letters: list[Letter]
+
+    def write_code(self, letter: Letter) -> str:
+        """Write the code of one of them."""
+        return ReplyCode(self.engagement, letter.member, letter.number).write()
+
+
+def render_letters(
+    book: LetterList,
+    letters: Sequence[Letter],
+    names: Mapping[int, str],
+    sender: tuple[str, str],
+    language: str,
+) -> str:
+    """Write letters as one page to print, a sheet each.
+
+    Args:
+        sender: name of the co-op, and where answers by post go.
+    """
+    say, (coop, contact) = speak(language), sender
+    sheets = []
+    for letter in letters:
+        code = book.write_code(letter)
+        heading = ("Are your balances right?", "对账函")
+        if len(letter.written) > 1:
+            heading = ("Second letter: are your balances right?", "对账函（第二次）")
+        lines = [
+            say(
+                "To member {n} {name}",
+                "致 {n} 号社员 {name}",
+                n=letter.member,
+                name=names.get(letter.member, ""),
+            ),
+            say(
+                "I audit the books of {coop}. They say that at the end of {day} you had:",
+                "本人受托审计 {coop} 的账目。账上记载，您在 {day} 日终有：",
+                coop=coop,
+                day=book.day,
+            ),
+        ]
+        rows = [
+            f"<tr><td>{escape(say(en, reword(zh)))}<td>{escape(letter.amounts[name])}"
+            for name, (en, zh) in _LABELS.items()
+            if name in letter.amounts
+        ]
+        by_post = say(
+            "Or mark one, sign, and send this sheet to me, not to the co-op's office: {contact}",
+            "也可以勾选一项并签名，把这张纸直接寄给审计员，不要交给柜台：{contact}",
+            contact=contact,
+        )
+        sheets.append(
+            f"<section><h1>{say(*heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
+            f"<table>{''.join(rows)}</table>"
+            f"<p>☐ {say('This is right:', '核对无误：')} <code>coop audit agree {code}</code>"
+            f"<p>☐ {say('This is not right:', '核对不符：')} <code>coop audit differ {code}</code>"
+            f"<p>{escape(by_post)}</section>"
+        )
+    head = f'<!doctype html><html lang="{escape(language)}"><meta charset="utf-8"><style>{_STYLE}</style>'
+    return "\n".join([f"{head}<title>{escape(coop)}</title>", *sheets, ""])

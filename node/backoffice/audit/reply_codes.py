@@ -1,0 +1,57 @@
+"""The code by which a member answers a reader's letter: `ENGAGEMENT-dddd-dddd-dddd`.
+
+Ten digits are the letter's number. The last two check them, the engagement and the member (mod 97), so a slip
+of the finger or a neighbour's letter is noticed before anything is signed.
+"""
+
+import re
+import secrets
+from typing import Final, NamedTuple, Self
+
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.parsing import straighten
+
+_LETTERS: Final = 10**10
+_CODE: Final = re.compile(r"([0-9]{1,9})[- ]([0-9]{4})[- ]?([0-9]{4})[- ]?([0-9]{2})([0-9]{2})")
+
+
+class ReplyCode(NamedTuple):
+    """A letter to a member."""
+
+    engagement: int
+    member: int
+    letter: int
+
+    @classmethod
+    def draw(cls, engagement: int, member: int) -> Self:
+        """Draw the code of a new letter."""
+        return cls(engagement, member, secrets.randbelow(_LETTERS))
+
+    @classmethod
+    def read(cls, text: str, member: int) -> Self:
+        """Read what a member typed.
+
+        Raises:
+            OperationError: letter.code.
+        """
+        if found := _CODE.fullmatch(straighten(text)):
+            code = cls(int(found[1]), member, int(found[2] + found[3] + found[4]))
+            if code.engagement and code._compute_check() == int(found[5]):
+                return code
+        raise OperationError(
+            "letter.code",
+            Bilingual("This is not the code of a letter to you.", "这不是给您的对账函上的回复码。"),
+            Bilingual("a digit is wrong, or the letter is somebody else's.", "有数字不对，或这是别人的信。"),
+            Bilingual(
+                "type it as in the letter, such as 1-4821-7730-1942", "请照信上输入，例如 1-4821-7730-1942"
+            ),
+        )
+
+    def write(self) -> str:
+        """Write it for the letter."""
+        digits = f"{self.letter:010}{self._compute_check():02}"
+        return f"{self.engagement}-{digits[:4]}-{digits[4:8]}-{digits[8:]}"
+
+    def _compute_check(self) -> int:
+        return int(f"{self.engagement}{self.member:010}{self.letter:010}") % 97

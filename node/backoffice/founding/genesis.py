@@ -1,0 +1,274 @@
+"""Build the genesis document from founding.toml and `cards/`.
+
+The bytes depend on these files alone: no clock, no chance, no path, no order of files, lines or comments. The
+time of day only says whether the beginning lies ahead.
+"""
+
+import hashlib
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, read_card
+from node.backoffice.founding.fingerprint import compute_founding_number
+from node.backoffice.founding.plan import Plan, read_plan
+from node.backoffice.founding.problems import Fault, FoundingRefused
+from node.backoffice.founding.programs import People, Program, make_programs
+from node.backoffice.founding.sections import ENGINES, OFFICES, VERSIONS
+from node.backoffice.terms.form import Terms
+from node.common.errors import OperationError, disk_errors
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import as_message
+from node.common.toml_file import read_toml_file
+from protocol.chain.genesis import Genesis, pin_versions
+from protocol.chain.validators import EpochRecord, Validator, order_validators
+from protocol.errors import Rejected
+from protocol.transition import apply_genesis
+from protocol.types import EpochNumber, Hash32, Height, PublicKey, TimeMs
+
+FOUNDING_FILE: Final = "founding.toml"
+CARDS_FOLDER: Final = "cards"
+GENESIS_FILE: Final = "genesis.bin"
+MEMBERS_BY_BITS: Final = ((8_000, 12), (130_000, 16))
+"""A state tree of 2^bits buckets serves so many members well: some 32 keys each, at most 64 a bucket."""
+TREE_BITS_MOST: Final = 20
+_PROGRAM: Final = re.compile(r"founding program (\d+)(?:, instruction \d+)?: (.*)", re.DOTALL)
+_REASON: Final = re.compile(r"Reason\(rule='(.*?)', limit=(.*), actual=(.*)\)", re.DOTALL)
+
+
+@dataclass(frozen=True, slots=True)
+class Founding:
+    """A founding document with all that it was made from."""
+
+    plan: Plan
+    people: People
+    genesis: Genesis
+    products: tuple[Terms, ...]
+
+    @property
+    def number(self) -> str:
+        """Return the founding number, which people compare."""
+        return compute_founding_number(self.genesis.compute_hash())
+
+
+def make_founding(folder: Path, now_ms: int) -> Founding:
+    """Make the founding document of a folder, and run it.
+
+    Raises:
+        FoundingRefused: with all faults at once.
+        OperationError: founding.toml or a card cannot be read at all.
+    """
+    faults: list[Fault] = []
+    plan = read_plan(read_toml_file(folder / FOUNDING_FILE), faults)
+    people = People(_collect_cards(_read_cards(folder, faults), faults))
+    bylaws = _read_bylaws(folder, plan, faults)
+    return make_document(plan, people, now_ms, faults, bylaws)
+
+
+def make_document(
+    plan: Plan, people: People, now_ms: int, faults: list[Fault], bylaws: Hash32 | None = None
+) -> Founding:
+    """Make the founding document of a plan, and run it.
+
+    Args:
+        faults: what was found before, while the plan was read.
+
+    Raises:
+        FoundingRefused: with all faults at once.
+    """
+    _find_missing(plan, people, faults)
+    begins: datetime | None = plan.begins  # None where a fault was found.
+    if begins is not None and begins.timestamp() * 1_000 > now_ms:
+        why = Bilingual(
+            "{isoformat} lies ahead; the first block would bear that time",
+            "{isoformat} 还没有到；第一个区块会记成那个时间",
+            isoformat=begins.isoformat(),
+        )
+        faults.append(Fault("found.begins", plan.file.locate("begins"), why))
+    if faults:
+        raise FoundingRefused(faults)
+    programs = make_programs(plan, people, bylaws, faults)
+    genesis = _assemble(plan, people, programs)
+    faults += _find_refused(genesis, programs)
+    if faults:
+        raise FoundingRefused(faults)
+    return Founding(plan, people, genesis, tuple([one.terms for one in programs if one.terms is not None]))
+
+
+def choose_tree_bits(members: int) -> int:
+    """Choose the size of the state tree for so many members."""
+    return next((bits for most, bits in MEMBERS_BY_BITS if members <= most), TREE_BITS_MOST)
+
+
+def _assemble(plan: Plan, people: People, programs: Sequence[Program]) -> Genesis:
+    cards = [people.cards[OPERATOR, name] for name in plan.operators.validators]
+    validators = [Validator(card.name, card.consensus_key or card.key, card.key) for card in cards]
+    return Genesis(
+        plan.chain,
+        TimeMs(int(plan.begins.timestamp()) * 1_000),
+        EpochRecord(
+            EpochNumber(0), ENGINES[plan.operators.engine], Height(1), order_validators(tuple(validators))
+        ),
+        choose_tree_bits(plan.members),
+        plan.utc_offset_seconds,
+        plan.trial,
+        pin_versions(tuple([program.value for program in programs]), VERSIONS),
+    )
+
+
+def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
+    """Run the founding programs, and say which of them the contracts refuse.
+
+    What was refused is left out and the rest tried again, as long as nothing else builds on it.
+    """
+    faults: list[Fault] = []
+    left = list(programs)
+    while True:
+        try:
+            values = tuple([program.value for program in left])
+            apply_genesis(replace(genesis, programs=pin_versions(values, VERSIONS)))
+        except Rejected as rejected:
+            found = _PROGRAM.fullmatch(rejected.detail)
+            if found is None:
+                faults.append(
+                    Fault(
+                        "found.program",
+                        FOUNDING_FILE,
+                        Bilingual(
+                            "the chain refuses it: {detail}",
+                            "不符合账本规定：{detail}",
+                            detail=as_message(rejected.detail),
+                        ),
+                    )
+                )
+                return faults
+            program = left.pop(int(found[1]))
+            why = Bilingual(
+                "{name}: the contract refuses it: {found}",
+                "{name}：不符合合约规定：{found}",
+                name=program.name,
+                found=_describe_reason(found[2]),
+            )
+            faults.append(Fault("found.program", program.place, why))
+            if program.terms is None:
+                return faults
+        else:
+            return faults
+
+
+def _describe_reason(text: str) -> str:
+    found = _REASON.fullmatch(text)
+    return (
+        text
+        if found is None
+        else Bilingual(
+            "{rule}, limit {limit}, here {actual}",
+            "{rule}，规定为 {limit}，这里是 {actual}",
+            rule=found[1],
+            limit=found[2],
+            actual=found[3],
+        )
+    )
+
+
+def _read_cards(folder: Path, faults: list[Fault]) -> list[tuple[str, Card]]:
+    """Read all cards, in order of their file names."""
+    with disk_errors("found.disk", Bilingual("read the cards", "读取卡片")):
+        paths = sorted((folder / CARDS_FOLDER).glob("*.toml"))
+    cards = []
+    for path in paths:
+        try:
+            cards.append((f"{CARDS_FOLDER}/{path.name}", read_card(read_toml_file(path))))
+        except FoundingRefused as refused:
+            faults += [replace(fault, place=f"{CARDS_FOLDER}/{fault.place}") for fault in refused.faults]
+        except OperationError as unreadable:
+            faults.append(Fault("found.card", f"{CARDS_FOLDER}/{path.name}", unreadable.why.without_stop()))
+    return cards
+
+
+def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> dict[tuple[str, str], Card]:
+    """Return the cards by purpose and name; no name occurs twice, and no two share a key."""
+    found: dict[tuple[str, str], Card] = {}
+    owners: dict[PublicKey, Card] = {}
+    for place, card in cards:
+        if (card.purpose, card.name) in found:
+            faults.append(
+                Fault(
+                    "found.card_twice",
+                    place,
+                    Bilingual(
+                        "there is another {purpose} card of {name}",
+                        "{name} 已另有一张 {purpose} 卡片",
+                        purpose=card.purpose,
+                        name=card.name,
+                    ),
+                )
+            )
+        found.setdefault((card.purpose, card.name), card)
+        for key in card.keys:
+            other = owners.setdefault(key, card)
+            if other is not card and other.name != card.name:
+                faults.append(
+                    Fault(
+                        "found.card_twice",
+                        place,
+                        Bilingual(
+                            "{name} and {card} have the same key",
+                            "{name} 和 {card} 的密钥相同",
+                            name=other.name,
+                            card=card.name,
+                        ),
+                    )
+                )
+    return found
+
+
+def _find_missing(plan: Plan, people: People, faults: list[Fault]) -> None:
+    """Find who is named in the plan and has brought no card."""
+    for name in plan.operators.validators or ():
+        if (OPERATOR, name) not in people.cards:
+            why = Bilingual(
+                "operator {name}: cards/ has no {name}.{operator}.toml",
+                "运营方 {name}：cards/ 中没有 {name}.{operator}.toml",
+                name=name,
+                operator=OPERATOR,
+            )
+            faults.append(Fault("found.missing_card", plan.file.locate("operators", "validators"), why))
+    for name in plan.board.members or ():
+        if (BOARD, name) not in people.cards:
+            why = Bilingual(
+                "board member {name}: cards/ has no {name}.{board}.toml",
+                "理事 {name}：cards/ 中没有 {name}.{board}.toml",
+                name=name,
+                board=BOARD,
+            )
+            faults.append(Fault("found.missing_card", plan.file.locate("board", "members"), why))
+    for office, names in plan.offices.items():
+        for name in names or ():
+            if people.find_officer(name) is None:
+                why = Bilingual(
+                    "{office} {name}: cards/ has no {name}.{officer}.toml",
+                    "{office} {name}：cards/ 中没有 {name}.{officer}.toml",
+                    office=office,
+                    name=name,
+                    officer=OFFICER,
+                )
+                faults.append(Fault("found.missing_card", plan.file.locate(OFFICES, office), why))
+
+
+def _read_bylaws(folder: Path, plan: Plan, faults: list[Fault]) -> Hash32 | None:
+    if not plan.bylaws:
+        return None
+    path = folder / plan.bylaws
+    if Path(plan.bylaws).name != plan.bylaws or not path.is_file():
+        why = Bilingual("this folder has no file {bylaws}", "文件夹中没有 {bylaws}", bylaws=plan.bylaws)
+        faults.append(Fault("found.bylaws", plan.file.locate("bylaws"), why))
+        return None
+    with (
+        disk_errors("found.disk", Bilingual("read {bylaws}", "读取 {bylaws}", bylaws=plan.bylaws)),
+        path.open("rb") as file,
+    ):
+        return Hash32(hashlib.file_digest(file, "sha256").digest())

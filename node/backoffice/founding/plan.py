@@ -1,0 +1,181 @@
+"""The plan of a co-op: founding.toml, parsed and checked.
+
+There are no defaults here: a later program reads the same file the same way. Cards map its names to keys
+(`cards.py`).
+"""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Final
+
+from node.backoffice.founding import sections
+from node.backoffice.founding.problems import Fault
+from node.backoffice.founding.value_formats import Names, read_keys
+from node.backoffice.terms.context import KINDS, Coop, Currency
+from node.backoffice.terms.form import Form, Key
+from node.backoffice.terms.notation import Money, Unreadable
+from node.common.i18n.message import Bilingual
+from node.common.toml_file import TomlFile
+from protocol.params import BFT_VALIDATORS_MIN, VALIDATORS_MAX
+
+CURRENCY_NUMBER: Final = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Calendar:
+    """When no vote ends: weekdays by name, holidays in days since 1970-01-01; when a year begins."""
+
+    zone: str
+    no_vote_ends_on: tuple[str, ...]
+    holidays: tuple[int, ...]
+    year_month: int
+
+
+@dataclass(frozen=True, slots=True)
+class Board:
+    """So many of these people decide together."""
+
+    threshold: int
+    members: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Operators:
+    """Whose nodes certify blocks, by which rule: raft or bft."""
+
+    engine: str
+    validators: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """A co-op that shall be founded; complete when no fault was found.
+
+    Args:
+        file: in which it stands, for the tables that are those of `node/backoffice/terms`.
+        members: so many are expected.
+        bylaws: name of a file beside founding.toml, or empty.
+        officers: `members` or `anybody`: who can hold offices that are for members later on.
+        coop: currency and price of a share, as amounts in the file mean them.
+        bank: what the bank account is called.
+        offices: who holds each office from the beginning.
+        parameters: values of the chain's parameters by name.
+    """
+
+    file: TomlFile
+    kind: str
+    name: str
+    chain: str
+    begins: datetime
+    members: int
+    bylaws: str
+    voting: str
+    officers: str
+    trial: bool
+    coop: Coop
+    bank: str
+    calendar: Calendar
+    board: Board
+    operators: Operators
+    offices: dict[str, tuple[str, ...]]
+    parameters: dict[str, int]
+
+    @property
+    def utc_offset_seconds(self) -> int:
+        """Return how far the co-op's calendar is ahead of UTC."""
+        offset = self.begins.utcoffset()
+        assert offset is not None, "the notation asks for one"
+        return int(offset.total_seconds())
+
+
+def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
+    """Read a founding file; what is wrong with it is added to the faults, and missing in the plan."""
+    bare = Coop(KINDS[0], (Currency(CURRENCY_NUMBER, "", 0),), 0)
+    own = {section.name for section in sections.OWN}
+    others = own | {sections.OFFICES, *sections.TABLES, *sections.LISTS}
+    top = {name: value for name, value in file.table.items() if name not in others}
+    values = read_keys(file, faults, bare, top, sections.TOP.keys)
+    del values["form"]
+
+    def read(section: Form) -> dict[str, Any]:
+        table = find_table(file, faults, section.name)
+        return read_keys(file, faults, bare, table, section.keys, section.name)
+
+    money = read(sections.CURRENCY)
+    offices = find_table(file, faults, sections.OFFICES)
+    holders = [Key(name, (), Names(), "") for name in offices]
+    plan = Plan(
+        file=file,
+        **values,
+        coop=_make_coop(file, faults, values["kind"], money),
+        bank=money["bank"],
+        calendar=Calendar(**read(sections.CALENDAR)),
+        board=Board(**read(sections.BOARD)),
+        operators=Operators(**read(sections.OPERATORS)),
+        offices=read_keys(file, faults, bare, offices, holders, sections.OFFICES),
+        parameters=read(sections.PARAMETERS),
+    )
+    _check_people(plan, faults)
+    return plan
+
+
+def find_table(file: TomlFile, faults: list[Fault], name: str) -> dict[str, Any]:
+    """Return a section of the file; an empty one, and a fault, when it has none."""
+    found = file.table.get(name)
+    if isinstance(found, dict):
+        return found
+    faults.append(
+        Fault(
+            "found.key",
+            file.locate(name),
+            Bilingual("[{name}] is missing, or is no table", "缺少 [{name}] 一节，或写法不对", name=name),
+        )
+    )
+    return {}
+
+
+def _make_coop(file: TomlFile, faults: list[Fault], kind: str | None, money: dict[str, Any]) -> Coop:
+    """Return what amounts mean: currency, and the price of a share."""
+    currency = Currency(CURRENCY_NUMBER, money["symbol"] or "", money["decimals"] or 0)
+    coop, price = Coop(kind or KINDS[0], (currency,), 0), 0
+    table = file.table.get("shares")
+    if isinstance(table, dict) and "price" in table:
+        try:
+            (price,) = Money().read(table["price"], coop)  # type: ignore[assignment]
+        except Unreadable:
+            pass  # Said when the table itself is read.
+    return Coop(coop.kind, coop.currencies, price)
+
+
+def _check_people(plan: Plan, faults: list[Fault]) -> None:
+    """Find numbers of people with which nothing can be decided."""
+
+    def refuse(slug: str, section: str, key: str, why: Bilingual) -> None:
+        faults.append(Fault(slug, plan.file.locate(section, key), why))
+
+    board, operators = plan.board, plan.operators
+    members, count = len(board.members or ()), len(operators.validators or ())
+    if members < (board.threshold or 1):
+        why = Bilingual(
+            "{threshold} of {members} can never be reached",
+            "总共 {members} 人，永远凑不齐 {threshold} 人",
+            threshold=board.threshold or 1,
+            members=members,
+        )
+        refuse("found.threshold", "board", "threshold", why)
+    if not 1 <= count <= VALIDATORS_MAX:
+        why = Bilingual(
+            "a chain has 1 to {most} operators, here are {count}",
+            "运营方须有 1 至 {most} 家，这里有 {count} 家",
+            most=VALIDATORS_MAX,
+            count=count,
+        )
+        refuse("found.engine", "operators", "validators", why)
+    elif operators.engine == "bft" and count < BFT_VALIDATORS_MIN:
+        why = Bilingual(
+            "bft needs {least} operators, here are {count}",
+            "bft 至少需要 {least} 家运营方，这里有 {count} 家",
+            least=BFT_VALIDATORS_MIN,
+            count=count,
+        )
+        refuse("found.engine", "operators", "engine", why)

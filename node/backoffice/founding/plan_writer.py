@@ -1,0 +1,105 @@
+"""Write founding.toml with every value in it: the given ones, and defaults for the rest.
+
+So a reader of the file sees all that will count, and making the chain needs no defaults.
+"""
+
+import tomllib
+from datetime import date, datetime
+from functools import cache
+from pathlib import Path
+from typing import Any, Final
+
+from node.backoffice.founding import sections
+from node.backoffice.founding.plan import CURRENCY_NUMBER
+from node.backoffice.terms.context import Coop, Currency
+from node.backoffice.terms.form import LIKE, Form, read_terms, write_terms
+from node.backoffice.terms.governance import CASHIER
+from node.backoffice.terms.notation import Money
+from node.backoffice.terms.templates import list_usual
+from node.backoffice.terms.toml_writer import COMMENT_COLUMN, format_table, format_value
+from protocol.contracts.parameters import BY_NAME
+from protocol.types import Address
+
+USUAL: Final = Path(__file__).with_name("kinds.toml")
+HEADER: Final = """\
+# Founding file of a co-operative. Change what you like, read it with the board, then: coopd found make FOLDER
+# Every value is written out: nothing else counts. Amounts and rates are text.
+"""
+
+
+@cache
+def _load_usual() -> dict[str, Any]:
+    return tomllib.loads(USUAL.read_text(encoding="utf-8"))
+
+
+def find_usual(kind: str, section: str = "") -> dict[str, Any]:
+    """Return what is usual for a kind of co-operative in a section that only a founding has."""
+    if section == sections.PARAMETERS.name:
+        return {parameter.name: parameter.default for parameter in BY_NAME.values()}
+    usual = _load_usual()
+    found = {**usual["all"], **usual[kind]}
+    return found.get(section, {}) if section else found
+
+
+def write_founding(said: dict[str, Any]) -> str:
+    """Write a founding file.
+
+    Args:
+        said: as it stands in TOML, with `kind` and `currency`; what is left out becomes what is usual.
+
+    Raises:
+        BadTerms: a table that other contracts know, too, cannot be read.
+        Unreadable: the price of a share cannot be read.
+    """
+    kind = said["kind"]
+    currency = Currency(CURRENCY_NUMBER, said["currency"]["symbol"], said["currency"]["decimals"])
+    shares = {"price": find_usual(kind)["price"], **said.get("shares", {})}
+    (price,) = Money().read(shares["price"], Coop(kind, (currency,), 0))
+    assert type(price) is int
+    coop = Coop(kind, (currency,), price, find_address=lambda name: Address(bytes(20)))
+    parts = [HEADER, _write_own(sections.TOP, {"form": sections.FORM, **said}, coop)]
+    parts += [_write_own(section, said.get(section.name, {}), coop) for section in sections.OWN]
+    offices = said.get(sections.OFFICES, {})
+    parts.append("\n".join([f"[{sections.OFFICES}]", *[f"{n} = {_format(offices[n])}" for n in offices], ""]))
+    for name, form in sections.TABLES.items():
+        table = shares if name == "shares" else said.get(name, {})
+        parts.append(_write_terms(form, table, coop, f"[{name}]"))
+    for name, form in sections.LISTS.items():
+        tables = said.get(name) or [{LIKE: template} for template in list_usual(form.name, kind)]
+        parts += [_write_terms(form, table, coop, f"[[{name}]]") for table in tables]
+    return "\n".join(parts)
+
+
+def _write_own(section: Form, said: dict[str, Any], coop: Coop) -> str:
+    values = {**find_usual(coop.kind, section.name), **said}
+    lines = [f"[{section.name}]"] if section.name else []
+    for key in section.keys:
+        if key.name in values:
+            lines.append(f"{f'{key.name} = {_format(values[key.name])}':<{COMMENT_COLUMN}} # {key.doc}")
+    return "\n".join(lines) + "\n"
+
+
+def _write_terms(form: Form, said: dict[str, Any], coop: Coop, header: str) -> str:
+    """Write a table that a contract knows, without currency and cashier: they stand elsewhere."""
+    who = {"cashier": "any"} if form is CASHIER else {}
+    table = write_terms(form, read_terms(form, {**said, **who}, coop).arguments, coop)
+    return format_table(form, {n: v for n, v in table.items() if n not in ("currency", *who)}, header)
+
+
+def _format(value: Any) -> str:
+    if isinstance(value, date | datetime):
+        return value.isoformat()
+    if isinstance(value, list):
+        return "[" + ", ".join(map(_format, value)) + "]"
+    return format_value(value)
+
+
+def find_lost(said: dict[str, Any], written: dict[str, Any], *path: str) -> list[str]:
+    """List the keys that somebody has written and that the whole file does not have."""
+    lost = []
+    for name, value in said.items():
+        if name not in written and name not in (LIKE, "currency"):
+            lost.append(".".join([*path, name]))
+        elif isinstance(value, dict) and isinstance(written.get(name), dict):
+            lost += find_lost(value, written[name], *path, name)
+    return lost

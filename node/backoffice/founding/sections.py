@@ -1,0 +1,137 @@
+"""The keys of founding.toml: how each value is written, and what it means, which is the comment beside it.
+
+Most sections are tables of `node/backoffice/terms`, which a co-op can decide about later in the same words;
+those that only a founding has are declared here.
+"""
+
+from typing import Final
+
+from node.backoffice.founding.value_formats import Days, Moment, Names, Number, OneOf, Shaped
+from node.backoffice.terms.context import KINDS
+from node.backoffice.terms.form import Form, Key
+from node.backoffice.terms.governance import ADMISSION, CASHIER, FUND, SECURITY, TIERS
+from node.backoffice.terms.notation import Notation, Words, YesNo
+from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
+from node.common.i18n.message import Bilingual
+from protocol.builtins import REGISTRY
+from protocol.chain.validators import EngineKind
+from protocol.contracts import opening
+from protocol.contracts.audit import records as audit
+from protocol.contracts.parameters import BY_NAME
+from protocol.contracts.surplus import records as surplus
+from protocol.params import (
+    ASSET_DECIMALS_MAX,
+    CHAIN_NAME_BYTES_MAX,
+    POLICY_LEAVES_MAX,
+    SYMBOL_CHARS_MAX,
+)
+
+FORM: Final = 1
+"""Version of the keys, and of the programs that they give."""
+_IN_VERSION_2: Final = (
+    "auth",
+    "registry",
+    "assets",
+    "members",
+    "treasury",
+    "voting",
+    "shares",
+    "savings",
+    "lending",
+    "security",
+)
+VERSIONS: Final = tuple(
+    sorted(
+        [
+            (opening.CONTRACT.id, 1),
+            (surplus.ID, 1),
+            (audit.ID, 1),
+            *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2],
+        ]
+    )
+)
+"""Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
+MEMBERS_MAX: Final = 1_000_000
+"""Members that a chain can be founded for."""
+WEEKDAYS: Final = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
+ANYBODY: Final = "anybody"
+ENGINES: Final = {"raft": EngineKind.RAFT, "bft": EngineKind.BFT}
+_CHAIN: Final = rf"[a-z0-9][a-z0-9-]{{1,{CHAIN_NAME_BYTES_MAX - 2}}}[a-z0-9]"
+
+
+def _section(name: str, *keys: tuple[str, Notation, str]) -> Form:
+    return Form(name, "", tuple([Key(key, (), notation, doc) for key, notation, doc in keys]))
+
+
+TOP: Final = _section(
+    "",
+    ("form", Number(FORM, FORM), "version of this file"),
+    ("kind", OneOf(KINDS), ", ".join(KINDS)),
+    (
+        "name",
+        Shaped(r"[^\x00-\x1f]{1,64}", Bilingual("a name of 1 to 64 characters", "1 至 64 个字符的名称")),
+        "of the co-operative",
+    ),
+    (
+        "chain",
+        Shaped(
+            _CHAIN,
+            Bilingual(
+                "3 to {most} of a-z, 0-9 and -",
+                "3 至 {most} 个字符，只用 a-z、0-9 和 -",
+                most=CHAIN_NAME_BYTES_MAX,
+            ),
+        ),
+        "short name; wallets show it",
+    ),
+    ("begins", Moment(), "its offset is that of the calendar for ever"),
+    ("members", Number(1, MEMBERS_MAX), "expected in ten years; the state tree is made for so many"),
+    ("bylaws", Words(), "file in this folder, whose digest is put on record; empty: none yet"),
+    ("voting", OneOf(("standard",)), "types of votes with their days and quorums"),
+    ("officers", OneOf(("members", ANYBODY)), "who can be treasurer or decide on loans"),
+    ("trial", YesNo(), "true: to try things out, with a clock that can be moved; never for real money"),
+)
+CURRENCY: Final = _section(
+    "currency",
+    (
+        "symbol",
+        Shaped(rf"[A-Z0-9]{{1,{SYMBOL_CHARS_MAX}}}", Bilingual("a code such as KES", "一个代码，例如 CNY")),
+        "code",
+    ),
+    ("decimals", Number(0, ASSET_DECIMALS_MAX), "digits after the point"),
+    ("bank", Words(), "what lies there; the rest is cash"),
+)
+CALENDAR: Final = _section(
+    "calendar",
+    ("zone", Words(), "where the co-op is"),
+    ("no_vote_ends_on", Names(WEEKDAYS), "weekdays"),
+    ("holidays", Days(), "on which no vote ends, either"),
+    ("year_month", Number(1, 12), "with which the business year begins"),
+)
+BOARD: Final = _section(
+    "board",
+    ("threshold", Number(1, POLICY_LEAVES_MAX), "so many of them decide together"),
+    ("members", Names(), "names on cards"),
+)
+OPERATORS: Final = _section(
+    "operators",
+    ("engine", OneOf(tuple(ENGINES)), "raft: 1 to 100; bft: at least 4"),
+    ("validators", Names(), "names on cards"),
+)
+PARAMETERS: Final = _section(
+    "parameters", *[(p.name, Number(p.low, p.high), p.doc[0].lower() + p.doc[1:-1]) for p in BY_NAME.values()]
+)
+OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, PARAMETERS)
+"""Sections that only a founding has."""
+
+OFFICES: Final = "offices"
+TABLES: Final = {
+    "shares": SHARES,
+    "admission": ADMISSION,
+    "cashiers": CASHIER,
+    "payments": TIERS,
+    "security": SECURITY,
+}
+"""Sections that are one table of `node/backoffice/terms`; that of cashiers counts for each of them."""
+LISTS: Final = {"funds": FUND, "savings": SAVINGS, "loans": LOAN}
+"""Lists of such tables, in the order in which they need each other."""

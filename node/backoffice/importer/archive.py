@@ -1,0 +1,192 @@
+"""The sealed archive of the old books. Its head says in words how to open it without this program."""
+
+import io
+import zipfile
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.importer.parsing.findings import printable
+from node.backoffice.importer.parsing.input_files import list_input
+from node.common.errors import OperationError, disk_errors
+from node.common.files import wipe, write_new
+from node.common.i18n.message import Bilingual
+from node.wallet import paper_key
+from protocol.crypto import sha256
+
+SUFFIX: Final = ".sealed"
+HEAD: Final = b"""\
+coopd sealed books 1
+Open with: coopd books unseal FILE --out FOLDER
+Or by hand: after the empty line follow a nonce of 12 bytes, a ZIP file encrypted with AES-256-GCM, and
+its tag of 16 bytes. The AES key is the SHA-256 of the 24 signs of the archive key, without hyphens.
+The SHA-256 of this whole file is on record in the co-op's ledger: coop query docs find 0xDIGEST
+
+"""
+ARCHIVE_BYTES_MAX: Final = 1_000_000_000
+"""Of all files together, unpacked; they are held in memory."""
+
+_NOT_OPENED: Final = Bilingual("The archive was not opened.", "没有打开档案。")
+
+
+def pack(files: Mapping[str, bytes], key: str) -> bytes:
+    """Return the archive of files, by their relative names."""
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in files.items():
+            archive.writestr(zipfile.ZipInfo(name), content, zipfile.ZIP_DEFLATED)
+    return HEAD + paper_key.seal(key, packed.getvalue())
+
+
+def unpack(archive: bytes, key: str) -> dict[str, bytes]:
+    """Return the files of an archive.
+
+    Raises:
+        OperationError: archive.key, archive.malformed, archive.size.
+    """
+    if not archive.startswith(HEAD):
+        raise _malformed()
+    packed = paper_key.unseal(key, archive[len(HEAD) :])
+    if packed is None:
+        raise OperationError(
+            "archive.key",
+            _NOT_OPENED,
+            Bilingual(
+                "the key is of another archive, or the file was changed.",
+                "密码属于另一份档案，或文件被改动过。",
+            ),
+            Bilingual("look for the other key, or another copy", "请找另一个密码，或另一份副本"),
+        )
+    try:
+        with zipfile.ZipFile(io.BytesIO(packed)) as files:
+            check_size(sum(one.file_size for one in files.infolist()))
+            found = {name: files.read(name) for name in files.namelist()}
+    except zipfile.BadZipFile:
+        raise _malformed() from None
+    if any(name.startswith("/") or ".." in name.split("/") for name in found):
+        raise _malformed()
+    return found
+
+
+def check_size(size: int) -> None:
+    """Check the bytes of all files of an archive.
+
+    Raises:
+        OperationError: archive.size.
+    """
+    if size > ARCHIVE_BYTES_MAX:
+        raise OperationError(
+            "archive.size",
+            Bilingual("The files are too large for an archive.", "文件太大，不能放进一份档案。"),
+            Bilingual(
+                "they have {size:,} bytes, the limit is {most:,}.",
+                "共 {size:,} 字节，上限 {most:,}。",
+                size=size,
+                most=ARCHIVE_BYTES_MAX,
+            ),
+            Bilingual("keep only the books in the folder", "请只把账簿留在文件夹里"),
+        )
+
+
+def read_files(folder: Path, paths: list[Path]) -> dict[str, bytes]:
+    """Read files of a folder by the names that they get in an archive.
+
+    Raises:
+        OperationError: archive.disk, archive.size.
+    """
+    with disk_errors("archive.disk", Bilingual("read the old books", "读取旧账")):
+        check_size(sum(path.stat().st_size for path in paths))
+        files = {}
+        for path in paths:
+            name = _name_of(path, folder)
+            while name in files:  # two names that differ only in signs which cannot be kept
+                name += "_"
+            files[name] = path.read_bytes()
+        return files
+
+
+def list_open_copies(folder: Path) -> list[Path]:
+    """List the files that people have put into a folder; the answers are not among them."""
+    return [path for path in list_input(folder) if path.is_file()]
+
+
+def save_archive(folder: Path, archive: bytes) -> Path:
+    """Write an archive under a name of its own.
+
+    Raises:
+        OperationError: archive.disk.
+    """
+    path = folder / f"old-books-{sha256(archive).hex()[:8]}{SUFFIX}"
+    with disk_errors("archive.disk", Bilingual("write the archive", "写入档案")):
+        write_new(path, archive)
+    return path
+
+
+def find_archive(folder: Path, key: str) -> tuple[Path, bytes, dict[str, bytes]]:
+    """Return the archive of a folder that a key opens, its bytes and its files.
+
+    Raises:
+        OperationError: archive.key, archive.disk.
+    """
+    for path in sorted(folder.glob(f"*{SUFFIX}")):
+        with disk_errors("archive.disk", Bilingual("read the archive", "读取档案")):
+            archive = path.read_bytes()
+        with suppress(OperationError):
+            return path, archive, unpack(archive, key)
+    raise OperationError(
+        "archive.key",
+        _NOT_OPENED,
+        Bilingual(
+            "{folder} has none that this key opens.", "{folder} 中没有这个密码能打开的档案。", folder=folder
+        ),
+        Bilingual(
+            "put it back, or seal again: coopd books seal", "请把档案放回，或重新加密保存：coopd books seal"
+        ),
+    )
+
+
+def write_files(files: Mapping[str, bytes], out: Path) -> None:
+    """Write the files of an archive into a folder; none replaces another.
+
+    Raises:
+        OperationError: archive.disk.
+    """
+    with disk_errors("archive.disk", Bilingual("write the old books", "写出旧账")):
+        for name, content in files.items():
+            (out / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            write_new(out / name, content)
+
+
+def erase_archived(paths: list[Path], files: Mapping[str, bytes]) -> Iterator[Path]:
+    """Destroy each of these files whose content an archive has, and yield it.
+
+    Raises:
+        OperationError: archive.disk.
+    """
+    contents = set(files.values())
+    with disk_errors("archive.disk", Bilingual("erase the open copies", "销毁未加密的副本")):
+        for path in paths:
+            if path.read_bytes() in contents:
+                # Writing over a link would destroy a file elsewhere.
+                if path.is_symlink() or path.stat().st_nlink > 1:
+                    path.unlink()
+                else:
+                    path.chmod(0o600)
+                    wipe(path)
+                yield path
+
+
+def _name_of(path: Path, folder: Path) -> str:
+    return printable(path.relative_to(folder).as_posix())
+
+
+def _malformed() -> OperationError:
+    return OperationError(
+        "archive.malformed",
+        _NOT_OPENED,
+        Bilingual("this is no archive of old books, or it was changed.", "这不是旧账档案，或它被改动过。"),
+        Bilingual(
+            "name the file that this made: coopd books seal", "请指定这条命令生成的文件：coopd books seal"
+        ),
+    )

@@ -1,0 +1,228 @@
+"""Make the opening book of a chain from the old books: numbers, claim codes, register and parts."""
+
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Final, TypeVar
+
+from node.backoffice.founding.cards import OPERATOR
+from node.backoffice.founding.genesis import FOUNDING_FILE, Founding, make_founding
+from node.backoffice.founding.problems import FoundingRefused
+from node.backoffice.importer.activation_codes import draw_addressee, has_codes, open_codes, seal_codes
+from node.backoffice.importer.chain_facts import CoopFacts, ask_facts, refuse_chain
+from node.backoffice.importer.import_calls import Conversion, Founders, Office, refuse_books
+from node.backoffice.importer.opening_book import (
+    OpeningBook,
+    has_book,
+    is_printed,
+    is_proposed,
+    read_book,
+    remove_book,
+    write_book,
+)
+from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ignore_progress, name_address
+from node.backoffice.importer.source_data import Given, OldBooks
+from node.backoffice.importer.submit import Stage, check_cut_over, find_state
+from node.client.json_values import to_hex
+from node.common.amounts import format_amount
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.wallet.activation import derive_letter_key, draw_code
+from protocol.addresses import parse_address
+from protocol.contracts.auth import REGISTRAR
+
+T = TypeVar("T")
+
+_NOT_MADE: Final = Bilingual("The opening book was not made.", "没有生成期初账。")
+
+
+def make_book(
+    folder: Path,
+    books: OldBooks,
+    chain: Chain,
+    registrar: Registrar,
+    *,
+    founding: Path | None = None,
+    again: bool = False,
+    progress: Progress = ignore_progress,
+) -> OpeningBook:
+    """Write the book and its codes into the folder, and the register into the registrar's vault.
+
+    Nothing is sent. Members keep the codes of an earlier book, so the same files give the same book.
+
+    Args:
+        founding: folder of founding.toml and the cards, for those who have keys or offices already.
+        again: replace a book from which letters were printed, or that was proposed.
+
+    Raises:
+        OperationError: books.*, desk.draws_code, papers.*.
+    """
+    genesis, vault = chain.genesis, registrar.vault
+    before = read_book(folder, genesis) if has_book(folder, genesis) else None
+    if before is not None and find_state(chain, before).stage is not Stage.NOT_BEGUN:
+        raise _begun(folder)
+    founders, facts = _read_founders(chain, founding), ask_facts(chain, books.given.asset)
+    _check_given(books.given, facts)
+    check_cut_over(chain, books.given.cut_over)
+    _check_office(chain, registrar)
+    check_may_draw(chain, registrar)
+    earlier = open_codes(folder, genesis, vault) if has_codes(folder, genesis) else {}
+    addressees = {
+        one.number: draw_addressee(
+            one.name, one.village, has_card=bool(one.card), before=earlier.get(one.number)
+        )
+        for one in books.members
+    }
+    conversion = Conversion(books, genesis.name, facts, founders, addressees, vault)
+    book = conversion.make_book(lambda done: progress(Step.MEMBERS, done, len(books.members)))
+    if before is not None and before.compute_root() != book.compute_root():
+        if not again and (is_printed(folder, genesis) or is_proposed(folder, genesis)):
+            raise _in_use(is_printed=is_printed(folder, genesis))
+        remove_book(folder, genesis)
+        for commitment in set(before.register) - set(book.register):
+            vault.erase(commitment)
+    # The book comes last: where there is one, its codes and its register are on the disk.
+    seal_codes(folder, genesis, vault, addressees)
+    vault.keep_all(_count(conversion.register, progress))
+    write_book(folder, genesis, book)
+    return book
+
+
+def check_may_draw(chain: Chain, registrar: Registrar) -> None:
+    """Check that who sees the codes could not use them alone, unless the co-op has no other desk.
+
+    Raises:
+        OperationError: desk.draws_code, or claim.no_desk when nobody could complete a claim.
+    """
+    key = derive_letter_key(chain.genesis.name, draw_code()).public_key
+    officers = [parse_address(one)[1] for one in chain.call("claim_prepare", key=to_hex(key))["officers"]]
+    if registrar.address in officers and len(officers) > 1:
+        raise OperationError(
+            "desk.draws_code",
+            Bilingual("No claim codes were drawn or shown.", "没有生成或显示开户码。"),
+            Bilingual(
+                "you hold the office desk: with the codes you could act for every member alone.",
+                "您担任柜台职务，知道开户码就能独自动用所有社员的账户。",
+            ),
+            Bilingual(
+                "ask a colleague without that office: --wallet DIR --as NAME",
+                "请交给不担任这个职务的同事：--wallet 文件夹 --as 密钥名",
+            ),
+        )
+
+
+def _check_office(chain: Chain, registrar: Registrar) -> None:
+    """Check that the register goes to a registrar: later tags must be made with the same secret."""
+    address = name_address(chain, registrar.address)
+    if REGISTRAR not in chain.call("auth_roles", address=address)["value"]:
+        raise OperationError(
+            "books.registrar",
+            _NOT_MADE,
+            Bilingual(
+                "names and papers go to a registrar, and {address} is none.",
+                "姓名和证件须交登记员保管，而 {address} 不是登记员。",
+                address=address,
+            ),
+            Bilingual(
+                "name a registrar's key: --wallet DIR --as NAME",
+                "请指定登记员的密钥：--wallet 文件夹 --as 密钥名",
+            ),
+        )
+
+
+def _read_founders(chain: Chain, folder: Path | None) -> Founders:
+    """Read who has a card; only a founding's own folder shows that a chain of development is no demo."""
+    if folder is None:
+        if chain.genesis.is_dev:
+            raise refuse_chain(
+                Bilingual(
+                    "it is one of development, whose keys may be public.",
+                    "这是开发用的账本，密钥可能是公开的。",
+                ),
+                Bilingual(
+                    "found one for it: coopd found --rehearsal; or name the folder of its founding: "
+                    "--founding DIR",
+                    "请另建一本演练账：coopd found --rehearsal；或指定它的创立文件夹：--founding 文件夹",
+                ),
+            )
+        return Founders({})
+    founding = _read_founding(chain, folder)
+    plan, people = founding.plan, founding.people
+    offices = []
+    for role, cards in plan.offices.items():
+        terms = chain.call("members_role", role=role)["value"]
+        if terms is not None and terms["membersOnly"]:
+            offices += [Office(card, role, int(terms["termSecondsMax"])) for card in cards]
+    names = [name for purpose, name in people.cards if purpose != OPERATOR]
+    return Founders({name: people.address_of(name) for name in names}, tuple(sorted(offices)))
+
+
+def _read_founding(chain: Chain, folder: Path) -> Founding:
+    try:
+        founding = make_founding(folder, chain.read_clock() * 1_000)
+    except FoundingRefused:
+        founding = None
+    if founding is None or founding.genesis != chain.genesis:
+        raise refuse_chain(
+            Bilingual(
+                "{file} and its cards are not what it was founded with.",
+                "{file} 及其卡片与创立时的不一致。",
+                file=folder / FOUNDING_FILE,
+            ),
+            Bilingual(
+                "name the folder as it was accepted: --founding DIR",
+                "请指定当时接受的创立文件夹：--founding 文件夹",
+            ),
+        )
+    return founding
+
+
+def _check_given(given: Given, facts: CoopFacts) -> None:
+    decimals = facts.currency.decimals
+    if (given.decimals, given.share_par) != (decimals, facts.share_par):
+        why = Bilingual(
+            "the files were read with shares of {read}, and those of the chain cost {own}",
+            "读取文件时每股按 {read} 计，账本上每股为 {own}",
+            read=format_amount(given.share_par, given.decimals),
+            own=format_amount(facts.share_par, decimals),
+        )
+        raise refuse_books([why])
+
+
+def _count(records: Sequence[T], progress: Progress) -> Iterator[T]:
+    for done, record in enumerate(records, 1):
+        yield record
+        progress(Step.REGISTER, done, len(records))
+
+
+def _begun(folder: Path) -> OperationError:
+    return OperationError(
+        "books.begun",
+        _NOT_MADE,
+        Bilingual("the chain has begun the one that is there.", "账本已经开始导入现有的期初账。"),
+        Bilingual(
+            "go on with it: coopd books load {folder}; afterwards correct it by bookings",
+            "请继续导入：coopd books load {folder}；有错请在导入后记账更正",
+            folder=folder,
+        ),
+    )
+
+
+def _in_use(*, is_printed: bool) -> OperationError:
+    printed = Bilingual(
+        "it would differ from the one whose letters are printed: their codes would stay valid, but numbers "
+        "and balances on them may not.",
+        "新的期初账与已打印的开户信不同：开户码仍然有效，但信上的编号和余额可能不对。",
+    )
+    proposed = Bilingual(
+        "it would differ from the one that the board or the members were asked to decide.",
+        "新的期初账与已提请理事会或社员决定的那一份不同。",
+    )
+    return OperationError(
+        "books.in_use",
+        _NOT_MADE,
+        printed if is_printed else proposed,
+        Bilingual(
+            "withdraw the letters or the proposal, then add --again",
+            "请先收回开户信或撤回提议，再加上 --again",
+        ),
+    )

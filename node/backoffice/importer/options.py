@@ -1,0 +1,177 @@
+"""What the commands of `coopd books` know ahead of the files: from options, a file, or the founded co-op."""
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+from cyclopts import Parameter
+
+from node.cli.session import session
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, verbatim
+
+if TYPE_CHECKING:
+    from node.backoffice.importer.parsing.context import Known
+    from node.backoffice.importer.source_data import Given
+    from node.cli.operator.target_node import Place
+
+Names = Annotated[tuple[str, ...], Parameter(negative=())]
+
+
+@Parameter(name="*")
+@dataclass(frozen=True)
+class GivenOptions:
+    """Options of every command that reads a folder.
+
+    Args:
+        cut_over: Last day of the old books; without it, the one in answers.toml or in the files.
+        currency: Such as KES; without it, that of the co-op. So for the options below.
+        decimals: Digits of the currency after the point.
+        share_price: As in 500.00.
+        savings: Name of a savings product; repeat it for each.
+        loans: Name of a loan product; repeat it for each.
+        funds: Name of a fund; repeat it for each.
+        cards: Name on the founding card of somebody of the board, or an officer; repeat it for each.
+        given: JSON file that says all of this, to read without a node.
+    """
+
+    cut_over: str | None = None
+    currency: str | None = None
+    decimals: int | None = None
+    share_price: str | None = None
+    savings: Names = ()
+    loans: Names = ()
+    funds: Names = ()
+    cards: Names = ()
+    given: Path | None = None
+
+
+def find_given(folder: Path, options: GivenOptions) -> "Given":
+    """Return what is known ahead of the files of a folder; say where the cut-over day is from.
+
+    Raises:
+        Failure: the currency or the price of a share is said nowhere.
+        OperationError: an option or a file cannot be read, or no cut-over day is known.
+    """
+    from datetime import date
+
+    from node.backoffice.founding.locale_defaults import usual_decimals
+    from node.backoffice.importer.parsing.answers_file import list_answered_cards
+    from node.backoffice.importer.parsing.context import Known, find_cut_over, load_known
+    from node.backoffice.importer.source_data import Given
+    from node.common.parsing import read_amount, read_date, read_number
+    from protocol.params import ASSET_DECIMALS_MAX
+
+    day = None if options.cut_over is None else read_date(options.cut_over)
+    asset = options.currency.strip().upper() if options.currency else None
+    decimals = (
+        None
+        if options.decimals is None
+        else read_number(options.decimals, 0, ASSET_DECIMALS_MAX, "--decimals")
+    )
+    said = Known(day, asset, decimals, None, options.savings, options.loans, options.funds, options.cards)
+    known = said.over(load_known(options.given) if options.given else _ask_co_op(asset))
+    if known.asset is None:
+        raise _not_given(verbatim("--currency"))
+    decimals = usual_decimals(known.asset) if known.decimals is None else known.decimals
+    par = (
+        known.share_par
+        if options.share_price is None
+        else read_amount(options.share_price, decimals, known.asset)
+    )
+    if par is None:
+        raise _not_given(verbatim("--share-price"))
+    if (day := known.cut_over) is None:
+        day, source = find_cut_over(folder, date.today())
+        session.terminal.note(session.terminal.translate(source))
+    cards = known.cards or list_answered_cards(folder)
+    return Given(
+        day,
+        known.asset,
+        decimals,
+        par,
+        known.savings_products,
+        known.loan_products,
+        known.funds,
+        cards,
+        known.loan_terms,
+    )
+
+
+def find_only(options: GivenOptions) -> str | None:
+    """Return the one kind that the file of --given says to read."""
+    from node.backoffice.importer.parsing.context import load_known
+
+    return load_known(options.given).only if options.given else None
+
+
+def _ask_co_op(asset: str | None) -> "Known":
+    """Return what the co-op of this node has in a currency: as its chain says, else as it was founded."""
+    from dataclasses import replace
+
+    from node.backoffice.founding.cards import BOARD, OFFICER
+    from node.backoffice.founding.genesis import CARDS_FOLDER
+    from node.backoffice.importer.parsing.context import Known, read_genesis
+    from node.cli.operator.found_alone import FOUNDING_FOLDER
+    from node.cli.operator.target_node import find_place
+    from node.common.errors import OperationError
+
+    try:
+        place = find_place()
+    except Failure:
+        return Known()
+    if not place.configs[0].genesis_path.exists():
+        return Known()
+    try:
+        known = _ask_chain(place, asset)
+    except OperationError:
+        known = read_genesis(place.genesis)
+        if asset not in (None, known.asset):
+            return Known()
+    cards = place.configs[0].home / FOUNDING_FOLDER / CARDS_FOLDER
+    names = {
+        path.name.partition(".")[0]
+        for purpose in (BOARD, OFFICER)
+        for path in cards.glob(f"*.{purpose}.toml")
+    }
+    return replace(known, cards=tuple(sorted(names)))
+
+
+def _ask_chain(place: "Place", asset: str | None) -> "Known":
+    from node.backoffice.importer.chain_facts import ask_facts
+    from node.backoffice.importer.connection import open_chain
+    from node.backoffice.importer.parsing.context import Known, make_terms
+
+    chain = open_chain(place)
+    facts = ask_facts(chain, asset)
+    products = [
+        row for row in chain.call("lending_products")["value"] if int(row["product"]) in facts.loans.values()
+    ]
+    return Known(
+        asset=facts.currency.symbol,
+        decimals=facts.currency.decimals,
+        share_par=facts.share_par or None,
+        savings_products=tuple(facts.savings),
+        loan_products=tuple(facts.loans),
+        funds=tuple(facts.funds),
+        loan_terms=tuple(
+            make_terms(row["name"], int(row["ratePpm"]), int(row["method"])) for row in products
+        ),
+    )
+
+
+def _not_given(option: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("The books cannot be read yet.", "还不能读取旧账。"),
+        Bilingual(
+            "no co-op is founded here, and {option} is missing.",
+            "这里还没有创立合作社，也没有给出 {option}。",
+            option=option,
+        ),
+        Bilingual(
+            "found it first: coopd found; or add --currency KES --share-price 500.00, or --given FILE",
+            "请先创立：coopd found；或加上 --currency CNY --share-price 1000.00，或 --given 文件",
+        ),
+        "books.given",
+        Exit.USAGE,
+    )

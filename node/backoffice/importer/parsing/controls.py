@@ -1,0 +1,245 @@
+"""Control totals: the rows of members and loans against the accounts that a contract will keep."""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final, NamedTuple
+
+from node.backoffice.importer.parsing.findings import Choice, Finding, Place, list_some, printable
+from node.backoffice.importer.parsing.loans import Loan
+from node.backoffice.importer.parsing.member_list import Person
+from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.result import Control
+from node.backoffice.importer.parsing.trial_balance import UNCLASSED
+from node.backoffice.importer.parsing.typed_table import Table
+from node.backoffice.importer.source_data import OldAccount
+from node.common.i18n.message import Bilingual, join_messages
+from protocol.contracts.ledger.chart import Chart
+from protocol.params import AMOUNT_MAX
+
+Amounts = Mapping[str, Mapping[str, int]]
+"""For each total, the amounts that make it by the number of their member or loan."""
+
+
+class Total(NamedTuple):
+    """What a control total compares; `sign` is that of its accounts."""
+
+    classes: tuple[int, ...]
+    sign: int
+    label: Bilingual
+
+
+TOTALS: Final = {
+    "shares": Total((Chart.SHARE_CAPITAL,), -1, Bilingual("shares", "股金")),
+    "savings": Total((Chart.SAVINGS, Chart.TERM_DEPOSITS), -1, Bilingual("savings", "存款")),
+    "savings.interest": Total((Chart.INTEREST_PAYABLE,), -1, Bilingual("savings, interest", "应付利息")),
+    "savings.free": Total((Chart.FREE_BALANCE,), -1, Bilingual("current accounts", "可用余额")),
+    "loans.principal": Total((Chart.LOANS,), 1, Bilingual("loans, principal", "借款本金")),
+    "loans.interest": Total((Chart.INTEREST_RECEIVABLE,), 1, Bilingual("loans, interest", "应收利息")),
+    "loans.penalties": Total((Chart.PENALTIES_RECEIVABLE,), 1, Bilingual("loans, penalties", "应收罚息")),
+}
+_OPEN_ACCOUNTS: Final = 12
+"""So many accounts without a class are tried as the cause of a difference."""
+
+
+def list_amounts(people: Sequence[Person], loans: Sequence[Loan], share_par: int) -> Amounts:
+    """Return what each member and each loan adds to each total."""
+
+    def by_member(amount: Callable[[Person], int]) -> dict[str, int]:
+        amounts: Counter[str] = Counter()
+        for person in people:
+            if one := amount(person):
+                amounts[person.number] += one
+        return amounts
+
+    booked = [loan for loan in loans if loan.line.status != "charged_off"]
+    return {
+        "shares": by_member(lambda one: one.shares * share_par + one.share_instalment),
+        "savings": by_member(lambda one: one.savings),
+        "savings.interest": by_member(lambda one: sum(deposit.interest for deposit in one.deposits)),
+        "savings.free": by_member(lambda one: one.free_balance),
+        "savings.owed": by_member(lambda one: one.owed),
+        "loans.principal": {loan.line.number: loan.principal for loan in booked},
+        "loans.interest": {loan.line.number: loan.interest for loan in booked},
+        "loans.penalties": {loan.line.number: loan.line.penalty or 0 for loan in booked},
+    }
+
+
+def check_sizes(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldAccount]) -> None:
+    """Refuse sums that no account can hold."""
+    sums = [*(sum(rows.values()) for rows in amounts.values()), sum(max(one.balance, 0) for one in accounts)]
+    if max(sums) > AMOUNT_MAX:
+        text = Bilingual("the amounts make more than the books can hold", "金额之和超出了账本能记的最大金额")
+        inquiry.refuse("books.size", Place(), text)
+
+
+def move_owed(inquiry: Inquiry, amounts: Amounts, accounts: list[OldAccount]) -> None:
+    """Where the old books took savings below zero off the others, make them claims, as the rows are."""
+    owed, savings = sum(amounts["savings.owed"].values()), sum(amounts["savings"].values())
+    kept = [at for at, account in enumerate(accounts) if account.ledger_class in TOTALS["savings"].classes]
+    if not owed or "savings" in inquiry.unsure:
+        return
+    claims = sum(account.balance for account in accounts if account.ledger_class == Chart.OTHER_CLAIMS)
+    if kept and (-sum(accounts[at].balance for at in kept) != savings or claims < owed):
+        first = accounts[kept[0]]
+        accounts[kept[0]] = first._replace(balance=first.balance - owed)
+        accounts.append(OldAccount(f"{first.code} owed", first.name, Chart.OTHER_CLAIMS, owed))
+        text = Bilingual(
+            "{owed} of savings below zero are moved from the savings to the claims, class 1610",
+            "负数存款共 {owed}，已从存款转到其他应收款（1610）",
+            owed=inquiry.money(owed),
+        )
+        inquiry.note("balance.moved", Place(), text)
+
+
+def compare_controls(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldAccount]) -> list[Control]:
+    """Return the control totals, and refuse each that differs for no reason that is known already."""
+    open_sums = {0}
+    unclassed = [account.balance for account in accounts if account.ledger_class == UNCLASSED]
+    for balance in unclassed[:_OPEN_ACCOUNTS]:
+        open_sums |= {one + balance for one in open_sums}
+    controls = []
+    for of, total in TOTALS.items():
+        kept = [account for account in accounts if account.ledger_class in total.classes]
+        rows, books = sum(amounts[of].values()), total.sign * sum(account.balance for account in kept)
+        if of == "loans.interest" and rows and not kept and not unclassed and _is_cash_basis(inquiry, rows):
+            continue
+        if rows or books or of != "savings.free":
+            controls.append(
+                Control(of, total.classes[0], rows, books, tuple(account.code for account in kept))
+            )
+        is_explained = total.sign * (rows - books) in open_sums or len(unclassed) > _OPEN_ACCOUNTS
+        is_unsure = (
+            of.partition(".")[0] in inquiry.unsure
+            or inquiry.is_undecided
+            or (inquiry.has_gaps and rows < books)
+        )
+        if rows != books and not is_explained and not is_unsure:
+            _refuse(inquiry, controls[-1], amounts[of])
+    return controls
+
+
+def _is_cash_basis(inquiry: Inquiry, interest: int) -> bool:
+    """Ask about interest that loans owe and no account holds; return whether there is nothing to compare."""
+    text = Bilingual(
+        "the loans owe {interest} of interest, and no account holds it; when do the books count interest?",
+        "借款欠息共 {interest}，但没有对应的科目。旧账在什么时候确认利息收入？",
+        interest=inquiry.money(interest),
+    )
+    choices = [
+        Choice("paid", Bilingual("when it is paid; it stays owed", "收到时才确认；欠息照旧保留")),
+        Choice(
+            "due",
+            Bilingual(
+                "when it is due, so an account is missing or has another class",
+                "到期就确认；那么是少了科目，或归类不对",
+            ),
+        ),
+    ]
+    return inquiry.ask(Finding("books.interest", Place(), text), choices, None) != "due"
+
+
+def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]:
+    """Return what often lies behind such a difference."""
+    difference, hints = control.rows - control.books, []
+    if exact := [number for number, amount in amounts.items() if amount == difference]:
+        hints.append(
+            Bilingual(
+                "{who} has exactly that (counted twice?)",
+                "{who} 正好是这个数（是否算了两次？）",
+                who=list_some(exact),
+            )
+        )
+    if abs(difference) == 1:
+        hints.append(Bilingual("a rounded cell", "是否有四舍五入过的单元格"))
+    elif control.rows == 2 * control.books:
+        hints.append(
+            Bilingual(
+                "the rows make twice as much (in two tables?)", "各行之和正好是两倍（是否两张表都有？）"
+            )
+        )
+    elif not control.rows:
+        hints.append(
+            Bilingual(
+                "a missing file or column, or an account of another class (accounts.toml)",
+                "是否少了文件或列，或科目归类不对（accounts.toml）",
+            )
+        )
+    elif not control.accounts:
+        hints.append(
+            Bilingual("no account has this class (accounts.toml)", "没有科目归入这一类（accounts.toml）")
+        )
+    elif difference % 9 == 0:
+        hints.append(
+            Bilingual(
+                "two digits that changed places, since 9 divides it", "差额能被 9 整除，是否有两位数字写反"
+            )
+        )
+    return hints
+
+
+def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> None:
+    money, difference = inquiry.money, control.rows - control.books
+    text = Bilingual(
+        "{label}: the rows make {rows}, the books say {books} (accounts {accounts}); difference {difference}",
+        "{label}：各行之和是 {rows}，账上是 {books}（科目 {accounts}），相差 {difference}",
+        label=TOTALS[control.of].label,
+        rows=money(control.rows),
+        books=money(control.books),
+        accounts=list_some([code for code in control.accounts if re.fullmatch(r"\S*\d", code)]) or "-",
+        difference=money(difference),
+    )
+    if hints := _list_hints(control, amounts):
+        text += Bilingual(
+            ". To look at: {hints}", "。请查看：{hints}", hints=join_messages(hints, "; ", "；")
+        )
+    facts = {"class": control.ledger_class, "accounts": list(control.accounts)}
+    inquiry.refuse(
+        "control.differs",
+        Place(),
+        text,
+        "",
+        of=control.of,
+        rows=control.rows,
+        books=control.books,
+        difference=difference,
+        **facts,
+    )
+
+
+def compare_funds(
+    inquiry: Inquiry, tables: Sequence[Table], listed: Mapping[str, int], accounts: Sequence[OldAccount]
+) -> None:
+    """Refuse a table of funds that the accounts contradict; tell where members paid in another sum."""
+    money, books = inquiry.money, Counter[str]()
+    for account in accounts:
+        books[account.fund] -= account.balance
+    is_sure = accounts and not inquiry.questions and "accounts" not in inquiry.unsure
+    for name, balance in listed.items() if is_sure else ():
+        if balance != books[name]:
+            text = Bilingual(
+                "fund {name}: its table says {rows}, the books {books}",
+                "专项资金“{name}”：表中是 {rows}，账上是 {books}",
+                name=printable(name),
+                rows=money(balance),
+                books=money(books[name]),
+            )
+            facts = {
+                "class": Chart.FUNDS,
+                "rows": balance,
+                "books": books[name],
+                "difference": balance - books[name],
+            }
+            inquiry.refuse("control.differs", Place(), text, "", of="funds", **facts)
+    for table in tables:
+        for column in table.list_columns("fund.paid"):
+            paid = sum(filter(None, table.amounts(column)))
+            held = books[column.name] if column.name else sum(books[name] for name in books if name)
+            if accounts and paid != held:
+                text = Bilingual(
+                    "members paid in {paid}, the fund holds {held}; it is the co-op's, not theirs",
+                    "社员共交 {paid}，这项资金现有 {held}；它属于本社，不记在个人名下",
+                    paid=money(paid),
+                    held=money(held),
+                )
+                inquiry.note("fund.differs", table.place_heading(column), text, column.heading)

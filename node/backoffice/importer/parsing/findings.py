@@ -1,0 +1,108 @@
+"""What a reading has to say: questions, problems, notes and skipped rows, each with its place.
+
+A `text` holds no name and no content of a cell. Those stand in `shown`, which private output leaves out.
+"""
+
+import unicodedata
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Final, NamedTuple
+
+from node.common.i18n.message import Bilingual, join_messages, verbatim
+
+Answer = str | int | dict[str, int]
+"""A choice, or amounts in minor units by name."""
+
+_LISTED: Final = 8
+"""Cells or rows that a line for people names."""
+
+
+class Place(NamedTuple):
+    """Where something stands; rows count from 1, and only a workbook has sheets."""
+
+    file: str = ""
+    sheet: str = ""
+    cells: tuple[str, ...] = ()
+    rows: tuple[int, ...] = ()
+
+    def describe(self) -> Bilingual:
+        """Return the place for people."""
+        parts: list[str] = [printable(part) for part in (self.file, self.sheet) if part]
+        if self.cells:
+            parts.append(list_some(self.cells))
+        elif self.rows:
+            parts.append(Bilingual("row {rows}", "第 {rows} 行", rows=list_some(self.rows)))
+        return join_messages(parts, ", ", "，")
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """A problem, a note, or something skipped.
+
+    Args:
+        code: stable name, such as `cell.number`; of something skipped, the reason.
+        shown: what stands in the file.
+        facts: further keys of the JSON form.
+    """
+
+    code: str
+    place: Place
+    text: Bilingual
+    shown: str = ""
+    facts: Mapping[str, object] = field(default_factory=dict)
+
+    def describe(self, *, private: bool = False) -> Bilingual:
+        """Return place, content and text as one line."""
+        shown = "" if private or not self.shown else f'"{printable(self.shown)}"'
+        where = join_messages(filter(None, (self.place.describe(), shown)), " ", " ")
+        return join_messages(filter(None, (where, self.text)), ": ", "：")
+
+
+class Choice(NamedTuple):
+    """An answer that can be given, with its meaning; `shown` may hold a name."""
+
+    value: str
+    text: Bilingual = verbatim("")
+    shown: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Question(Finding):
+    """What the files leave open.
+
+    Args:
+        id: its key in answers.toml, made of code and place.
+        subject: digest of what is asked about; it stays when rows move or files get another name.
+        amounts: where amounts are asked for: their names, with what the files suggest. The choice `confirm`
+            takes them as they are.
+        others: answers that count too, and are too many to be listed: numbers of members.
+        answer: of a question that is settled.
+    """
+
+    id: str = ""
+    subject: str = ""
+    choices: tuple[Choice, ...] = ()
+    amounts: Mapping[str, int] = field(default_factory=dict)
+    others: Collection[str] = field(default=(), repr=False, compare=False)
+    answer: Answer | None = None
+
+    def with_answer(self, answer: Answer) -> "Question":
+        """Return the question as settled."""
+        return replace(self, answer=answer)
+
+
+def list_some(items: Sequence[object]) -> Bilingual:
+    """Join the first few items, and count the others."""
+    first = join_messages(printable(str(item)) for item in items[:_LISTED])
+    if len(items) <= _LISTED:
+        return first
+    return Bilingual(
+        "{first} and {more:,} more", "{first} 等（另有 {more:,} 处）", first=first, more=len(items) - _LISTED
+    )
+
+
+def printable(text: str) -> str:
+    """Return a text of a file without the signs that would steer a terminal."""
+    if text.isprintable():
+        return text
+    return "".join(" " if unicodedata.category(sign)[0] in "CZ" else sign for sign in text)

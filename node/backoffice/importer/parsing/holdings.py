@@ -1,0 +1,205 @@
+"""What members own: shares, savings and free balances."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Final
+
+from node.backoffice.importer.parsing.column_fields import Column, Kind
+from node.backoffice.importer.parsing.findings import Choice, Finding
+from node.backoffice.importer.parsing.member_list import Person
+from node.backoffice.importer.parsing.product_names import choose_product, name_in_title, read_products
+from node.backoffice.importer.parsing.typed_table import Table
+from node.backoffice.importer.source_data import OldDeposit
+from node.common.i18n.message import Bilingual
+
+_SHARES: Final = "share capital"
+_FREE: Final = "free balance"
+_NO_PRODUCT: Final = (
+    Choice(_SHARES, Bilingual("no savings, but shares", "不是存款，是股金")),
+    Choice(_FREE, Bilingual("no savings, but a current account", "不是存款，是可用余额")),
+)
+_WRONG: Final = Choice(
+    "wrong", Bilingual("a mistake; it will be corrected in the file", "填错了，要在文件中更正")
+)
+
+
+def add_holdings(table: Table, people: Sequence[Person]) -> None:
+    """Give the members of a table's rows what it says that they own."""
+    _add_shares(table, people)
+    if table.kind is Kind.ENTRIES:
+        _add_entries(table, people)
+    elif table.kind is Kind.SAVINGS:
+        _add_accounts(table, people)
+    else:
+        _add_products(table, people)
+    for column in table.list_columns("member.balance"):
+        for at, amount in enumerate(table.amounts(column)):
+            _add_deposit(table, column, at, people[at], OldDeposit(_FREE, amount or 0))
+    for column in table.list_columns("shares.count", "shares.value", "savings.balance"):
+        if empty := [at for at in range(len(table.rows)) if not table.show_cell(column, at)]:
+            text = Bilingual("empty, read as 0", "空白，按 0 读取")
+            table.inquiry.note("cell.empty", table.place(column, *empty), text, read_as=0)
+
+
+def _add_shares(table: Table, people: Sequence[Person]) -> None:
+    count_column, value_column = table.find("shares.count"), table.find("shares.value")
+    if not count_column and not value_column:
+        return
+    inquiry, par = table.inquiry, table.inquiry.given.share_par
+    for at, (count, value) in enumerate(
+        zip(table.amounts(count_column), table.amounts(value_column), strict=True)
+    ):
+        if count_column and count is not None and (count < 0 or value is None):
+            _add_capital(table, count_column, at, people[at], count * par)
+        elif value_column and value is not None:
+            if count is not None and value // par != count:
+                text = Bilingual(
+                    "{count:,} shares of {price} make {value}", "{count:,} 股、每股 {price}，应为 {value}",
+                    count=count, price=inquiry.money(par), value=inquiry.money(count * par),
+                )  # fmt: skip
+                table.refuse_cell("shares.differ", value_column, at, text)
+                people[at].share_instalment += value
+            else:
+                _add_capital(table, value_column, at, people[at], value)
+
+
+def _add_capital(table: Table, column: Column, at: int, person: Person, value: int) -> None:
+    inquiry, par = table.inquiry, table.inquiry.given.share_par
+    if value < 0:
+        table.refuse_cell(
+            "cell.number", column, at, Bilingual("shares cannot be below zero", "股金不能是负数")
+        )
+        table.doubt(column)
+        return
+    if rest := value % par:
+        text = Bilingual(
+            "no whole number of shares of {price}: what are the {rest} that are left?",
+            "不是每股 {price} 的整数倍，多出的 {rest} 是什么？",
+            price=inquiry.money(par),
+            rest=inquiry.money(rest),
+        )
+        shown, place = table.show_cell(column, at), table.place(column, at)
+        choices = [Choice("instalment", Bilingual("paid towards the next share", "为下一股预交的钱")), _WRONG]
+        finding = Finding("shares.part", place, text, shown, {"value": shown, "rest": rest})
+        if inquiry.ask(finding, choices, person.number, value=value) == _WRONG.value:
+            inquiry.refuse("shares.part", place, _WRONG.text, shown)
+    whole, person.share_instalment = divmod(person.share_instalment + value, par)
+    person.shares += whole
+
+
+def _add_products(table: Table, people: Sequence[Person]) -> None:
+    """Read a table with a column for each product."""
+    names = table.inquiry.given.savings_products
+    columns, interest_column = table.list_columns("savings.balance"), table.find("savings.interest")
+    interests = table.amounts(interest_column)
+    for column in columns:
+        amounts = table.amounts(column)
+        text = column.name or (len(columns) == 1 and name_in_title(table, names)) or column.heading
+        place = table.place_heading(column)
+        product = choose_product(
+            table.inquiry, place, text, names, is_alone=len(columns) == 1, extra=_NO_PRODUCT
+        )
+        if product is None:
+            table.doubt()
+        for at, amount in enumerate(amounts):
+            interest = 0
+            if interests[at] and (amount or column is columns[-1]):
+                interest, interests[at] = interests[at] or 0, None
+            _add_deposit(table, column, at, people[at], OldDeposit(product or text, amount or 0, interest))
+    if interest_column and len(columns) > 1:
+        text = Bilingual(
+            "this interest is put with each member's first product", "这些利息记在各社员的第一种存款下"
+        )
+        table.inquiry.note("product.taken", table.place_heading(interest_column), text)
+
+
+def _add_accounts(table: Table, people: Sequence[Person]) -> None:
+    """Read a table with a row for each savings account."""
+    column, names = table.find("savings.balance"), table.inquiry.given.savings_products
+    if column is None:
+        return
+    amounts, interests = table.amounts(column), table.amounts(table.find("savings.interest"))
+    opened, matures = table.days(table.find("savings.opened")), table.days(table.find("savings.matures"))
+    rates = table.rates(table.find("savings.rate"))
+    wanted = [bool(one or other) for one, other in zip(amounts, interests, strict=True)]
+    products = read_products(table, "savings.product", "savings.balance", names, wanted, _NO_PRODUCT)
+    for at, person in enumerate(people):
+        if wanted[at] and products[at] is None:
+            table.doubt()
+        if not person.is_listed:
+            person.joined = min(filter(None, (person.joined, opened[at])), default=None)
+        deposit = OldDeposit(
+            products[at] or "", amounts[at] or 0, interests[at] or 0, opened[at], matures[at], rates[at]
+        )
+        _add_deposit(table, column, at, person, deposit)
+
+
+def _add_entries(table: Table, people: Sequence[Person]) -> None:
+    """Read deposits and withdrawals, and add them up to the cut-over day."""
+    column, kind_column, inquiry = table.find("entry.amount"), table.find("entry.kind"), table.inquiry
+    assert column and kind_column, "they make the kind"
+    kinds, amounts, days = (
+        table.texts(kind_column),
+        table.amounts(column),
+        table.days(table.find("entry.day")),
+    )
+    signs = {
+        text: {"in": 1, "out": -1}.get(inquiry.vocabulary.find_word("entry", text)) for text in set(kinds)
+    }
+    wanted = [day is None or day <= inquiry.given.cut_over for day in days]
+    products = read_products(table, "savings.product", "entry.amount", inquiry.given.savings_products, wanted)
+    balances: dict[tuple[Person, str], int] = defaultdict(int)
+    last = {}
+    for at in filter(wanted.__getitem__, range(len(people))):
+        sign, amount, account = signs[kinds[at]], amounts[at] or 0, (people[at], products[at] or "")
+        if sign is None:
+            text = Bilingual(
+                "neither a deposit nor a withdrawal; add the word to headings.toml",
+                "既不是存入也不是取出，请把这个词加进 headings.toml",
+            )
+            table.refuse_cell("cell.word", kind_column, at, text)
+            table.doubt(column)
+        balances[account] += -abs(amount) if sign == -1 else amount
+        last[account] = at
+    if table.is_provisional:
+        table.doubt(column)
+    for (person, product), balance in balances.items():
+        _add_deposit(table, column, last[person, product], person, OldDeposit(product, balance))
+    if later := [at for at in range(len(people)) if not wanted[at]]:
+        inquiry.skip(
+            "after the cut-over", table.place(None, *later), Bilingual("after the cut-over day", "晚于切换日")
+        )
+
+
+def _add_deposit(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
+    if deposit.interest < 0:
+        text = Bilingual("interest cannot be below zero", "利息不能是负数")
+        table.refuse_cell("cell.number", table.find("savings.interest") or column, at, text)
+    if deposit.product == _SHARES:
+        _add_capital(table, column, at, person, deposit.balance)
+        return
+    if deposit.balance < 0:
+        _ask_sign(table, column, at, person, deposit)
+        person.owed -= deposit.balance
+        deposit = deposit._replace(balance=0)
+    if deposit.product == _FREE:
+        person.free_balance += deposit.balance
+    elif deposit.balance or deposit.interest:
+        for index, other in enumerate(person.deposits):
+            if other.product == deposit.product and not (other.matures or deposit.matures):
+                both = other._replace(
+                    balance=other.balance + deposit.balance, interest=other.interest + deposit.interest
+                )
+                person.deposits[index] = both
+                return
+        person.deposits.append(deposit)
+
+
+def _ask_sign(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
+    inquiry, place = table.inquiry, table.place(column, at)
+    shown = inquiry.money(deposit.balance)
+    text = Bilingual("savings below zero: what is it?", "存款余额是负数，这是什么？")
+    choices = [Choice("owed", Bilingual("the member owes it to the co-op", "社员欠本社的钱")), _WRONG]
+    finding = Finding("balance.sign", place, text, shown, {"value": shown})
+    if inquiry.ask(finding, choices, (person.number, deposit.product), value=deposit.balance) == _WRONG.value:
+        inquiry.refuse("balance.sign", place, _WRONG.text, shown)

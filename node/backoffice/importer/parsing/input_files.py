@@ -1,0 +1,142 @@
+"""Open the files of a folder as sheets, and refuse those that cannot be read here."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.importer.parsing.findings import Choice, Finding, Place, printable
+from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.sheets import Sheet, Unreadable
+from node.backoffice.importer.parsing.text_files import list_encodings, read_text
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.common.parsing import BadInput
+
+FILE_BYTES_MAX: Final = 64_000_000
+
+_TEXTS: Final = (".csv", ".tsv", ".txt")
+_NOT_INPUT: Final = re.compile(
+    r"(?i)\..*|~\$.*|thumbs\.db|desktop\.ini|parallel(?:\.csv)?|opening\.(?:codes|decision)|letters\.printed|"
+    r".*\.(?:toml|json|book|sealed)",
+    re.DOTALL,
+)
+"""What we write into the folder ourselves, and what systems and office programs leave there."""
+_OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0"
+
+
+def is_input(name: str) -> bool:
+    """Return whether a file of this name is taken for a part of the old books."""
+    return not _NOT_INPUT.fullmatch(name)
+
+
+def list_input(folder: Path) -> list[Path]:
+    """Return what people put into a folder, in order of name.
+
+    Raises:
+        BadInput: `books.folder`: it cannot be listed.
+    """
+    try:
+        return sorted(path for path in folder.iterdir() if is_input(path.name))
+    except OSError as failure:
+        raise BadInput(
+            "books.folder",
+            Bilingual("The folder cannot be read.", "无法读取这个文件夹。"),
+            SENTENCE_ABOUT(subject=printable(str(folder)), text=as_message(failure.strerror)),
+            Bilingual(
+                "put the files into one folder, and name that", "请把文件放进一个文件夹，并指定这个文件夹"
+            ),
+        ) from None
+
+
+def load_sheets(folder: Path, inquiry: Inquiry, head: int | None = None) -> Iterator[Sheet]:
+    """Yield the sheets of all files.
+
+    Args:
+        head: so many rows of each are enough.
+    """
+    for path in list_input(folder):
+        name = path.name.encode(errors="replace").decode()
+        if path.is_dir():
+            inquiry.skip(
+                "folder",
+                Place(name),
+                Bilingual("a folder; its files are not read", "这是文件夹，其中的文件不读取"),
+            )
+            continue
+        try:
+            yield from _load(path, name, inquiry, head)
+        except Unreadable as refusal:
+            inquiry.refuse(refusal.code, Place(name), refusal.text)
+            inquiry.has_gaps = True
+
+
+def _load(path: Path, name: str, inquiry: Inquiry, head: int | None) -> list[Sheet]:
+    suffix = path.suffix.lower()
+    if suffix not in (*_TEXTS, ".xlsx") or not path.is_file():
+        raise _other_kind()
+    data = _read_bytes(path)
+    if data.startswith(_OLD_OFFICE):
+        raise Unreadable(
+            "file.kind",
+            Bilingual(
+                "it has a password, or is an old .xls; open it and save it as .xlsx without a password",
+                "文件设了密码，或是旧的 .xls，请打开后另存为不带密码的 .xlsx",
+            ),
+        )
+    if suffix == ".xlsx" or data.startswith(b"PK\x03\x04"):
+        from node.backoffice.importer.parsing.workbooks import read_workbook
+
+        return read_workbook(name, data, head)
+    if data.startswith(b"%PDF"):
+        raise _other_kind()
+    encoding = _choose_encoding(name, data, inquiry)
+    if encoding is None:
+        inquiry.has_gaps = True
+        return []
+    return [
+        read_text(name, data, encoding, lambda text: bool(inquiry.vocabulary.find_meanings(text[:100])), head)
+    ]
+
+
+def _read_bytes(path: Path) -> bytes:
+    try:
+        with path.open("rb") as file:
+            data = file.read(FILE_BYTES_MAX + 1)
+    except OSError as failure:
+        reason = as_message(failure.strerror)
+        raise Unreadable(
+            "file.kind", Bilingual("it cannot be opened: {reason}", "无法打开：{reason}", reason=reason)
+        ) from None
+    if len(data) > FILE_BYTES_MAX:
+        raise Unreadable(
+            "file.size",
+            Bilingual(
+                "it has more than {most:,} bytes; split it",
+                "文件超过 {most:,} 字节，请拆开",
+                most=FILE_BYTES_MAX,
+            ),
+        )
+    return data
+
+
+def _choose_encoding(name: str, data: bytes, inquiry: Inquiry) -> str | None:
+    readings = list_encodings(data)
+    if len(readings) == 1:
+        return next(iter(readings))
+    text = Bilingual("in which encoding do its words read right?", "用哪种编码读出来的文字是对的？")
+    choices = [Choice(encoding, shown=words) for encoding, words in readings.items()]
+    answer = inquiry.ask(Finding("text.encoding", Place(name), text), choices, data[:200].splitlines()[0])
+    return None if answer is None else str(answer)
+
+
+def _other_kind() -> Unreadable:
+    return Unreadable(
+        "file.kind",
+        Bilingual(
+            "only .csv, .tsv, .txt and .xlsx are read; open it and choose Save As .xlsx or .csv, "
+            "or take it out of the folder",
+            "只能读取 .csv、.tsv、.txt 和 .xlsx，请打开后另存为 .xlsx 或 .csv，或把它移出文件夹",
+        ),
+    )

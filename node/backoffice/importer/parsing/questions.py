@@ -1,0 +1,134 @@
+"""Collect the findings of one reading, and answer its questions from answers.toml."""
+
+import hashlib
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final
+
+from node.backoffice.importer.parsing.answers_file import Answers, get_topic, read_answer
+from node.backoffice.importer.parsing.findings import Answer, Choice, Finding, Place, Question
+from node.backoffice.importer.parsing.synonyms import Vocabulary
+from node.backoffice.importer.source_data import Given
+from node.common.amounts import format_amount
+from node.common.i18n.message import Bilingual
+from node.common.parsing import BadInput
+
+_IN_ID: Final = 20
+"""Cells or rows that the id of a question lists."""
+
+
+class Inquiry:
+    """What all steps of a reading share.
+
+    One fault shall give one finding. So a step that had to leave something open says so here, and later steps
+    keep back what would only follow from it.
+
+    Attributes:
+        unsure: control totals whose rows are not all known, by the first word of their name.
+        has_gaps: a file or table could not be read at all.
+        is_undecided: it is open which of several tables counts.
+    """
+
+    def __init__(self, given: Given, vocabulary: Vocabulary, answers: Answers) -> None:
+        self.given = given
+        self.vocabulary = vocabulary
+        self.questions: list[Question] = []
+        self.answered: list[Question] = []
+        self.problems: list[Finding] = []
+        self.notes: list[Finding] = []
+        self.skipped: list[Finding] = []
+        self.unsure: set[str] = set()
+        self.has_gaps = False
+        self.is_undecided = False
+        self._answers = answers
+        self._keys = {get_topic(subject): key for key, subject in answers.subjects.items()}
+        self._ids: Counter[str] = Counter()
+        self._topics: Counter[str] = Counter()
+
+    def money(self, amount: int) -> str:
+        """Write minor units for people."""
+        return format_amount(amount, self.given.decimals)
+
+    def refuse(self, code: str, place: Place, text: Bilingual, shown: str = "", **facts: object) -> None:
+        """Record a problem."""
+        self.problems.append(Finding(code, place, text, shown, facts))
+
+    def note(self, code: str, place: Place, text: Bilingual, shown: str = "", **facts: object) -> None:
+        """Record what people should know."""
+        self.notes.append(Finding(code, place, text, shown, facts))
+
+    def skip(self, why: str, place: Place, text: Bilingual, shown: str = "", **facts: object) -> None:
+        """Record what was not read as data."""
+        self.skipped.append(Finding(why, place, text, shown, facts))
+
+    def ask(
+        self,
+        finding: Finding,
+        choices: Sequence[Choice],
+        about: object,
+        *,
+        value: object = None,
+        key: str = "",
+        others: Collection[str] = (),
+        amounts: Mapping[str, int] | None = None,
+    ) -> Answer | None:
+        """Return the answer that was given; without one, record the question.
+
+        Args:
+            about: says what is asked, without its place. An answer holds only while this stays the same.
+            value: may change from export to export; then the answer still holds, and that is told.
+            key: stands in the id for cells and rows.
+        """
+        topic = repr((finding.code, about))
+        self._topics[topic] += 1
+        subject = f"#{_digest((topic, self._topics[topic]))}.{_digest(value)}"
+        question = Question(
+            *(finding.code, finding.place, finding.text, finding.shown, finding.facts),
+            *(self._make_id(finding, key), subject, tuple(choices), amounts or {}, others),
+        )
+        answer = self._look_up(question)
+        if answer is None:
+            self.questions.append(question)
+        else:
+            self.answered.append(question.with_answer(answer))
+        return answer
+
+    def _make_id(self, finding: Finding, key: str) -> str:
+        place = finding.place
+        parts = [str(part) for part in place.cells or place.rows]
+        key = key or (",".join(parts) if len(parts) <= _IN_ID else f"{parts[0]}..{parts[-1]}")
+        short = f"{finding.code} {'!'.join(filter(None, (place.file, key)))}".strip()
+        self._ids[short] += 1
+        return short if self._ids[short] == 1 else f"{short} ({self._ids[short]})"
+
+    def _look_up(self, question: Question) -> Answer | None:
+        answers = self._answers
+        key = self._keys.get(get_topic(question.subject))
+        if key not in answers.by_id:
+            key = None if question.id in answers.subjects else question.id
+        if key is None or key not in answers.by_id:
+            return None
+        try:
+            answer = read_answer(question, answers.by_id[key], self.given.decimals)
+        except BadInput as bad:
+            self.note("answer.unusable", question.place, bad.why)
+            return None
+        if key not in answers.subjects:
+            text = Bilingual(
+                "the answer {answer} was written by hand for this place, whatever stands there",
+                "回答 {answer} 是手写的，只认位置，不认内容",
+                answer=repr(answer),
+            )
+            self.note("answer.by_place", question.place, text, question.shown)
+        elif answers.subjects[key] != question.subject:
+            text = Bilingual(
+                "the answer {answer} was given for another amount, and is used again",
+                "回答 {answer} 是针对另一个金额给出的，这次沿用",
+                answer=repr(answer),
+            )
+            self.note("answer.carried", question.place, text, question.shown)
+        return answer
+
+
+def _digest(value: object) -> str:
+    return hashlib.sha256(repr(value).encode()).hexdigest()[:12]

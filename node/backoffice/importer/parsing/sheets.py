@@ -1,0 +1,104 @@
+"""A sheet of cells, as a text file or a workbook gives it."""
+
+import unicodedata
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Final
+
+from node.backoffice.importer.parsing.findings import Place
+from node.common.i18n.message import Bilingual
+
+Cell = str | int | float | date | None
+"""None is empty. Text keeps the spaces before it, which can be an indent."""
+Row = list[Cell]
+
+ROWS_MAX: Final = 300_000
+"""Rows of a sheet that hold something."""
+COLUMNS_MAX: Final = 256
+
+
+class Unreadable(Exception):
+    """Say why a file cannot be read, under the code of a problem."""
+
+    def __init__(self, code: str, text: Bilingual) -> None:
+        super().__init__(text)
+        self.code = code
+        self.text = text
+
+
+@dataclass(slots=True)
+class Sheet:
+    """The rows that hold something, each with its number; a row ends with its last filled cell.
+
+    Args:
+        name: empty for a text file.
+        fields: of a text file: how many each row had, empty ones too.
+        is_named: whether people need the name to find the sheet.
+    """
+
+    file: str
+    name: str = ""
+    rows: list[Row] = field(default_factory=list)
+    numbers: list[int] = field(default_factory=list)
+    fields: list[int] = field(default_factory=list)
+    is_named: bool = False
+    is_hidden: bool = False
+    is_1904: bool = False
+    encoding: str = ""
+    separator: str = ""
+
+    def add(self, number: int, row: Row) -> None:
+        """Add a row that holds something.
+
+        Raises:
+            Unreadable: `file.size`.
+        """
+        if len(self.rows) >= ROWS_MAX or len(row) > COLUMNS_MAX:
+            raise too_many_cells()
+        self.rows.append(row)
+        self.numbers.append(number)
+
+    def place(self, *, cells: tuple[str, ...] = (), rows: tuple[int, ...] = ()) -> Place:
+        """Return a place on this sheet."""
+        return Place(self.file, self.name if self.is_named else "", cells, rows)
+
+
+def too_many_cells() -> Unreadable:
+    """Return the refusal of a sheet beyond the limits."""
+    return Unreadable(
+        "file.size",
+        Bilingual(
+            "a sheet has more than {rows:,} rows or {columns} columns; split it",
+            "工作表超过 {rows:,} 行或 {columns} 列，请拆开",
+            rows=ROWS_MAX,
+            columns=COLUMNS_MAX,
+        ),
+    )
+
+
+def name_cell(column: int, row: int | str = "") -> str:
+    """Return the name of a cell, such as `C2`; columns count from 0."""
+    letters = ""
+    while column >= 0:
+        column, rest = divmod(column, 26)
+        letters, column = chr(ord("A") + rest) + letters, column - 1
+    return f"{letters}{row}"
+
+
+def get_cell(row: Row, column: int) -> Cell:
+    """Return a cell of a row that may end early."""
+    return row[column] if column < len(row) else None
+
+
+def show(cell: Cell) -> str:
+    """Return a cell as text, with single spaces; a number with the 15 digits that a spreadsheet keeps."""
+    if isinstance(cell, str):
+        return " ".join((cell if cell.isascii() else unicodedata.normalize("NFC", cell)).split())
+    if isinstance(cell, float):
+        return f"{cell:.15G}"
+    return "" if cell is None else str(cell)
+
+
+def show_row(row: Row) -> str:
+    """Return the filled cells of a row as text."""
+    return " | ".join(show(cell) for cell in row if cell is not None)

@@ -1,0 +1,414 @@
+"""A table with its rows of data, and its columns read as text, amounts, rates or days.
+
+How numbers and days are written is decided for a whole column.
+"""
+
+import re
+from collections.abc import Iterable, Sequence
+from datetime import date
+from typing import Final
+
+from node.backoffice.importer.parsing.column_fields import Column, Kind
+from node.backoffice.importer.parsing.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
+from node.backoffice.importer.parsing.findings import Choice, Finding, Place
+from node.backoffice.importer.parsing.layout import Layout, find_scale
+from node.backoffice.importer.parsing.numbers import (
+    Written,
+    compute_units,
+    convert_float,
+    fits_currency,
+    is_damaged,
+    split_number,
+    unwrap,
+)
+from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.sheets import Cell, Row, get_cell, name_cell, show
+from node.backoffice.importer.parsing.synonyms import fold
+from node.common.i18n.message import Bilingual, Template, verbatim
+from node.common.parsing import straighten
+from protocol.params import AMOUNT_MAX
+
+_MIXED_MARKS: Final = Template(
+    "both point and comma stand for decimals in this column (see {other}); write all alike",
+    "这一列中小数点和逗号混用（对照 {other}），请统一写法",
+)
+_MIXED_ORDERS: Final = Template(
+    "the day stands first in some rows and the month in others (see {other}); write all alike",
+    "这一列有的日在前，有的月在前（对照 {other}），请统一写法",
+)
+_RATE_DECIMALS: Final = 4
+"""Of a percentage, as parts per million have them."""
+_MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
+_SWAP_SIGNS: Final = 3
+"""Days up to the 12th, beside texts with later ones, that make it likely that a spreadsheet changed them."""
+_DAMAGED: Final = Bilingual(
+    "an error, a formula without its value, or lost digits; type the value again",
+    "这里是错误值、没有算出结果的公式，或被表格软件截断的数字，请重新填写",
+)
+_KEYS: Final = ("member.number", "loan.number", "account.code", "guarantor")
+_CONTROLS: Final = ("shares", "savings", "loans")
+
+
+class Table:
+    """The rows of a table, and what its cells say.
+
+    Attributes:
+        rows: those with data; `numbers` has their numbers on the sheet.
+        aside: totals and other rows that are no data, by their number; they are written like the data.
+        units: a row below the headings that only names units.
+        faulty: positions of rows with a cell that could not be read.
+        is_provisional: the order of its dates is still asked for.
+    """
+
+    def __init__(self, layout: Layout, kind: Kind, columns: Sequence[Column], inquiry: Inquiry) -> None:
+        self.layout, self.sheet, self.kind, self.columns, self.inquiry = (
+            layout,
+            layout.sheet,
+            kind,
+            columns,
+            inquiry,
+        )
+        self.rows: list[Row] = []
+        self.numbers: list[int] = []
+        self.aside: dict[int, Row] = {}
+        self.units: Row = []
+        self.faulty: set[int] = set()
+        self.is_provisional = False
+        self._amounts: dict[int, list[int | None]] = {}
+        self._texts: dict[int, list[str]] = {}
+        self._unread: set[int] = set()
+
+    def find(self, field: str) -> Column | None:
+        """Return the first column of a field."""
+        return next(iter(self.list_columns(field)), None)
+
+    def list_columns(self, *fields: str) -> list[Column]:
+        """Return the columns of some fields."""
+        return [column for column in self.columns if column.field in fields]
+
+    def place(self, column: Column | None, *positions: int) -> Place:
+        """Return the place of cells of a column; without one, of whole rows."""
+        numbers = tuple(self.numbers[at] for at in positions)
+        if column is None:
+            return self.sheet.place(rows=numbers)
+        return self.sheet.place(cells=tuple(name_cell(column.index, number) for number in numbers))
+
+    def place_heading(self, column: Column) -> Place:
+        """Return the place of a column's heading."""
+        return self.sheet.place(cells=(name_cell(column.index, self.sheet.numbers[self.layout.heading]),))
+
+    def show_cell(self, column: Column, at: int) -> str:
+        """Return what stands in a cell."""
+        return show(get_cell(self.rows[at], column.index))
+
+    def describe_column(self, column: Column) -> object:
+        """Return what a column is known by in the next export."""
+        return sorted(fold(one.heading) for one in self.columns), fold(column.heading) or column.index
+
+    def is_read(self, column: Column) -> bool:
+        """Return whether all numbers of a column could be read."""
+        return column.index not in self._unread
+
+    def texts(self, column: Column | None) -> list[str]:
+        """Return a column as text; without one, empty texts."""
+        if column is None:
+            return [""] * len(self.rows)
+        if column.index not in self._texts:
+            texts = [unwrap(show(get_cell(row, column.index))) for row in self.rows]
+            if column.field in _KEYS:  # Programs that take a column for numbers write 12 as 12.0.
+                texts = [text[:-2] if text.endswith(".0") and text[:-2].isdigit() else text for text in texts]
+            self._texts[column.index] = texts
+        return list(self._texts[column.index])
+
+    def keys(self, column: Column | None) -> list[str]:
+        """Return a column of numbers of members or loans; refuse those that are damaged."""
+        texts = self.texts(column)
+        for at, text in enumerate(texts):
+            if column and is_damaged(text):
+                self.refuse_cell("cell.damaged", column, at, _DAMAGED)
+                self.inquiry.has_gaps = True
+        return texts
+
+    def amounts(self, column: Column | None) -> list[int | None]:
+        """Return a column in minor units, or as a count; None where a cell is empty or cannot be read."""
+        return self._read_amounts(column)[: len(self.rows)] if column else [None] * len(self.rows)
+
+    def amounts_aside(self, column: Column) -> dict[int, int | None]:
+        """Return the amounts of a column in the rows that are no data."""
+        return dict(zip(self.aside, self._read_amounts(column)[len(self.rows) :], strict=True))
+
+    def read_lone_amount(self, number: int, index: int) -> int | None:
+        """Return an amount that stands outside the data, by its row and column."""
+        cell = self.aside[number][index]
+        written = {cell: split_number(cell)} if isinstance(cell, str) else {}
+        decimals = self._count_decimals(Column(index, "", ""))
+        return self._convert(cell, written, "." if decimals > 2 else "", decimals)
+
+    def rates(self, column: Column | None, units: Sequence[str] = ()) -> list[int | None]:
+        """Return a column of percentages as parts per million a year.
+
+        Args:
+            units: for each row, what says whether its rate is of a month.
+        """
+        if column is None:
+            return [None] * len(self.rows)
+        texts = self.texts(column)
+        known = {text: _read_rate(straighten(text), column.heading) for text in set(texts) if text}
+        fraction = self._ask_fraction(column, texts, known)
+        rates: list[int | None] = []
+        for at, text in enumerate(texts):
+            rate = known.get(text)
+            if text and rate is None:
+                self._refuse_number(column, at)
+            is_monthly = _MONTHLY.search(f"{column.heading} {text} {units[at] if units else ''}")
+            rates.append(None if rate is None else rate * fraction * (12 if is_monthly else 1))
+        return rates
+
+    def days(self, column: Column | None) -> list[date | None]:
+        """Return a column of days; None where a cell is empty or cannot be read."""
+        if column is None:
+            return [None] * len(self.rows)
+        cells = [get_cell(row, column.index) for row in self.rows]
+        year, is_1904 = self.inquiry.given.cut_over.year, self.sheet.is_1904
+        known = {cell: read_day(cell, year, is_1904) for cell in dict.fromkeys(cells) if not _is_no_day(cell)}
+        order = self._decide_order(column, cells, known)
+        chosen = {cell: days.get(order) or next(iter(days.values()), None) for cell, days in known.items()}
+        if self._ask_swapped(column, cells, known):
+            chosen |= {
+                day: day.replace(month=day.day, day=day.month) for day in known if isinstance(day, date)
+            }
+        for at in (at for at, cell in enumerate(cells) if cell in chosen and chosen[cell] is None):
+            self.refuse_cell("cell.date", column, at, Bilingual("there is no such day", "没有这个日期"))
+        return [chosen.get(cell) for cell in cells]
+
+    def refuse_cell(self, code: str, column: Column, at: int, text: Bilingual, **facts: object) -> None:
+        """Record the problem of a cell; of a damaged one, that it is damaged."""
+        shown = self.show_cell(column, at)
+        if is_damaged(shown):
+            code, text = "cell.damaged", _DAMAGED
+        self.faulty.add(at)
+        self.inquiry.refuse(code, self.place(column, at), text, shown, value=shown, **facts)
+
+    def doubt(self, column: Column | None = None) -> None:
+        """Keep back the totals that a column feeds; without one, all that this table may feed."""
+        group = {"loan": "loans", "entry": "savings", "member": "savings"}
+        start = column.field.partition(".")[0] if column else ""
+        if column:
+            self._unread.add(column.index)
+        if self.kind is Kind.ACCOUNTS:
+            self.inquiry.unsure.update(_CONTROLS, ["accounts"])
+        elif column:
+            self.inquiry.unsure.add(group.get(start, start))
+        else:
+            self.inquiry.unsure.update(["loans"] if self.kind is Kind.LOANS else _CONTROLS)
+
+    # --- amounts
+
+    def _read_amounts(self, column: Column) -> list[int | None]:
+        if column.index in self._amounts:
+            return self._amounts[column.index]
+        index, decimals = column.index, self._count_decimals(column)
+        cells = [get_cell(row, index) for row in (*self.rows, *self.aside.values())]
+        distinct = dict.fromkeys(cells)
+        written = {cell: split_number(cell) for cell in distinct if isinstance(cell, str)}
+        if column.field.startswith(("savings.", "shares.", "member.")):  # What members own is a credit.
+            written |= {
+                cell: one._replace(is_negative=not one.is_negative)
+                for cell, one in written.items()
+                if one and one.has_side
+            }
+        mark = self._decide_mark(column, cells, written, decimals)
+        known: dict[Cell, int | None] = {
+            cell: self._convert(cell, written, mark, decimals) for cell in distinct
+        }
+        amounts = self._amounts[index] = [known[cell] for cell in cells]
+        for at in range(len(self.rows)):
+            if amounts[at] is None and cells[at] is not None:
+                self._refuse_number(column, at)
+        return amounts
+
+    def _count_decimals(self, column: Column) -> int:
+        if column.field in ("shares.count", "loan.late", "loan.grace"):
+            return 0
+        scale = find_scale(f"{column.heading} ({show(get_cell(self.units, column.index))})")
+        if scale is None:
+            scale = find_scale(" ".join(self.layout.title))
+        return self.inquiry.given.decimals + (scale or 0)
+
+    def _convert(
+        self, cell: Cell, written: dict[str, Written | None], mark: str, decimals: int
+    ) -> int | None:
+        units = None
+        if isinstance(cell, int):
+            units = cell * 10**decimals
+        elif isinstance(cell, float):
+            units = convert_float(cell, decimals)
+        elif (
+            isinstance(cell, str)
+            and (number := written[cell])
+            and fits_currency(number.currency, self.inquiry.given.asset)
+        ):
+            units = compute_units(number, number.mark or ("." if number.scale else mark), decimals)
+        return units if units is None or abs(units) <= AMOUNT_MAX else None
+
+    def _refuse_number(self, column: Column, at: int) -> None:
+        given, number = self.inquiry.given, split_number(self.show_cell(column, at))
+        is_fraction = isinstance(get_cell(self.rows[at], column.index), float)
+        code, text = "cell.number", Bilingual("this is no number", "这不是数字")
+        if number and number.currency and not fits_currency(number.currency, given.asset):
+            text = Bilingual("this is another currency than {asset}", "币种不是 {asset}", asset=given.asset)
+        elif (
+            number
+            and abs(compute_units(number, number.mark, 40) or 0) * 10 ** self._count_decimals(column)
+            > AMOUNT_MAX * 10**40
+        ):
+            text = Bilingual("this is more than the books can hold", "超出了账本能记的最大金额")
+        elif number or is_fraction:
+            code, text = (
+                "number.decimals",
+                Bilingual(
+                    "it has more decimals than can be kept, and nothing is rounded; round it in the file",
+                    "小数位数过多；程序不会四舍五入，请在文件中改好",
+                ),
+            )
+        self.refuse_cell(code, column, at, text)
+        self.doubt(column)
+
+    def _decide_mark(
+        self, column: Column, cells: list[Cell], written: dict[str, Written | None], decimals: int
+    ) -> str:
+        """Return the decimal mark of a column; none where every mark is for thousands."""
+        proofs: dict[str, str] = {}
+        for cell, number in written.items():
+            if number and number.mark:
+                proofs.setdefault(number.mark, cell)
+        if len(proofs) > 1:
+            self._refuse_mixed("number.mixed", _MIXED_MARKS, column, cells, *proofs.values())
+            self.doubt(column)
+        sample = next((cell for cell, number in written.items() if number and number.is_open), None)
+        if proofs or sample is None or decimals < 3:
+            return next(iter(proofs), "")
+        return self._ask_mark(column, self._locate(column, cells, sample), sample)
+
+    def _ask_mark(self, column: Column, place: Place, sample: str) -> str:
+        number = split_number(sample)
+        assert number is not None, "it was read before"
+        decimals, money = self._count_decimals(column), self.inquiry.money
+        choices = [Choice(mark, shown=money(compute_units(number, mark, decimals) or 0)) for mark in ".,"]
+        text = Bilingual("which mark stands before the decimals?", "哪个符号是小数点？")
+        facts = {"column": name_cell(column.index), "value": show(sample)}
+        answer = self.inquiry.ask(
+            Finding("number.mark", place, text, show(sample), facts), choices, self.describe_column(column)
+        )
+        if answer is None:
+            self.doubt(column)
+            self.is_provisional = True
+        return str(answer or ".")
+
+    def _refuse_mixed(
+        self, code: str, why: Template, column: Column, cells: list[Cell], first: Cell, second: Cell
+    ) -> None:
+        """Refuse a column in which two cells prove different ways of writing."""
+        text, shown = why(other=self._locate(column, cells, first).cells[0]), show(second)
+        place = self._locate(column, cells, second)
+        self.inquiry.refuse(code, place, text, shown, value=shown, column=name_cell(column.index))
+
+    def _locate(self, column: Column, cells: list[Cell], cell: Cell) -> Place:
+        return self.sheet.place(
+            cells=(name_cell(column.index, [*self.numbers, *self.aside][cells.index(cell)]),)
+        )
+
+    def _ask_fraction(self, column: Column, texts: list[str], known: dict[str, int | None]) -> int:
+        """Return 100 if rates such as 0.12 are fractions, else 1."""
+        rates = [rate for rate in known.values() if rate]
+        if (
+            column.field != "loan.rate"
+            or not rates
+            or max(rates) >= 10**_RATE_DECIMALS
+            or re.search("[%‰％]", column.heading + "".join(known))
+        ):
+            return 1
+        at = next(at for at, text in enumerate(texts) if known.get(text))
+        text = Bilingual("is this rate in per cent, or a fraction?", "这个利率是百分数，还是小数？")
+        choices = [
+            Choice("percent", Bilingual("0.12 is 0.12 %", "0.12 就是 0.12%")),
+            Choice("fraction", Bilingual("0.12 is 12 %", "0.12 就是 12%")),
+        ]
+        answer = self.inquiry.ask(
+            Finding("rate.unit", self.place(column, at), text, texts[at]),
+            choices,
+            self.describe_column(column),
+        )
+        self.is_provisional |= answer is None
+        return 100 if answer == "fraction" else 1
+
+    # --- days
+
+    def _decide_order(self, column: Column, cells: list[Cell], known: dict[Cell, dict[str, date]]) -> str:
+        proofs: dict[str, Cell] = {}
+        for cell, days in known.items():
+            if len(days) == 1 and CERTAIN not in days:
+                proofs.setdefault(next(iter(days)), cell)
+        if len(proofs) > 1:
+            self._refuse_mixed("date.mixed", _MIXED_ORDERS, column, cells, *proofs.values())
+            self.is_provisional = True
+        sample = next((cell for cell, days in known.items() if len(set(days.values())) > 1), None)
+        if proofs or sample is None:
+            return next(iter(proofs), DAY_FIRST)
+        choices = [Choice(order, _say_day(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
+        text = Bilingual("which day is this?", "这是哪一天？")
+        facts = {"column": name_cell(column.index), "value": show(sample)}
+        finding = Finding("date.order", self._locate(column, cells, sample), text, show(sample), facts)
+        answer = self.inquiry.ask(finding, choices, self.describe_column(column))
+        self.is_provisional |= answer is None
+        return str(answer or DAY_FIRST)
+
+    def _ask_swapped(self, column: Column, cells: list[Cell], known: dict[Cell, dict[str, date]]) -> bool:
+        """Return whether a spreadsheet took day for month wherever it could, and left the others as text."""
+        days = [cell for cell in known if isinstance(cell, date)]
+        doubtful = [day for day in days if day.day != day.month]
+        texts = [readings for cell, readings in known.items() if readings and CERTAIN not in readings]
+        if (
+            len(doubtful) < _SWAP_SIGNS
+            or not texts
+            or _any_after_12th(days)
+            or any(len(one) > 1 for one in texts)
+        ):
+            return False
+        day = doubtful[0]
+        choices = [
+            Choice("right", _say_day(day)),
+            Choice("swapped", _say_day(day.replace(month=day.day, day=day.month))),
+        ]
+        text = Bilingual(
+            "only days up to the 12th became dates in this column, "
+            "so day and month may have changed places; which day is this?",
+            "这一列只有 12 日以前的才成了日期，月和日可能被对调了。应是哪一天？",
+        )
+        finding = Finding("date.swapped", self._locate(column, cells, day), text, show(day))
+        answer = self.inquiry.ask(finding, choices, self.describe_column(column))
+        self.is_provisional |= answer is None
+        return answer == "swapped"
+
+
+def _any_after_12th(days: Iterable[date]) -> bool:
+    return any(day.day > 12 for day in days)
+
+
+def _is_no_day(cell: Cell) -> bool:
+    return cell is None or (not isinstance(cell, date) and not str(cell).strip(" -–—0/."))
+
+
+def _say_day(day: date) -> Bilingual:
+    return verbatim(f"{day.day} {day:%B} {day.year}", f"{day.year}年{day.month}月{day.day}日")
+
+
+def _read_rate(text: str, heading: str) -> int | None:
+    """Return a percentage in parts per million; its one mark always stands for the decimals."""
+    found = re.fullmatch(
+        r"(?i)(\d{0,3})(?:[.,](\d*))? ?[%‰％]? ?(?:p\.? ?[am]\.?|(?:per|a|/) ?(?:month|year|annum))?|-", text
+    )
+    if found is None:
+        return None
+    decimals = _RATE_DECIMALS - ("‰" in text + heading)
+    return compute_units(Written(f"{found[1] or 0}.{found[2] or ''}"), ".", decimals)

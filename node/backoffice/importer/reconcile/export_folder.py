@@ -1,0 +1,56 @@
+"""The folder of a day's export: which day it is of, and the answers by which it is read."""
+
+from datetime import date
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
+from node.backoffice.importer.parsing.findings import list_some
+from node.backoffice.importer.parsing.reader import list_named_days
+from node.backoffice.importer.parsing.synonyms import ACCOUNTS_FILE, HEADINGS_FILE
+from node.backoffice.importer.reconcile.day_end import NOT_COMPARED
+from node.common.errors import disk_errors
+from node.common.files import write_new
+from node.common.i18n.message import Bilingual
+from node.common.parsing import BadInput, read_date
+
+ANSWER_FILES: Final = (ANSWERS_FILE, HEADINGS_FILE, ACCOUNTS_FILE)
+"""What people have said of their files."""
+
+
+def find_export_day(export: Path, typed: str, today: date) -> date:
+    """Return the day that was typed, else the one that the files name, else today.
+
+    Raises:
+        BadInput: the typed day or the folder cannot be read, or the files name several days.
+    """
+    named = list_named_days(export, today)
+    if typed:
+        return read_date(typed, today)
+    days = set.intersection(*named) if named else {today}
+    if len(days) != 1:
+        raise BadInput(
+            "cli.usage",
+            NOT_COMPARED,
+            Bilingual(
+                "the files name {days}.",
+                "文件中写了这些日期：{days}。",
+                days=list_some(sorted(set().union(*named))),
+            ),
+            Bilingual(
+                "name the day of the export: --day {today}", "请指定导出的日期：--day {today}", today=today
+            ),
+        )
+    return min(days)
+
+
+def copy_answers(folder: Path, export: Path) -> None:
+    """Give an export the answers of the loaded books, unless it has its own; `books answer` adds more.
+
+    Raises:
+        OperationError: compare.disk.
+    """
+    with disk_errors("compare.disk", Bilingual("copy the answers", "复制回答")):
+        for name in ANSWER_FILES:
+            if (folder / name).exists() and not (export / name).exists():
+                write_new(export / name, (folder / name).read_bytes())

@@ -1,0 +1,98 @@
+"""The files of the folder as the page sees and changes them. A name from the browser is never a path."""
+
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
+from node.backoffice.importer.parsing.findings import printable
+from node.backoffice.importer.parsing.input_files import is_input
+from node.common.errors import OperationError, disk_errors
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+
+FILES_MAX: Final = 200
+NAME_BYTES_MAX: Final = 230
+"""In UTF-8. File systems take 255, and the draft of a file has a longer name."""
+
+_NOT_TAKEN: Final = Bilingual("The file was not taken.", "文件没有收下。")
+
+
+class Upload(NamedTuple):
+    """A file of the folder; equal as long as nobody has changed it."""
+
+    name: str
+    size_bytes: int
+    changed_ns: int
+
+
+def list_uploads(folder: Path) -> tuple[Upload, ...]:
+    """Return the files on which a reading depends, by name."""
+    with disk_errors("books.disk", Bilingual("list the old books", "列出旧账文件")):
+        paths = sorted(folder.iterdir()) if folder.exists() else []
+        stats = {path.name: path.stat() for path in paths if _is_read(path.name) and path.is_file()}
+    return tuple(Upload(name, stat.st_size, stat.st_ctime_ns) for name, stat in stats.items())
+
+
+def save_upload(folder: Path, name: str, content: bytes) -> None:
+    """Put a file into the folder, in the place of one of that name; on disk when it returns.
+
+    Raises:
+        OperationError: books.file_name, books.too_many, books.disk.
+    """
+    path = _find_path(folder, name)
+    if not _is_read(name):
+        raise OperationError(
+            "books.file_name",
+            _NOT_TAKEN,
+            Bilingual("files of this name or kind are never read.", "这种名字或类型的文件不会读取。"),
+            Bilingual(
+                "if it holds books, save it as .xlsx or .csv", "如果里面是账目，请另存为 .xlsx 或 .csv"
+            ),
+        )
+    others = {one.name for one in list_uploads(folder)} - {name, ANSWERS_FILE}
+    if name != ANSWERS_FILE and len(others) >= FILES_MAX:
+        raise OperationError(
+            "books.too_many",
+            _NOT_TAKEN,
+            Bilingual(
+                "the folder has {most} files, the limit.",
+                "文件夹已有 {most} 个文件，达到上限。",
+                most=FILES_MAX,
+            ),
+            Bilingual("remove those that hold no books", "请删除与账目无关的文件"),
+        )
+    with disk_errors("books.disk", Bilingual("save the file", "保存文件")):
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        write_whole(path, content)
+
+
+def remove_upload(folder: Path, name: str) -> None:
+    """Delete a file of the folder.
+
+    Raises:
+        OperationError: books.file_name, books.disk.
+    """
+    with disk_errors("books.disk", Bilingual("remove the file", "删除文件")):
+        _find_path(folder, name).unlink(missing_ok=True)
+
+
+def _is_read(name: str) -> bool:
+    """Beside the books, the reader takes its answers and the co-op's own headings from TOML."""
+    return is_input(name) or (name.endswith(".toml") and not name.startswith("."))
+
+
+def _find_path(folder: Path, name: str) -> Path:
+    is_plain = name[:1] not in ("", ".") and not any(sign in "/\\" or sign < " " for sign in name)
+    if not is_plain or len(name.encode()) > NAME_BYTES_MAX:
+        raise OperationError(
+            "books.file_name",
+            Bilingual("The name of the file cannot be used.", "这个文件名不能用。"),
+            Bilingual(
+                '"{name}" must have 1 to {most} bytes, no / or \\, and no point at its start.',
+                "“{name}”须为 1 至 {most} 字节，不含 / 和 \\，不以点开头。",
+                name=printable(name[:80]),
+                most=NAME_BYTES_MAX,
+            ),
+            Bilingual("give the file a short, plain name", "请给文件改一个简短的名字"),
+        )
+    return folder / name

@@ -1,0 +1,220 @@
+"""The round of a notifier: learn what has changed, answer requests, send the letters whose time has come.
+
+A round in which nothing happened is three calls, whatever the number of members. All lists are asked for once
+a day and when a vote comes to a new stage, 200 a call; otherwise only those that the gateway names.
+"""
+
+import hmac
+import json
+from collections.abc import Callable
+from typing import Any, Final, Protocol
+
+from node.backoffice.notifier.channels import Undelivered
+from node.backoffice.notifier.database import NoticeBook, Rank, Staleness, State, Subscriber
+from node.backoffice.notifier.settings import NotifySettings
+from node.backoffice.notifier.templates import Letter, Sender, write_letter
+from node.backoffice.reminders.reminder import ACCOUNTS_MAX, OPERATORS
+from node.client.json_values import from_hex, to_hex
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.log import get_logger
+from node.wallet.subscription import Reply, Wish, open_box, seal_box
+from protocol import crypto
+from protocol.addresses import format_address
+from protocol.types import PublicKey
+
+ROUND_LETTERS: Final = 10
+"""After so many letters a round ends, so that members who wait for an answer get theirs."""
+RATE_SECONDS: Final = 60
+BULK_SECONDS: Final = 30
+"""In so long, letters below a warning take half of the rate at most: a warning waits no longer for room."""
+
+
+class Gateway(Protocol):
+    """A gateway that trusts the caller."""
+
+    def call(self, method: str, **params: Any) -> Any: ...
+
+
+class Notifier:
+    """Tell each matter once.
+
+    Args:
+        deliver: sends a letter, and calls its second argument before the other side can have it.
+    """
+
+    def __init__(
+        self,
+        settings: NotifySettings,
+        book: NoticeBook,
+        gateway: Gateway,
+        deliver: Callable[[Letter, Callable[[], None]], None],
+    ) -> None:
+        self._settings, self._book, self._gateway, self._deliver = settings, book, gateway, deliver
+        self._log = get_logger("notify")
+        self._sender = Sender("", 0, 0)
+        self._last_rank = Rank.URGENT
+        self._height = 0
+        self._few: dict[str, str] = {}
+        self._many = ""
+
+    def run_round(self, *, answers: bool = True) -> bool:
+        """Do a bounded piece of work; returns whether more waits.
+
+        Args:
+            answers: whether to serve the requests of members.
+        """
+        self._read_changes()
+        has_answered = answers and self._answer_requests()
+        stale = self._book.list_stale(ACCOUNTS_MAX)
+        self._read_lists(stale)
+        is_busy = all(self._send_next() for _ in range(ROUND_LETTERS))
+        return has_answered or is_busy or len(stale) == ACCOUNTS_MAX
+
+    def _read_changes(self) -> None:
+        """Note whose lists are stale. A notifier that starts knows no stamp, and so asks for all."""
+        setup = self._gateway.call("page_getSetup")
+        changes = self._gateway.call("notify_getChanges", after=self._height)
+        choose_vocabulary(setup["chineseWords"])
+        self._sender = Sender(setup["name"], changes["now"], setup["utcOffset"])
+        is_quiet = self._settings.is_quiet((changes["now"] + setup["utcOffset"]) // 60 % (24 * 60))
+        # A node that lags would call for what is paid.
+        self._last_rank = Rank.URGENT if is_quiet or not setup["isLive"] else max(Rank)
+        changed = [account for account, stamp in changes["few"].items() if self._few.get(account) != stamp]
+        with self._book.db:
+            self._keep_operator(format_address(OPERATORS, setup["hrp"]))
+            if changes["accounts"] is None or changes["many"] != self._many:
+                self._book.mark_all()
+            self._book.mark([*changed, *(changes["accounts"] or ())], Staleness.CHANGED)
+        self._height, self._few, self._many = changes["height"], changes["few"], changes["many"]
+
+    def _keep_operator(self, account: str) -> None:
+        kept = self._book.find_subscriber(account)
+        if (kept and kept.contact) != self._settings.operator:
+            self._book.put_contact(account, self._settings.operator, 0, 0, by_registrar=False)
+
+    def _read_lists(self, subscribers: list[Subscriber]) -> list[dict[str, Any]]:
+        """Ask for lists and note them; returns of each the items that are to be told, by name."""
+        if not subscribers:
+            return []
+        readers = [
+            {"address": one.account, "keyVersion": one.key_version, "language": one.contact.language}
+            for one in subscribers
+        ]
+        lists = [
+            {
+                f"{item['kind']} {item['subject']}: {item['stage']}": item
+                for item in one["items"]
+                if item["stage"]
+            }
+            for one in self._gateway.call("notify_listDue", readers=readers)
+        ]
+        with self._book.db:
+            for one, items in zip(subscribers, lists, strict=True):
+                ranks = {name: _rank(item) for name, item in items.items()}
+                self._book.note_list(one.account, ranks, self._sender.now)
+        return lists
+
+    # --- letters
+
+    def _send_next(self) -> bool:
+        """Send the letter that is next, if the rate allows; returns whether to go on."""
+        rate, last_rank = self._settings.letters_a_minute, self._last_rank
+        if len(self._list_recent()) >= rate:
+            return False
+        if len(self._list_recent(BULK_SECONDS)) * RATE_SECONDS >= rate * BULK_SECONDS:
+            last_rank = min(last_rank, Rank.WARNING)
+        subscriber = self._book.find_next(self._sender.now, last_rank)
+        return subscriber is not None and self._send(subscriber, *self._read_lists([subscriber]))
+
+    def _list_recent(self, seconds: int = RATE_SECONDS) -> list[int]:
+        """List when the letters of the last seconds were tried."""
+        now, tried = self._sender.now, json.loads(self._book.get_note("tried") or "[]")
+        return [time for time in tried if now - seconds < time <= now]
+
+    def _send(self, subscriber: Subscriber, items: dict[str, Any]) -> bool:
+        """Send one letter with all that waits for an account and still counts; returns False if it failed."""
+        book, account, now = self._book, subscriber.account, self._sender.now
+        names = book.list_waiting(account)
+        if not names:
+            return True
+
+        def write_down(state: State = State.UNSURE) -> None:
+            with book.db:
+                book.set_state(account, names, state)
+
+        with book.db:
+            book.put_note("tried", json.dumps([*self._list_recent(), now]))
+        letter_id = hmac.new(book.key.reveal(), repr((account, names)).encode(), "sha256").hexdigest()[:32]
+        letter = write_letter(letter_id, subscriber.contact, [items[name] for name in names], self._sender)
+        try:
+            self._deliver(letter, write_down)
+        except Undelivered as failure:
+            with book.db:
+                book.note_failure(account, names, str(failure), now)
+            self._log.warning("letter_failed", letter=letter_id, channel=letter.to.channel, why=str(failure))
+            return False
+        write_down(State.TOLD)
+        return True
+
+    # --- requests
+
+    def _answer_requests(self) -> bool:
+        """Do what members and registrars ask for, and answer once it is on disk; returns whether any did."""
+        about = {"key": to_hex(self._book.key.public_key), "channels": self._settings.channels}
+        requests = self._gateway.call("notify_exchange", **about, answers={})
+        for one in requests:
+            self._gateway.call("notify_exchange", **about, answers={one["digest"]: to_hex(self._answer(one))})
+        return bool(requests)
+
+    def _answer(self, request: dict[str, Any]) -> bytes:
+        """Return the sealed answer to a request; an empty one to what no `coop` would ask."""
+        signer, accounts = request["signer"], request["accounts"]
+        wish = open_box(from_hex(request["box"], "box"), Wish, self._book.key, signer, *accounts)
+        if wish is None or not crypto.is_public_key(wish.reply_key):
+            return b""
+        usable = [one for one in wish.contacts if one.is_valid and one.channel in self._settings.channels]
+        if not len(usable) == len(wish.contacts) == (len(accounts) if wish.verb == "on" else 0):
+            return b""
+        if accounts == [signer]:
+            reply = self._serve_member(request, wish)
+        elif wish.verb == "on" and not any(one.has_detail for one in usable):
+            reply = self._serve_registrar(request, wish)
+        else:
+            return b""
+        return seal_box(reply, PublicKey(wish.reply_key), signer)
+
+    def _serve_member(self, request: dict[str, Any], wish: Wish) -> Reply:
+        book, account, (key_version,) = self._book, request["signer"], request["keyVersions"]
+        if wish.verb != "show":
+            if request["time"] < (book.find_own_word(account) or 0):
+                return Reply(is_outdated=True)
+            self._warn_old_address(account, key_version)
+            contact = next(iter(wish.contacts), None)
+            with book.db:
+                book.put_contact(account, contact, request["time"], key_version, by_registrar=False)
+        return Reply(book.describe(account))
+
+    def _serve_registrar(self, request: dict[str, Any], wish: Wish) -> Reply:
+        book, kept = self._book, []
+        given = list(zip(request["accounts"], wish.contacts, request["keyVersions"], strict=True))
+        for account, _, key_version in given:
+            self._warn_old_address(account, key_version)
+        with book.db:
+            for account, contact, key_version in given:
+                if book.find_own_word(account) is None:
+                    book.put_contact(account, contact, request["time"], key_version, by_registrar=True)
+                else:
+                    kept.append(account)
+        return Reply(kept=kept)
+
+    def _warn_old_address(self, account: str, key_version: int) -> None:
+        """Tell a change of keys before the address goes: who took the account would silence it first."""
+        old = self._book.find_subscriber(account)
+        if old is not None and old.key_version < key_version:
+            self._send(old, *self._read_lists([old]))
+
+
+def _rank(item: dict[str, Any]) -> Rank:
+    if item["isUrgent"]:
+        return Rank.URGENT
+    return Rank.WARNING if item["kind"] == "limit" else Rank.BY_A_DAY if item["time"] else Rank.NOW

@@ -1,0 +1,228 @@
+"""The settings of a notifier, read from notify.toml; each refusal names file and line."""
+
+import re
+import ssl
+import stat
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Final, NoReturn
+from urllib.parse import SplitResult, urlsplit
+
+from node.common.config import is_loopback
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
+from node.common.parsing import BadInput, read_number, read_passphrase_text, straighten
+from node.common.toml_file import TomlFile, read_toml_file
+from node.wallet.subscription import Channel, Contact
+
+SETTINGS_FILE: Final = "notify.toml"
+SECRET_CHARS_MIN: Final = 16
+"""Of the secret that signs for a webhook."""
+LETTERS_A_MINUTE_MAX: Final = 6_000
+_KEYS: Final = {
+    (): ("gateway", "token_file", "mail", "webhook", "quiet", "letters_a_minute", "operator", "language"),
+    ("mail",): ("host", "port", "user", "password_file", "from", "ca_file"),
+    ("webhook",): ("url", "secret_file", "ca_file"),
+}
+_CLOCK: Final = r"([01]?[0-9]|2[0-3]):([0-5][0-9])"
+_HOST: Final = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?|[0-9a-fA-F:]+", re.ASCII)
+
+
+@dataclass(frozen=True, slots=True)
+class MailServer:
+    """Where mail is handed in; without `tls`, on this machine."""
+
+    host: str
+    port: int
+    sender: str
+    tls: ssl.SSLContext | None
+    user: str = ""
+    password: str = field(default="", repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Webhook:
+    """Where letters are posted; without `tls`, on this machine."""
+
+    url: SplitResult
+    tls: ssl.SSLContext | None
+    secret: bytes = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class NotifySettings:
+    """What notify.toml says.
+
+    Args:
+        folder: where the notifier keeps its key and its book.
+        gateway: empty: that of the node of this machine.
+        quiet: first minute of the quiet hours and first one after them, in the co-op's day.
+        operator: where the matters of operators go.
+    """
+
+    folder: Path
+    gateway: str
+    token: str | None = field(repr=False)
+    mail: MailServer | None
+    webhook: Webhook | None
+    quiet: tuple[int, int]
+    letters_a_minute: int
+    operator: Contact | None
+
+    @property
+    def channels(self) -> list[Channel]:
+        """List how it can send."""
+        both: dict[Channel, object] = {"mail": self.mail, "webhook": self.webhook}
+        return [channel for channel, setting in both.items() if setting]
+
+    def is_quiet(self, minute: int) -> bool:
+        """Return whether a minute of the day lies in the quiet hours."""
+        first, end = self.quiet
+        return first <= minute < end if first <= end else not end <= minute < first
+
+
+def load_notify_settings(path: Path) -> NotifySettings:
+    """Read the settings, and the secrets that they name.
+
+    Raises:
+        OperationError: notify.settings; terms.file, terms.toml.
+    """
+    top = _Table(read_toml_file(path), path.parent)
+    mail, webhook = top.table("mail"), top.table("webhook")
+    if mail is None and webhook is None:
+        top.refuse("mail", Bilingual("it needs `mail`, `webhook` or both", "须有 `mail` 或 `webhook`"))
+    return NotifySettings(
+        path.parent / "notify",
+        top.url("gateway").geturl() if "gateway" in top.values else "",
+        top.secret("token_file") if "token_file" in top.values else None,
+        _read_mail(mail) if mail else None,
+        _read_webhook(webhook) if webhook else None,
+        _read_quiet(top),
+        top.number("letters_a_minute", 20, LETTERS_A_MINUTE_MAX),
+        _read_operator(top),
+    )
+
+
+class _Table:
+    """A table of the file, without unknown keys."""
+
+    def __init__(self, file: TomlFile, folder: Path, *path: str) -> None:
+        self._file, self._folder, self._path = file, folder, path
+        self.values: dict[str, Any] = file.table[path[0]] if path else file.table
+        for key in self.values:
+            if key not in _KEYS[path]:
+                known = ", ".join(_KEYS[path])
+                self.refuse(key, Bilingual("it is none of {known}", "只能是 {known}", known=known))
+
+    def refuse(self, key: str, why: str) -> NoReturn:
+        path = (*self._path, key)
+        raise OperationError(
+            "notify.settings",
+            Bilingual("{place} cannot be used.", "{place} 不能使用。", place=self._file.locate(*path)),
+            SENTENCE_ABOUT(subject=repr(".".join(path)[:60]), text=why),
+            CORRECT_THE_LINE,
+        )
+
+    def table(self, key: str) -> "_Table | None":
+        if key not in self.values:
+            return None
+        if not isinstance(self.values[key], dict):
+            self.refuse(key, Bilingual("it is a table, as in {{ ... }}", "须写成表，形如 {{ ... }}"))
+        return _Table(self._file, self._folder, key)
+
+    def text(self, key: str, default: str | None = None) -> str:
+        value = self.values.get(key, default)
+        if value is None:
+            self.refuse(key, Bilingual("it is missing", "缺少这一项"))
+        if not isinstance(value, str) or not value.isprintable():
+            self.refuse(key, Bilingual("it is a line of text in quotation marks", "须是带引号的一行文字"))
+        return value.strip()
+
+    def number(self, key: str, default: int, most: int) -> int:
+        try:
+            return read_number(str(self.values.get(key, default)), 1, most)
+        except BadInput as bad:
+            self.refuse(key, bad.why.without_stop())
+
+    def secret(self, key: str) -> str:
+        path = self._folder / self.text(key)
+        try:
+            secret = read_passphrase_text(path).strip()
+        except BadInput as bad:
+            self.refuse(key, bad.what + " " + bad.why.without_stop())
+        if stat.S_IMODE(path.stat().st_mode) & 0o077:
+            why = Bilingual("others can read it: chmod 600 {path}", "别人也能读：chmod 600 {path}", path=path)
+            self.refuse(key, why)
+        if not (secret and secret.isascii() and secret.isprintable()):
+            self.refuse(
+                key, Bilingual("{path} must hold one line of ASCII", "{path} 须是一行 ASCII", path=path)
+            )
+        return secret
+
+    def url(self, key: str) -> SplitResult:
+        text = self.text(key)
+        try:
+            url = urlsplit(text)
+            is_plain = re.fullmatch("[!-~]+", text) and url.username is None and url.port != 0
+        except ValueError:
+            is_plain = False
+        if not (is_plain and url.scheme in ("http", "https") and _HOST.fullmatch(url.hostname or "")):
+            self.refuse(key, Bilingual("it is like https://host/path", "须形如 https://host/path"))
+        if url.scheme == "http" and not is_loopback(url.hostname or ""):
+            self.refuse(key, Bilingual("another machine is reached by https", "别的机器须用 https"))
+        return url
+
+    def tls(self) -> ssl.SSLContext:
+        """Return what checks the server's certificate: by `ca_file`, or by this machine's authorities."""
+        name = self.text("ca_file", "")
+        try:
+            return ssl.create_default_context(cafile=self._folder / name if name else None)
+        except OSError:
+            self.refuse("ca_file", Bilingual("it is no file of certificates in PEM", "不是 PEM 证书文件"))
+
+
+def _read_mail(table: _Table) -> MailServer:
+    host, sender, user = table.text("host"), table.text("from"), table.text("user", "")
+    if not _HOST.fullmatch(host):
+        table.refuse("host", Bilingual("it is a name like mail.example", "须形如 mail.example"))
+    if not Contact("mail", sender).is_valid:
+        table.refuse("from", Bilingual("it is no mail address", "不是邮箱地址"))
+    if not user.isascii() or ("password_file" in table.values and not user):
+        table.refuse("user", Bilingual("a password needs a user, in ASCII", "有密码就须有用户名（ASCII）"))
+    tls = None if is_loopback(host) and "ca_file" not in table.values else table.tls()
+    password = table.secret("password_file") if user else ""
+    return MailServer(host, table.number("port", 587, 65_535), sender, tls, user, password)
+
+
+def _read_webhook(table: _Table) -> Webhook:
+    url, secret = table.url("url"), table.secret("secret_file")
+    if len(secret) < SECRET_CHARS_MIN:
+        why = Bilingual("a secret has at least {n} characters", "密钥至少 {n} 个字符", n=SECRET_CHARS_MIN)
+        table.refuse("secret_file", why)
+    return Webhook(url, table.tls() if url.scheme == "https" else None, secret.encode())
+
+
+def _read_quiet(top: _Table) -> tuple[int, int]:
+    found = re.fullmatch(rf"{_CLOCK} *[-\u2013\u2014~] *{_CLOCK}", straighten(top.text("quiet", "0:00-0:00")))
+    if found is None:
+        top.refuse("quiet", Bilingual("it is like 20:00-07:00", "须形如 20:00-07:00"))
+    first_hour, first_minute, end_hour, end_minute = map(int, found.groups())
+    return first_hour * 60 + first_minute, end_hour * 60 + end_minute
+
+
+def _read_operator(top: _Table) -> Contact | None:
+    address, language = top.text("operator", ""), top.text("language", "en")
+    if language not in ("en", "zh"):
+        top.refuse("language", Bilingual("it is en or zh", "须是 en 或 zh"))
+    contact = Contact(guess_channel(address), address, "zh" if language == "zh" else "en", has_detail=True)
+    if address and not (contact.is_valid and contact.channel in top.values):
+        top.refuse(
+            "operator", Bilingual("it is no address to which this file sends", "按本文件的设置发不到这里")
+        )
+    return contact if address else None
+
+
+def guess_channel(address: str) -> Channel:
+    """Return the channel of an address that an operator has typed."""
+    return "mail" if "@" in address else "webhook"

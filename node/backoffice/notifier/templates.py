@@ -1,0 +1,61 @@
+"""The words of a letter. Others read mail, so it has no amount, name or title unless its reader asked."""
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from node.common.i18n.dates import say_day
+from node.common.i18n.message import Bilingual
+from node.common.i18n.translation import translate
+from node.common.journal.memo_text import show_line
+from node.wallet.subscription import Contact
+from protocol.money import compute_day
+
+
+class Letter(NamedTuple):
+    """A letter; `id` stays the same when it is tried again."""
+
+    id: str
+    to: Contact
+    subject: str
+    text: str
+
+
+class Sender(NamedTuple):
+    """The co-op, and its time in Unix seconds."""
+
+    name: str
+    now: int
+    utc_offset_seconds: int
+
+
+def write_letter(letter_id: str, to: Contact, items: Sequence[dict[str, Any]], sender: Sender) -> Letter:
+    """Write one letter about some items of `member_getDue`."""
+    name, soonest = show_line(sender.name), min(item["time"] for item in items)
+    if any(item["isUrgent"] for item in items):
+        subject = Bilingual("Something at {name} needs your look now", "{name} 有件事请您马上查看", name=name)
+    elif soonest > sender.now:
+        day = say_day(compute_day(soonest, sender.utc_offset_seconds))
+        subject = Bilingual(
+            "Something is due at {name} on {day}", "{name} 有件事 {day} 到期", name=name, day=day
+        )
+    else:
+        subject = Bilingual("Something waits for you at {name}", "{name} 有件事等您查看", name=name)
+    colon = "：" if to.language == "zh" else ": "
+    lines = [colon.join(filter(None, (item["text"], item["command"]))) for item in items if to.has_detail]
+    said = translate(subject, to.language)
+    return Letter(letter_id, to, said, "\n".join([f"{said}{colon}coop due", *lines]))
+
+
+def write_test(letter_id: str, to: Contact) -> Letter:
+    """Write the letter by which an operator sees that letters arrive."""
+    said = translate(Bilingual("A test of coopd notify", "coopd notify 的测试信"), to.language)
+    return Letter(letter_id, to, said, said)
+
+
+def say_footer(language: str) -> str:
+    """Return what stands below each mail."""
+    footer = Bilingual(
+        "We never ask for a key or a recovery phrase. To get no more letters: coop notify off",
+        "本社不会向您索要密钥或恢复词。不想再收信，请输入：coop notify off",
+    )
+    return translate(footer, language)

@@ -1,0 +1,399 @@
+"""The relay of the module `bridge`: it carries headers and proofs between the gateways of two co-ops.
+
+It decides nothing and keeps nothing: each round reads both chains and does what is missing, and each chain
+checks what it is brought. It relays what its own co-op has sent, so no refund waits for the neighbour's
+relay, and of the other gateway it needs only what is public.
+"""
+
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any, Final, TypeVar
+
+import msgspec
+
+from node.cli.terminal import Terminal, render_failure
+from node.client.board import check_receipt
+from node.client.json_values import from_hex, to_hex
+from node.client.rpc import ASK_ANOTHER, RpcClient
+from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.common.amounts import format_amount
+from node.common.failure import Failure, slug_of
+from node.common.i18n.message import Bilingual
+from node.wallet.sign_in_proof import sign_proof
+from protocol import codec
+from protocol.addresses import choose_hrp, format_address
+from protocol.chain.block import Header, decode_header
+from protocol.chain.genesis import Genesis, decode_genesis
+from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.chain.restart import is_restart
+from protocol.chain.validators import EPOCH_BYTES_MAX, EpochRecord, read_epoch
+from protocol.codec import Value
+from protocol.contracts.policies import address_of_key
+from protocol.crypto import SecretKey
+from protocol.errors import Code, Rejected
+from protocol.modules.bridge import first as bridge
+from protocol.modules.bridge.first import PACKETS, RECEIVED
+from protocol.money import SECONDS_PER_DAY
+from protocol.params import STATE_VALUE_BYTES_MAX
+from protocol.plugin.v2 import Record, SignedHeader, Table
+from protocol.types import Gas
+
+T = TypeVar("T")
+R = TypeVar("R", bound=Record)
+
+QUIET_SECONDS: Final = SECONDS_PER_DAY
+"""Without payments a header is still shown so often: 30 days of silence freeze a peer."""
+SIGNED_IN_SECONDS: Final = 600
+GAS: Final = 40_000
+GAS_A_BYTE: Final = 40
+"""Of a certificate, whose signatures are most of the work."""
+SEAL_PAGES: Final = 10
+"""That are fetched in one round: a gateway that never ends the list holds up nothing."""
+NOT_CONNECTED: Final = "relay.not_connected"
+
+
+class _Raw(msgspec.Struct):
+    raw: str
+
+
+class _Seal(msgspec.Struct):
+    header: str
+    certificate: str
+    record: str
+
+
+class _Seals(msgspec.Struct):
+    seals: list[_Seal]
+    next: int | None
+
+
+class _Proof(msgspec.Struct):
+    value: str | None
+    page: str
+    siblings: list[str]
+    header: _Raw
+    certificate: _Raw
+
+
+class _Link(msgspec.Struct):
+    peer: int
+    symbol: str
+    state: str
+    epoch: str
+    heard: int
+
+
+class _Links(msgspec.Struct):
+    value: list[_Link]
+
+
+class _Fee(msgspec.Struct):
+    price: int
+
+
+class _FeeAnswer(msgspec.Struct):
+    value: _Fee | None
+
+
+@dataclass(frozen=True, slots=True)
+class Certified:
+    """A header of one chain, in the form in which the other one takes it."""
+
+    header: Header
+    signed: SignedHeader
+
+    @property
+    def time(self) -> int:
+        """Return its time, seconds."""
+        return self.header.time_ms // 1_000
+
+
+class _OtherGateway(RpcClient):
+    """The gateway of the other co-op, which nobody here can start."""
+
+    when_silent = Bilingual(
+        "check the address or tell the other co-op; the relay tries again, and nothing is lost",
+        "请核对地址，或告知对方合作社；中继会继续尝试，汇款不会丢失",
+    )
+
+
+class Side:
+    """One of the two chains, through a gateway whose answers are believed in form only."""
+
+    def __init__(self, client: RpcClient, genesis: Genesis, key: SecretKey) -> None:
+        self.client, self.genesis, self._key = client, genesis, key
+        self.chain, self.actor = genesis.compute_hash(), address_of_key(key.public_key)
+        self.account = format_address(self.actor, choose_hrp(genesis.is_dev))
+        self.records: list[EpochRecord] = [genesis.epoch]
+        self.seals: list[Certified] = []
+
+    def read_epochs(self) -> None:
+        """Fetch the seals that are new."""
+        for _ in range(SEAL_PAGES):
+            page = _ask(self.client, _Seals, "chain_getEpochs", first=len(self.records))
+            for seal in page.seals:
+                record = read_epoch(codec.decode(from_hex(seal.record), EPOCH_BYTES_MAX))
+                self.seals.append(self._to_final(seal.header, seal.certificate))
+                self.records.append(record)
+            if page.next is None:
+                return
+
+    def list_links(self, other: "Side") -> list[_Link]:
+        """List how far this chain has followed the other one, for each currency; none without the module."""
+        try:
+            return _ask(self.client, _Links, "bridge_links", chain=to_hex(other.chain)).value
+        except Failure as failure:
+            if slug_of(failure) != "tx.unknown_method":
+                raise
+            return []
+
+    def fetch(self, table: Table[R], *key: int | bytes) -> tuple[R | None, bytes, Certified]:
+        """Return a record or that there is none, its proof, and the newest header, under which it stands."""
+        found = _ask(self.client, _Proof, "proof_get", key=to_hex(table.table.key(*key)))
+        proof = codec.encode((from_hex(found.page), tuple(map(from_hex, found.siblings))))
+        record = None
+        if found.value is not None:
+            row = codec.decode(from_hex(found.value), STATE_VALUE_BYTES_MAX)
+            if not isinstance(row, tuple) or not table.shape.kind.holds(row[1:]):
+                raise _unusable(self.client, table.table.name)
+            record = table.make(row[1:])
+        return record, proof, self._to_final(found.header.raw, found.certificate.raw)
+
+    def _to_final(self, header: str, certificate: str) -> Certified:
+        decoded = decode_header(from_hex(header))
+        if decoded.epoch >= len(self.records):
+            raise _unusable(self.client, Bilingual("epoch {number}", "第 {number} 届", number=decoded.epoch))
+        record = codec.encode(self.records[decoded.epoch].to_value())
+        return Certified(decoded, SignedHeader(from_hex(header), from_hex(certificate), record))
+
+    def run(self, final: Certified, *calls: Value) -> None:
+        """Try calls that bring a header, and only then send them: a refusal costs no gas.
+
+        Raises:
+            Failure: they are refused, or the gateway does not answer.
+        """
+        gas = GAS + GAS_A_BYTE * len(final.signed.certificate)
+        tx = build_transaction(self.genesis, self.actor, calls, gas, read_clock(self.client, self.genesis))
+        fee = _ask(self.client, _FeeAnswer, "auth_fee").value  # It is charged only above what is free.
+        tx = replace(tx, gas_price=fee.price if fee else 0)
+        try:
+            trial = self.client.call(
+                "tx_simulate", tx=to_hex(sign_transaction(self.genesis, tx, self._key).raw)
+            )
+            used = self._read_receipt(trial).gas
+            tx = replace(tx, gas_limit=Gas(min(gas, used + used // 4)))  # What is bought is the limit.
+            self._read_receipt(send(self.client, sign_transaction(self.genesis, tx, self._key)))
+        except Failure as failure:
+            if slug_of(failure) == "tx.no_quota":
+                failure.do = Bilingual(
+                    "wait until it refills, or pay money into {account}, with which the relay buys gas there",
+                    "请等免费额度恢复，或给中继在那里的账号存钱，用来购买 gas：{account}",
+                    account=self.account,
+                )
+            raise
+
+    def _read_receipt(self, answer: object) -> Receipt:
+        raw = _convert(self.client, answer, _Raw).raw
+        receipt = decode_receipt(from_hex(raw))
+        check_receipt({"ok": receipt.code == Code.OK, "raw": raw})
+        return receipt
+
+    def sign_in(self, host: str) -> str:
+        """Return the proof by which a gateway lets the relay try its own transactions."""
+        return sign_proof(self._key, self.chain, host, self.actor, int(time.time()) + SIGNED_IN_SECONDS)
+
+
+class Relay:
+    """Relays from the co-op of this node to one other."""
+
+    def __init__(
+        self, own: RpcClient, genesis: Genesis, url: str, key: SecretKey, terminal: Terminal
+    ) -> None:
+        self._here, self._url, self._key, self._terminal = Side(own, genesis, key), url, key, terminal
+        self._there: Side | None = None
+        self._warned: dict[str, str] = {}
+
+    def run_round(self) -> None:
+        """Do all that can be done now.
+
+        Raises:
+            Failure: a gateway does not answer, or the two are not connected.
+        """
+        client = _OtherGateway(self._url, None, self._terminal.language)
+        try:
+            if self._there is None:
+                genesis = decode_genesis(from_hex(_ask(client, _Raw, "chain_getGenesis").raw))
+                self._there = Side(client, genesis, self._key)
+            client.close()
+            # A client signs in once, and such a proof does not last: each round has its own.
+            client = _OtherGateway(self._url, None, self._terminal.language, sign_in=self._there.sign_in)
+            self._there.client = client
+            self._relay(self._here, self._there)
+            self._warned.pop(self._url, None)
+        except Rejected as rejected:
+            raise _unusable(client, rejected.detail[:200]) from None
+        finally:
+            client.close()
+
+    def warn(self, about: str, failure: Failure) -> None:
+        """Say why something waits, once for each reason."""
+        if self._warned.get(about) != failure.label:
+            self._warned[about] = failure.label
+            self._terminal.warn(f"{about}: {render_failure(failure, self._terminal.language)}")
+
+    def _relay(self, here: Side, there: Side) -> None:
+        here.read_epochs()
+        there.read_epochs()
+        ours = here.list_links(there)
+        if not ours:
+            raise _not_connected(here, there)
+        # A neighbour who has taken the module out still proves that it has not paid.
+        theirs = self._try(there.genesis.name, partial(there.list_links, here)) or []
+        for side, other, links in ((here, there, ours), (there, here, theirs)):
+            for link in links:
+                self._try(f"{side.genesis.name} {link.symbol}", partial(_follow, side, other, link))
+        own, their = ({link.symbol: link.peer for link in links} for links in (ours, theirs))
+        after = None
+        while page := here.client.call("bridge_packets", chain=to_hex(there.chain), after=after)["value"]:
+            for one in page:
+                after, symbol = one["packet"], one["symbol"]
+                self._try(f"#{after}", partial(self._carry, there, after, own.get(symbol), their.get(symbol)))
+
+    def _try(self, about: str, step: Callable[[], T]) -> T | None:
+        """Take a step; what a chain refuses holds up nothing else."""
+        try:
+            done = step()
+        except Failure as failure:
+            if slug_of(failure) in ASK_ANOTHER:
+                raise
+            self.warn(about, failure)
+            return None
+        self._warned.pop(about, None)
+        return done
+
+    def _carry(self, there: Side, number: int, own: int | None, their: int | None) -> None:
+        """Deliver a packet while there is time; close it once the other chain proves what became of it."""
+        here = self._here
+        paid, outcome_proof, outcome = there.fetch(RECEIVED, here.chain, number)
+        packet, proof, final = here.fetch(PACKETS, number)
+        if packet is None or own is None:  # It was closed, or its currency connected, within this round.
+            return
+        if paid is None and outcome.time < packet.until:
+            if their is None:
+                raise _not_connected(there, here)
+            call = bridge.deliver.instruction(their, number, packet, final.header.height, proof)
+            try:
+                there.run(final, _update(their, final), call)
+            except Failure as failure:
+                if slug_of(failure) == "bridge.short":  # The receipt has minor units and no currency.
+                    failure.what = Bilingual(
+                        "The purse there has less than {amount}.",
+                        "对方的备付金不足 {amount}。",
+                        amount=format_amount(packet.amount, packet.decimals, packet.symbol),
+                    )
+                raise
+            self._say(number, "delivered", Bilingual("payment {n}: delivered", "汇款 {n}：已解付", n=number))
+            paid, outcome_proof, outcome = there.fetch(RECEIVED, here.chain, number)
+        paid_at = None if paid is None else paid.time
+        call = bridge.prove.instruction(number, paid_at, outcome.header.height, outcome_proof)
+        here.run(outcome, _update(own, outcome), call)
+        if paid is None:
+            self._say(number, "back", Bilingual("payment {n}: given back", "汇款 {n}：已退回", n=number))
+        else:
+            self._say(number, "done", Bilingual("payment {n}: done", "汇款 {n}：已到账", n=number))
+
+    def _say(self, number: int, step: str, text: Bilingual) -> None:
+        self._terminal.show({"packet": number, "step": step}, self._terminal.translate(text))
+
+
+def _follow(side: Side, other: Side, link: _Link) -> None:
+    """Show one chain the ends of the other's epochs that it lacks, and a header when it has long had none."""
+    known = [to_hex(record.compute_hash()) for record in other.records]
+    if link.state != "open" or link.epoch not in known:
+        raise _not_trusted(side, other, link)
+    first = known.index(link.epoch)
+    _, _, newest = other.fetch(RECEIVED, side.chain, 0)  # No packet has this number.
+    for at in range(first, len(other.seals)):
+        seal = other.seals[at]
+        if is_restart(seal.header, other.records[at + 1]):
+            later = [*other.seals, newest][at + 1]
+            side.run(seal, bridge.show_restart.instruction(link.peer, seal.signed, later.signed))
+            raise _not_trusted(side, other, link)
+        side.run(seal, _update(link.peer, seal))
+    if newest.time - link.heard >= QUIET_SECONDS:
+        side.run(newest, _update(link.peer, newest))
+
+
+def _update(peer: int, final: Certified) -> Value:
+    return bridge.update.instruction(peer, final.header.height, final.signed)
+
+
+def _ask(client: RpcClient, form: type[T], method: str, **params: Any) -> T:
+    return _convert(client, client.call(method, **params), form)
+
+
+def _convert(client: RpcClient, answer: object, form: type[T]) -> T:
+    try:
+        return msgspec.convert(answer, form, strict=False)
+    except msgspec.ValidationError as wrong:
+        raise _unusable(client, str(wrong)[:200]) from None
+
+
+def _unusable(client: RpcClient, what: str) -> Failure:
+    return Failure(
+        Bilingual("The node's answer cannot be used.", "节点的应答不可用。"),
+        Bilingual("{url}: {what}.", "{url}：{what}。", url=client.url, what=what),
+        Bilingual("check the address: is a coopd gateway there?", "请核对地址：那里是 coopd 网关吗？"),
+        "rpc.unusable",
+    )
+
+
+def _not_trusted(side: Side, other: Side, link: _Link) -> Failure:
+    return Failure(
+        Bilingual(
+            "{name} does not trust {other} now.",
+            "{name} 现在不信任 {other}。",
+            name=side.genesis.name,
+            other=other.genesis.name,
+        ),
+        Bilingual(
+            "it was silent for 30 days, contradicted itself or was restarted, or a vote named a wrong epoch.",
+            "对方 30 天没有消息、账目前后矛盾或由人工重新启动，也可能是表决写错了本届运营方的校验码。",
+        ),
+        Bilingual(
+            "have its officers confirm this hash, then propose: coop bridge trust {peer} {epoch} MOST",
+            "请对方负责人确认这个校验码，再提交表决：coop bridge trust {peer} {epoch} MOST",
+            peer=str(link.peer),
+            epoch=to_hex(other.records[-1].compute_hash()),
+        ),
+        "relay.not_trusted",
+    )
+
+
+def _not_connected(side: Side, other: Side) -> Failure:
+    return Failure(
+        Bilingual(
+            "{name} is not connected to {other}.",
+            "{name} 还没有与 {other} 连通。",
+            name=side.genesis.name,
+            other=other.genesis.name,
+        ),
+        Bilingual(
+            "a vote must name its chain and epoch. Its officers need the hashes of this side, {chain} and "
+            "{epoch}, and must open the account of this relay, {account}.",
+            "须由表决指定对方的账本和本届运营方。请把本方的校验码 {chain} 和 {epoch} 告知对方负责人，"
+            "并请对方为本中继开户：{account}。",
+            chain=to_hex(side.chain),
+            epoch=to_hex(side.records[-1].compute_hash()),
+            account=other.account,
+        ),
+        Bilingual(
+            "compare with the hashes that they give, then: coop bridge connect TITLE {chain} {epoch} MOST",
+            "请与对方告知的校验码核对，再提交表决：coop bridge connect TITLE {chain} {epoch} MOST",
+            chain=to_hex(other.chain),
+            epoch=to_hex(other.records[-1].compute_hash()),
+        ),
+        NOT_CONNECTED,
+    )

@@ -1,0 +1,208 @@
+"""What is due for one account alone: its keys, loans, guarantees, savings and standing orders."""
+
+from collections.abc import Iterable, Iterator
+from typing import Final, NamedTuple
+
+from node.backoffice.reminders.reminder import Matter, Moment
+from node.common.i18n.dates import say_day
+from node.common.i18n.message import Bilingual, Template
+from protocol.contracts import auth, recovery, sched
+from protocol.contracts.lending import records as lending
+from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.members.records import get_member
+from protocol.contracts.savings import records as savings
+from protocol.contracts.security.records import list_given, list_guarantees
+from protocol.contracts.surplus import records as surplus
+from protocol.contracts.voting.secret_records import ASKERS
+from protocol.types import Address
+from protocol.vm.view import View
+
+INSTALMENT_DAYS: Final = 3
+"""So long before its day an instalment is told."""
+SAVINGS_DAYS: Final = 7
+"""So long before and after its day the end of a term or of a notice is listed."""
+_TERM_ENDS: Final = Template("Savings {n}: the term ends on {day}", "{n} 号账户的定期于 {day} 到期")
+_NOTICE_ENDS: Final = Template(
+    "Savings {n}: your notice can be used from {day}", "{n} 号账户通知的钱 {day} 起可取"
+)
+
+
+class Owner(NamedTuple):
+    """Whose matters are read.
+
+    Args:
+        member: None for an account without a membership.
+        key_version: of the key policy that the reader knows; None: no change of keys is listed.
+    """
+
+    account: Address
+    member: int | None
+    key_version: int | None = None
+
+
+def list_own(at: Moment, owner: Owner) -> list[Matter]:
+    """List the matters of an account. Cost: its own rows."""
+    return [matter for source in _SOURCES for matter in source(at, owner)]
+
+
+def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
+    """List the accounts for which a change of these state keys can be a matter to tell at once."""
+    for key in changed:
+        for table in (auth.POLICIES, recovery.RECOVERIES):
+            if key.startswith(table.prefix):
+                yield Address(key.removeprefix(table.prefix))
+        if key.startswith(sched.JOBS.prefix):
+            if (job := sched.JOBS.get(view, key)) and not job.is_waiting:
+                yield job.owner
+        elif key.startswith(ASKERS.prefix):
+            yield get_member(view, ASKERS.parts(key)[1]).account
+        elif key.startswith(surplus.CLAIMS.prefix):
+            yield Address(key.removeprefix(surplus.CLAIMS.prefix)[:20])
+        elif key.startswith(lending.STATES.prefix):
+            (number,) = lending.STATES.parts(key)
+            if (stored := lending.STATES.get(view, key)) and stored.state.notices:
+                borrower = lending.get_loan(view, number).member
+                for member in (borrower, *dict(list_guarantees(view, number))):
+                    yield get_member(view, member).account
+
+
+def get_key_version(view: View, account: Address) -> int:
+    """Return how often the keys of an account have changed."""
+    row = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
+    return 0 if row is None else row.policy_version
+
+
+def _list_key_changes(at: Moment, owner: Owner) -> Iterator[Matter]:
+    if row := recovery.RECOVERIES.get(at.view, recovery.RECOVERIES.key(owner.account)):
+        text = Bilingual(
+            "Another key takes over this account on {time}. If you did not ask for it",
+            "这个账户将于 {time} 改用新密钥。如果不是您本人的意思，请马上输入",
+            time=at.say_time(row.ready_at),
+        )
+        yield Matter("recovery", str(row.job), "begun", text, "coop recover stop", row.ready_at, True)
+    version = get_key_version(at.view, owner.account)
+    if owner.key_version is not None and version > owner.key_version:
+        text = Bilingual(
+            "The keys of this account were changed. If that was not you, tell the desk at once",
+            "这个账户的密钥已经更换。如果不是您本人办的，请马上告诉柜台",
+        )
+        yield Matter("key", str(version), "changed", text, is_urgent=True)
+
+
+def _list_instalments(at: Moment, owner: Owner) -> Iterator[Matter]:
+    """List of each running loan what is due now, and its next instalment if nothing is or that is near."""
+    if owner.member is None:
+        return
+    view = at.view
+    for _, number in lending.LOANS.scan_index(view, lending.BY_MEMBER, owner.member):
+        loan = lending.get_loan(view, number)
+        if loan.status != lending.LoanStatus.ACTIVE:
+            continue
+        product, state = get_product(view, loan.product), lending.get_state(view, number)
+        notices, day = state.notices, max(at.today, state.as_of)
+        book = open_book(view, number, loan, product, state, day, lending.get_next_version(view))
+        rows = map(book.row, range(book.state.unpaid_n, loan.rows))
+        unpaid = [row for row in rows if row.owed]
+        due = book.count_due()
+        if due and unpaid:
+            yield _make_due(at, number, product.asset, due, [row.due_day for row in unpaid], notices)
+        coming = next((row for row in unpaid if row.due_day > at.today), None)
+        is_near = coming is not None and coming.due_day - at.today <= INSTALMENT_DAYS
+        if coming is not None and (is_near or not due):
+            text = Bilingual(
+                "Loan {loan}: next instalment {sum} on {day}",
+                "{loan} 号贷款：下一期 {sum}，{day} 到期",
+                loan=number,
+                sum=at.show_amount(coming.owed, product.asset),
+                day=say_day(coming.due_day),
+            )
+            subject, time = f"{number}.{coming.due_day}", at.begin_of(coming.due_day)
+            facts = _name_loan(number, coming.owed, coming.due_day)
+            yield Matter("instalment", subject, "near" if is_near else "", text, time=time, facts=facts)
+
+
+def _make_due(at: Moment, number: int, asset: int, due: int, unpaid_days: list[int], notices: int) -> Matter:
+    """Return what a loan is owed now: told on the day of each instalment, and with each notice."""
+    oldest = unpaid_days[0]
+    text = Bilingual(
+        "Loan {loan}: {sum} due since {day}",
+        "{loan} 号贷款：应还 {sum}，{day} 已到期",
+        loan=number,
+        sum=at.show_amount(due, asset),
+        day=say_day(oldest),
+    )
+    command = Bilingual("coop loan repay {loan} AMOUNT", "coop loan repay {loan} 金额", loan=number)
+    facts = _name_loan(number, due, oldest)
+    newest = max([day for day in unpaid_days if day <= at.today], default=oldest)
+    if notices:
+        return Matter("late", f"{number}.{newest}", f"notice {notices}", text, command, facts=facts)
+    return Matter("instalment", f"{number}.{newest}", "due", text, command, facts=facts)
+
+
+def _name_loan(number: int, minor: int, day: int) -> dict[str, int | str]:
+    return {"loan": number, "amount": str(minor), "day": str(say_day(day))}
+
+
+def _list_guarantees(at: Moment, owner: Owner) -> Iterator[Matter]:
+    for number, guarantee in () if owner.member is None else list_given(at.view, owner.member):
+        stored = lending.STATES.get(at.view, lending.STATES.key(number))
+        if not (guarantee.is_active and stored and stored.state.notices):
+            continue
+        if lending.get_loan(at.view, number).status == lending.LoanStatus.ACTIVE:
+            text = Bilingual(
+                "Loan {loan} of member {member}, which you guarantee, is late",
+                "您担保的 {loan} 号贷款（{member} 号社员）已经逾期",
+                loan=number,
+                member=guarantee.borrower,
+            )
+            subject, stage = f"{number}.{stored.state.unpaid_n}", f"notice {stored.state.notices}"
+            yield Matter("guarantee", subject, stage, text, facts={"loan": number})
+
+
+def _list_savings(at: Moment, owner: Owner) -> Iterator[Matter]:
+    if owner.member is None:
+        return
+    for _, number in savings.ACCOUNTS.scan_index(at.view, savings.BY_MEMBER, owner.member):
+        account = savings.ACCOUNTS.get(at.view, savings.ACCOUNTS.key(number))
+        assert account is not None, "the index names it"
+        notice_day = account.notice_day if account.notice else 0
+        for kind, day, words in (("term", account.matures, _TERM_ENDS), ("notice", notice_day, _NOTICE_ENDS)):
+            if abs(day - at.today) <= SAVINGS_DAYS:
+                text, time = words(n=number, day=say_day(day)), at.begin_of(day)
+                yield Matter(kind, f"{number}.{day}", "near", text, time=time, facts={"account": number})
+
+
+def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, sched.Job]]:
+    """List the jobs of an account that run no more until somebody retries them."""
+    for _, number in sched.JOBS.scan_index(view, sched.BY_OWNER, owner):
+        if (job := sched.get_job(view, number)) and not job.is_waiting:
+            yield number, job
+
+
+def _list_orders(at: Moment, owner: Owner) -> Iterator[Matter]:
+    for number, job in list_quarantined(at.view, owner.account):
+        text = Bilingual("Standing order {n} has failed and stopped", "{n} 号自动转账因出错停用", n=number)
+        command = f"coop order retry {number}"
+        yield Matter("order", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
+
+
+def _list_claims(at: Moment, owner: Owner) -> Iterator[Matter]:
+    for key, claim in surplus.CLAIMS.scan(at.view, owner.account):
+        _, asset, plan = surplus.CLAIMS.parts(key)
+        text = Bilingual(
+            "{sum} of the surplus waits for you",
+            "有 {sum} 盈余等您领取",
+            sum=at.show_amount(claim.amount, asset),
+        )
+        yield Matter("claim", str(plan), "waits", text, "coop year claim", facts={"plan": plan})
+
+
+_SOURCES: Final = (
+    _list_key_changes,
+    _list_instalments,
+    _list_guarantees,
+    _list_savings,
+    _list_orders,
+    _list_claims,
+)

@@ -1,0 +1,252 @@
+"""What is due for several accounts: votes, the work of officers, and what operators must know."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Final
+
+from node.backoffice.reminders.account import Owner, list_quarantined
+from node.backoffice.reminders.reminder import OPERATORS, Matter, Moment, Shared
+from node.backoffice.reminders.votes import list_votes
+from node.backoffice.risk.descriptions import write_alarm
+from node.backoffice.risk.limits import Watch
+from node.common.i18n.message import Bilingual
+from node.common.journal.memo_text import show_line
+from protocol.contracts import auth, policies, sched
+from protocol.contracts.audit import records as audit
+from protocol.contracts.lending.decisions import is_for_members
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import APPROVALS, Loan, get_loan
+from protocol.contracts.members.records import BOARD, OFFICES, find_by_account, get_member
+from protocol.contracts.multisig import records as multisig
+from protocol.contracts.multisig.signers import find_rule, get_policy
+from protocol.contracts.surplus import records as surplus
+from protocol.contracts.treasury import records as treasury
+from protocol.contracts.treasury.spending import count_approvals_needed
+from protocol.money import SECONDS_PER_DAY
+from protocol.types import Address
+from protocol.vm.view import View
+
+OFFICE_SECONDS: Final = 30 * SECONDS_PER_DAY
+"""So long before its end an office is told."""
+SURPLUS_DAYS: Final = 30
+"""So long after its declaration a surplus that is paid is listed."""
+
+
+def list_shared(at: Moment, applications: Iterable[int], missing_operators: Iterable[str]) -> list[Shared]:
+    """List the shared matters. Cost: what is open, whatever the number of members.
+
+    Args:
+        applications: numbers of the loans that are applied for.
+        missing_operators: whose nodes this one does not reach.
+    """
+    return [
+        *[shared for source in _SOURCES for shared in source(at)],
+        *_list_applications(at, applications),
+        *_list_missing(at, missing_operators),
+    ]
+
+
+def list_limits(at: Moment, watches: Mapping[int, Watch]) -> list[Shared]:
+    """List for the board the limits that are crossed, from the indicators of each asset: told once a week."""
+    return [
+        Shared(
+            Matter(
+                "limit",
+                f"{asset}.{name}.{alarm.since}",
+                f"week {(at.today - alarm.since) // 7}",
+                write_alarm(watch, name).without_stop(),
+                facts={"indicator": name},
+            ),
+            at.list_holders(BOARD),
+        )
+        for asset, watch in watches.items()
+        for name, alarm in watch.alarms.items()
+    ]
+
+
+def select_shared(view: View, shared: Iterable[Shared], owner: Owner) -> list[Matter]:
+    """Return those of the shared matters that concern an account."""
+    return [
+        matter
+        for matter, accounts, concerns in shared
+        if owner.account in accounts or (concerns and owner.member and concerns(view, owner.member))
+    ]
+
+
+def count_needed(view: View, payment: treasury.Payment) -> int:
+    """Return how many must approve a payment of the treasury."""
+    asset = treasury.get_fund(view, treasury.get_line(view, payment.line).fund).asset
+    tiers = treasury.TIERS.get(view, treasury.TIERS.key(asset))
+    return count_approvals_needed(payment.amount, *((tiers.first, tiers.second) if tiers else (0, 0)))
+
+
+def may_approve(view: View, officer: Address, payment: treasury.Payment) -> bool:
+    """Return whether an officer is one of those who approve a payment."""
+    roles, line = auth.list_roles(view, officer), treasury.get_line(view, payment.line)
+    approves = treasury.TREASURER in roles or (line.owner in roles and count_needed(view, payment) == 1)
+    return approves and officer not in (payment.requester, payment.payee)
+
+
+def may_decide(view: View, officer: Address, loan: Loan) -> bool:
+    """Return whether an officer is one of those who decide on an application."""
+    product, borrower = get_product(view, loan.product), get_member(view, loan.member)
+    decides = auth.holds_role(view, officer, product.committee) and borrower.account != officer
+    return decides and not is_for_members(view, product, borrower)
+
+
+def _make_work(
+    at: Moment, kind: str, number: int, text: Bilingual, command: str, officers: Iterable[Address]
+) -> Shared:
+    """Return work that waits: its stage is the day, so it is told at once, and then once a day."""
+    matter = Matter(kind, str(number), f"day {at.today}", text, command, facts={kind: number})
+    return Shared(matter, frozenset(officers))
+
+
+def _list_payments(at: Moment) -> Iterator[Shared]:
+    view, table = at.view, treasury.PAYMENTS
+    for _, number in table.scan_index(view, treasury.OPEN_PAYMENTS, treasury.PaymentState.REQUESTED):
+        payment = table.get(view, table.key(number))
+        assert payment is not None, "the index names it"
+        asset = treasury.get_fund(view, treasury.get_line(view, payment.line).fund).asset
+        text = Bilingual(
+            "Payment {n} of {sum} waits for your approval",
+            "{n} 号付款（{sum}）等您审批",
+            n=number,
+            sum=at.show_amount(payment.amount, asset),
+        )
+        officers = [
+            one for one in at.officers if one not in payment.approvals and may_approve(view, one, payment)
+        ]
+        yield _make_work(at, "payment", number, text, f"coop treasury approve {number}", officers)
+
+
+def _list_applications(at: Moment, numbers: Iterable[int]) -> Iterator[Shared]:
+    view = at.view
+    for number in numbers:
+        loan = get_loan(view, number)
+        text = Bilingual("Loan {n} waits for your decision", "{n} 号贷款等您审批", n=number)
+        officers = [
+            one
+            for one in at.list_holders(get_product(view, loan.product).committee)
+            if may_decide(view, one, loan) and not APPROVALS.get(view, APPROVALS.key(number, one))
+        ]
+        yield _make_work(at, "loan", number, text, f"coop loan approve {number}", officers)
+
+
+def _list_pending(at: Moment) -> Iterator[Shared]:
+    view, table = at.view, multisig.PENDINGS
+    for _, number in table.scan_index(view, multisig.BY_ACCOUNT):
+        pending = table.get(view, table.key(number))
+        assert pending is not None, "the index names it"
+        if pending.ready_at or pending.expires < at.now:
+            continue
+        policy, version = get_policy(view, pending.account)
+        if version == pending.policy_version:
+            rule = find_rule(view, number, pending.account)
+            signers = set(_list_signers(at, policies.read_policy(rule.policy) if rule else policy))
+            text = Bilingual("Program {n} waits for your signature", "待签事项 {n} 等您签名", n=number)
+            command = f"coop multisig show {number}"
+            yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals))
+
+
+def _list_signers(at: Moment, policy: policies.Policy) -> Iterator[Address]:
+    for leaf in policy.leaves:
+        match leaf:
+            case policies.KeyLeaf():
+                yield policies.address_of_key(leaf.key)
+            case policies.AccountLeaf():
+                yield leaf.address
+            case policies.RoleLeaf():
+                yield from at.list_holders(leaf.name)
+            case policies.Policy():
+                yield from _list_signers(at, leaf)
+
+
+def _list_findings(at: Moment) -> Iterator[Shared]:
+    """List an open finding for its owner, an answered one for who raised it, an overdue one for all."""
+    for *_, number in audit.FINDINGS.scan_index(at.view, audit.UNSETTLED):
+        finding = audit.FINDINGS.get(at.view, audit.FINDINGS.key(number))
+        assert finding is not None, "the index names it"
+        command, day = f"coop audit show {number}", at.say_day_of(finding.due)
+        if finding.state == audit.FindingState.ANSWERED:
+            text = Bilingual("Finding {n} is answered", "{n} 号审计问题已有答复", n=number)
+            stage = f"answered {finding.changed}"
+            matter = Matter("finding", str(number), stage, text, command, facts={"finding": number})
+            yield Shared(matter, frozenset({finding.raised_by}))
+        elif finding.is_overdue(at.now):
+            text = Bilingual(
+                "Finding {n} is overdue since {day}",
+                "{n} 号审计问题应在 {day} 前答复，已逾期",
+                n=number,
+                day=day,
+            )
+            told = at.list_holders(finding.owner, BOARD) | {finding.raised_by}
+            yield _make_work(at, "overdue", number, text, command, told)
+        else:
+            text = Bilingual(
+                "Answer finding {n} by {day}", "请在 {day} 前答复 {n} 号审计问题", n=number, day=day
+            )
+            yield _make_work(at, "finding", number, text, command, at.list_holders(finding.owner))
+
+
+def _list_offices(at: Moment) -> Iterator[Shared]:
+    for key, office in OFFICES.scan(at.view):
+        if office.in_effect and at.now < office.term_end <= at.now + OFFICE_SECONDS:
+            holder, role = OFFICES.parts(key)
+            assert isinstance(holder, bytes) and isinstance(role, str)
+            member = find_by_account(at.view, Address(holder))
+            text = Bilingual(
+                "The office {role}{whose} ends on {day}",
+                "{whose}职务（{role}）于 {day} 到期",
+                role=show_line(role),
+                whose=Bilingual(" of member {n}", "{n} 号社员的", n=member) if member else "",
+                day=at.say_day_of(office.term_end),
+            )
+            subject = f"{holder.hex()}.{role}.{office.term_end}"
+            matter = Matter("office", subject, "near", text, time=office.term_end, facts={"role": role})
+            yield Shared(matter, at.list_holders(BOARD) | {Address(holder)})
+
+
+def _list_paid(at: Moment) -> Iterator[Shared]:
+    for _, declaration in surplus.DECLARATIONS.scan(at.view):
+        plan = surplus.get_plan(at.view, declaration.plan)
+        if plan.state == surplus.PlanState.PAID and at.today <= plan.declared_day + SURPLUS_DAYS:
+            text = Bilingual(
+                "The surplus of {year} is paid; see your part",
+                "{year} 年的盈余已经发放，请查看您的那一份",
+                year=plan.terms.year,
+            )
+            time, facts = at.begin_of(plan.declared_day), {"plan": declaration.plan}
+            matter = Matter("surplus", str(declaration.plan), "paid", text, "coop year", time, facts=facts)
+            yield Shared(matter, concerns=lambda view, member: True)
+
+
+def _list_jobs(at: Moment) -> Iterator[Shared]:
+    for contract in at.registry.by_id.values():
+        for number, job in list_quarantined(at.view, contract.address):
+            text = Bilingual(
+                "Job {n} of {contract} is in quarantine",
+                "{contract} 的 {n} 号定时任务因出错停用",
+                n=number,
+                contract=contract.name,
+            )
+            command = f"coop query sched job {number}"
+            matter = Matter("job", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
+            yield Shared(matter, at.list_holders(sched.SCHEDULER) | {OPERATORS})
+
+
+def _list_missing(at: Moment, operators: Iterable[str]) -> Iterator[Shared]:
+    for name in operators:
+        text = Bilingual("The node of {name} is missing", "连不上 {name} 的节点", name=show_line(name))
+        matter = Matter("operator", name, f"day {at.today}", text, "coopd status", is_urgent=True)
+        yield Shared(matter, frozenset({OPERATORS}))
+
+
+_SOURCES: Final = (
+    list_votes,
+    _list_payments,
+    _list_pending,
+    _list_findings,
+    _list_offices,
+    _list_paid,
+    _list_jobs,
+)

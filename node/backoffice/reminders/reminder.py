@@ -1,0 +1,101 @@
+"""A matter that is due, whom it concerns, and the moment of the chain from which it is read."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from node.common.i18n.dates import say_day, say_time
+from node.common.i18n.message import Bilingual
+from protocol.contracts import auth
+from protocol.money import compute_day, compute_midnight
+from protocol.types import Address
+from protocol.vm.contract import Registry, compute_contract_address
+from protocol.vm.view import View
+
+ACCOUNTS_MAX: Final = 200
+"""The number of accounts whose reminders one call may ask for."""
+OPERATORS: Final = compute_contract_address("registry")
+"""The account under which the matters of operators are listed. It has no key."""
+
+
+@dataclass(frozen=True, slots=True)
+class Matter:
+    """Something that is due.
+
+    Args:
+        subject: which one of its kind, such as the number of a loan.
+        stage: a notifier tells each stage of a matter once; empty: it is listed, and too early to be told.
+        command: what to type about it; may be empty.
+        time: by when, Unix seconds; 0: now.
+        is_urgent: quiet hours do not hold it back: somebody may be taking the account, or a node is down.
+        facts: for programs.
+    """
+
+    kind: str
+    subject: str
+    stage: str
+    text: Bilingual
+    command: str = ""
+    time: int = 0
+    is_urgent: bool = False
+    facts: Mapping[str, int | str] = field(default_factory=dict)
+
+
+class Shared(NamedTuple):
+    """A matter of several accounts.
+
+    Args:
+        accounts: whom it concerns, where they are few.
+        concerns: where they are many: whether it concerns the member of a number.
+    """
+
+    matter: Matter
+    accounts: frozenset[Address] = frozenset()
+    concerns: Callable[[View, int], bool] | None = None
+
+
+@dataclass(frozen=True)
+class Moment:
+    """A state at a time, Unix seconds.
+
+    Args:
+        show_amount: writes minor units of an asset.
+    """
+
+    view: View
+    registry: Registry
+    now: int
+    utc_offset_seconds: int
+    show_amount: Callable[[int, int], str]
+
+    @property
+    def today(self) -> int:
+        """Return the day of the co-op's calendar."""
+        return compute_day(self.now, self.utc_offset_seconds)
+
+    @cached_property
+    def officers(self) -> dict[Address, list[str]]:
+        """Return the roles of all who hold one."""
+        found: dict[Address, list[str]] = {}
+        for key, _ in auth.ROLES.scan(self.view):
+            holder, role = auth.ROLES.parts(key)
+            assert isinstance(holder, bytes) and isinstance(role, str)
+            found.setdefault(Address(holder), []).append(role)
+        return found
+
+    def list_holders(self, *roles: str) -> frozenset[Address]:
+        """List who holds one of some roles."""
+        return frozenset(holder for holder, held in self.officers.items() if set(roles) & set(held))
+
+    def begin_of(self, day: int) -> int:
+        """Return when a day begins."""
+        return compute_midnight(day, self.utc_offset_seconds)
+
+    def say_time(self, seconds: int) -> Bilingual:
+        """Write a time as the co-op's clocks show it."""
+        return say_time(seconds, self.utc_offset_seconds)
+
+    def say_day_of(self, seconds: int) -> Bilingual:
+        """Write the day on which a time lies."""
+        return say_day(compute_day(seconds, self.utc_offset_seconds))

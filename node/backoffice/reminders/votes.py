@@ -1,0 +1,123 @@
+"""What votes ask of members: to vote, to make up a quorum, to open or to hand in a ballot."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.backoffice.reminders.reminder import Matter, Moment, Shared
+from node.common.i18n.message import Bilingual
+from node.common.journal.memo_text import show_line
+from protocol.contracts.voting import records as v
+from protocol.contracts.voting import secret_records as secret
+from protocol.contracts.voting.elections import PAPERS
+from protocol.contracts.voting.priorities import SPREADS
+from protocol.contracts.voting.tallies import closing_time
+from protocol.contracts.voting.weights import is_eligible
+from protocol.money import SECONDS_PER_DAY
+from protocol.vm.view import View
+
+ENDS_SOON_SECONDS: Final = 2 * SECONDS_PER_DAY
+QUORUM_SECONDS: Final = 3 * SECONDS_PER_DAY
+"""So long before its end a vote says that its quorum is missing."""
+
+
+def list_votes(at: Moment) -> Iterator[Shared]:
+    """List the matters of all open proposals."""
+    for _, number in v.PROPOSALS.scan_index(at.view, v.BY_STATE, v.ProposalState.OPEN):
+        proposal, policy = v.get_proposal(at.view, number), v.get_frozen(at.view, number)
+        poll = secret.find_poll(at.view, number)
+        until = proposal.ends - (0 if poll is None else secret.TOKENS_END_SECONDS)
+        if proposal.starts <= at.now < until:
+            yield from _list_calls_to_vote(at, number, proposal, policy, until)
+        if poll is not None and at.now < proposal.ends:
+            yield from _list_secret_steps(at, number, proposal, poll)
+        if policy.sealed and at.now < closing_time(proposal, policy):
+            yield _make_opening(at, number, proposal, policy)
+
+
+def _list_calls_to_vote(
+    at: Moment, number: int, proposal: v.Proposal, policy: v.Policy, until: int
+) -> Iterator[Shared]:
+    def has_to_vote(view: View, member: int) -> bool:
+        has_voted = any(
+            one.get(view, one.key(number, member)) for one in (v.BALLOTS, PAPERS, SPREADS, secret.ASKERS)
+        )
+        return not has_voted and is_eligible(view, policy, proposal, member)
+
+    title, command = show_line(proposal.title), f"coop vote show {number}"
+    facts: dict[str, int | str] = {"proposal": number, "title": title}
+    text = Bilingual(
+        'Vote on "{title}" until {until}',
+        "“{title}”等您投票，{until} 截止",
+        title=title,
+        until=at.say_time(until),
+    )
+    stage = "ends soon" if until - at.now <= ENDS_SOON_SECONDS else "begun"
+    yield Shared(Matter("vote", str(number), stage, text, command, until, facts=facts), concerns=has_to_vote)
+    quorum = v.get_threshold(at.view, policy, proposal).count_quorum(proposal.electorate)
+    missing = quorum - v.get_tally(at.view, number).total.cast
+    if missing > 0 and until - at.now <= QUORUM_SECONDS:
+        text = Bilingual(
+            'Quorum missing for "{title}": {missing:,} more must vote',
+            "“{title}”的投票人数还不够，还差 {missing:,} 票",
+            title=title,
+            missing=missing,
+        )
+        matter = Matter("quorum", str(number), "missing", text, command, until, facts=facts)
+        yield Shared(matter, concerns=has_to_vote)
+
+
+def _list_secret_steps(at: Moment, number: int, proposal: v.Proposal, poll: secret.Poll) -> Iterator[Shared]:
+    """List the work of clerks, and the ballots that they have signed."""
+
+    def is_signed(view: View, member: int) -> bool:
+        asker = secret.ASKERS.get(view, secret.ASKERS.key(number, member))
+        return asker is not None and asker.signed == len(poll.clerks)
+
+    title, facts, clerks = (
+        show_line(proposal.title),
+        {"proposal": number},
+        [one.account for one in poll.clerks],
+    )
+    if poll.askers:
+        text = Bilingual('Tokens for "{title}" wait for your signature', "“{title}”的票等您签名", title=title)
+        busy = frozenset(
+            one for place, one in enumerate(clerks) if any(secret.UNSIGNED.scan(at.view, number, place))
+        )
+    else:
+        text = Bilingual(
+            '"{title}" is voted on secretly, and needs clerks',
+            "“{title}”是无记名投票，需要监票人",
+            title=title,
+        )
+        busy = at.list_holders(poll.office) - set(clerks) if len(clerks) < secret.CLERKS_MAX else frozenset()
+    is_last_day = at.now >= proposal.ends - secret.TOKENS_END_SECONDS
+    stage = "last day" if is_last_day else f"day {at.today}"
+    subject = f"{number}.{'tokens' if poll.askers else 'key'}"
+    yield Shared(Matter("clerk", subject, stage, text, f"coop vote clerk {number}", facts=facts), busy)
+    text = Bilingual(
+        'Your secret ballot on "{title}" is signed. Unless you have, hand it in before {until}',
+        "“{title}”的票已签好。还没有投的，请在 {until} 前投出",
+        title=title,
+        until=at.say_time(proposal.ends),
+    )
+    stage, command = "last day" if is_last_day else "signed", f"coop vote secret {number}"
+    yield Shared(
+        Matter("token", str(number), stage, text, command, proposal.ends, facts=facts), concerns=is_signed
+    )
+
+
+def _make_opening(at: Moment, number: int, proposal: v.Proposal, policy: v.Policy) -> Shared:
+    def has_sealed(view: View, member: int) -> bool:
+        return v.SEALED_BALLOTS.get(view, v.SEALED_BALLOTS.key(number, member)) is not None
+
+    until = closing_time(proposal, policy)
+    text = Bilingual(
+        'Open your sealed ballot on "{title}" from {ends} to {until}',
+        "“{title}”的密封票须在 {ends} 至 {until} 拆封",
+        title=show_line(proposal.title),
+        ends=at.say_time(proposal.ends),
+        until=at.say_time(until),
+    )
+    stage, command = "open" if proposal.ends <= at.now else "", f"coop vote open {number}"
+    matter = Matter("ballot", str(number), stage, text, command, until, facts={"proposal": number})
+    return Shared(matter, concerns=has_sealed)

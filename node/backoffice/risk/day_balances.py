@@ -1,0 +1,167 @@
+"""The sums of each class of accounts at the end of any day.
+
+The state has them for the end of each month (`ledger.closing`). Another day is its month's end less the
+journal rows after it, so it costs at most the rows of one month, and today costs none.
+"""
+
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from typing import Final, NamedTuple, TypeAlias
+
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.journal.postings import Posting, decode_posting, format_day, read_record
+from node.store.state import StateView
+from node.store.store import Store
+from protocol import codec
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Side
+from protocol.contracts.ledger.months import find_closing
+from protocol.money import compute_day, compute_midnight, date_from_days, days_from_date, days_in_month
+from protocol.vm.view import View
+
+Balances: TypeAlias = dict[int, int]
+"""By class: debits less credits for 1xxx, 5xxx and 9xxx, else the reverse. So 1190 is below 0."""
+
+_PAGE_ROWS: Final = 1_000
+
+
+class NoJournal(OperationError):
+    """This node lacks the rows that tell of a day."""
+
+    def __init__(self, day: int, why: Bilingual, first_day: int) -> None:
+        super().__init__(
+            "books.no_journal",
+            Bilingual("This node cannot tell of {day}.", "本节点查不到 {day} 的账。", day=format_day(day)),
+            why,
+            Bilingual("name a day from {day} on", "请改用 {day} 及以后的日期", day=format_day(first_day)),
+        )
+
+
+class Sums(NamedTuple):
+    """What was debited and credited to a class."""
+
+    debits: int = 0
+    credits: int = 0
+
+    def compute_balance(self, account_class: int) -> int:
+        """Compute debits less credits for 1xxx, 5xxx and 9xxx, else the reverse."""
+        return (
+            self.debits - self.credits if account_class // 1_000 in (1, 5, 9) else self.credits - self.debits
+        )
+
+
+class Books:
+    """The books of a node at one block; valid as long as the state is open.
+
+    Args:
+        pulse: is called often in a long walk, and may raise to end it.
+
+    Attributes:
+        time, last_day: of that block.
+        first_day: of the founding, or of the snapshot with which this node began.
+    """
+
+    def __init__(self, store: Store, state: StateView, pulse: Callable[[], None] = lambda: None) -> None:
+        self.store, self.state, self.view, self.pulse = store, state, View(state), pulse
+        self.genesis, self._base = store.genesis(), store.base()
+        self._days: dict[int, int] = {}
+        self.time = state.head.time_ms // 1_000
+        self.first_day, self.last_day = self.find_day(self._base), self.find_day(state.height)
+
+    def find_day(self, height: int) -> int:
+        """Return the day of a block."""
+        if height not in self._days:  # bisections for neighbouring days ask for the same blocks
+            header = self.store.header(height) if height else None
+            self._days[height] = self.day_of((header or self.genesis).time_ms // 1_000)
+        return self._days[height]
+
+    def day_of(self, time: int) -> int:
+        """Return the day of a time."""
+        return compute_day(time, self.genesis.utc_offset_seconds)
+
+    def find_height(self, day: int) -> int:
+        """Return the first height of a day or after it; above the newest when there is none."""
+        heights = range(self._base, self.state.height + 1)
+        return self._base + bisect_left(heights, day, key=self.find_day)
+
+    def find_midnight(self, day: int) -> int:
+        """Return the first second of a day."""
+        return compute_midnight(day, self.genesis.utc_offset_seconds)
+
+    def sum_until(self, asset: int, day: int) -> dict[int, Sums]:
+        """Return all that was debited and credited to each class up to the end of a day.
+
+        Raises:
+            NoJournal: the day lies before what this node has.
+        """
+        year, month, _ = date_from_days(day)
+        later = self.sum_days(asset, day + 1, find_month_end(day))
+        found = {}
+        for key, _ in TOTAL.scan(self.view, asset):
+            _, account_class = TOTAL.parts(key)
+            closing = find_closing(self.view, asset, account_class, year * 100 + month)
+            debits, credits = later.get(account_class, Sums())
+            found[account_class] = Sums(closing.debits - debits, closing.credits - credits)
+        return found
+
+    def list_balances(self, asset: int, day: int) -> Balances:
+        """Return the balance of each class at the end of a day.
+
+        Raises:
+            NoJournal: the day lies before what this node has.
+        """
+        return {one: sums.compute_balance(one) for one, sums in self.sum_until(asset, day).items()}
+
+    def sum_days(self, asset: int, first_day: int, last_day: int) -> dict[int, Sums]:
+        """Add up the journal rows of some days by class; it does not look at the totals of the state.
+
+        Raises:
+            NoJournal: the day lies before what this node has.
+
+        Cost: about 3 us a row.
+        """
+        if first_day > min(last_day, self.last_day):
+            return {}
+        self.check_journal(first_day - 1)
+        sums: dict[int, list[int]] = defaultdict(lambda: [0, 0])
+        for account_class, side, amount in self._walk_rows(asset, first_day, last_day):
+            sums[account_class][side] += amount
+        return {account_class: Sums(*sides) for account_class, sides in sums.items()}
+
+    def walk_back(self, account: bytes) -> Iterator[Posting]:
+        """Walk the postings of an account that this node has, newest first."""
+        before = read_record(account, self.state.get(ACCOUNT.prefix + account)).sequence + 1
+        while rows := self.store.journal(account, before, _PAGE_ROWS):
+            self.pulse()
+            yield from (decode_posting(account, row.sequence, row.row) for row in rows)
+            before = rows[-1].sequence
+
+    def check_journal(self, day: int) -> None:
+        """Check that this node has all journal rows after a day.
+
+        Raises:
+            NoJournal: the day lies before what this node has.
+        """
+        if self._base and day < self.first_day:
+            first = format_day(self.first_day)
+            why = Bilingual("it began with a snapshot on {day}.", "它在 {day} 从快照开始。", day=first)
+            raise NoJournal(day, why, self.first_day)
+
+    def _walk_rows(self, asset: int, first_day: int, last_day: int) -> Iterator[tuple[int, int, int]]:
+        """Yield class, side and amount. The rows of a block name only the other account, so each stands for
+        the other side of its leg."""
+        wanted = asset.to_bytes(4, "big")
+        for height in range(self.find_height(first_day), self.find_height(last_day + 1)):
+            self.pulse()
+            for raw in self.store.journal_rows(height):
+                row: tuple[int, int, int, bytes, int, int] = codec.decode_own(raw)[:6]  # type: ignore[assignment,index]
+                _, _, _, contra, side, amount = row
+                if contra[22:26] == wanted:
+                    yield int.from_bytes(contra[20:22], "big"), Side.CREDIT - side, amount
+
+
+def find_month_end(day: int) -> int:
+    """Return the last day of the month of a day."""
+    year, month, _ = date_from_days(day)
+    return days_from_date(year, month, days_in_month(year, month))

@@ -1,0 +1,247 @@
+"""Measures: what each member contributed in a year, read from the journal and the state.
+
+The result depends on no moment after the year's end, so all nodes get the same points whenever they compute
+them. The accounts of a source are walked once, which keeps a number a member; the lowest balance of
+a month keeps 16 bytes for each change, too, since it is that of a member's accounts together.
+"""
+
+from array import array
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from itertools import chain
+from typing import Final, NamedTuple, Protocol, TypeAlias
+
+from node.backoffice.surplus.balances import Change, Year, sum_days, sum_month_ends, sum_month_lows
+from protocol import codec
+from protocol.contracts.ledger.accounts import AccountName, Side, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending import records as lending
+from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS
+from protocol.contracts.savings import records as savings
+from protocol.contracts.shares import records as shares
+from protocol.contracts.surplus.notes import scan_noted
+from protocol.contracts.surplus.records import Measure, Sample, Source
+from protocol.money import compute_day
+from protocol.vm.records import replace
+from protocol.vm.view import StateReader, View
+
+LIABILITIES: Final = range(2_000, 3_000)
+_SUB_BYTES: Final = 4
+
+Points: TypeAlias = dict[int, int]
+"""By member."""
+Holdings: TypeAlias = Iterable[tuple[int, list[Change]]]
+"""A member and the changes of one of the member's balances."""
+
+
+class Row(NamedTuple):
+    """A journal row as it is stored; a tenth of the cost of a `Posting`."""
+
+    time: int
+    height: int
+    index_: int
+    contra: bytes
+    side: int
+    amount: int
+    code: int
+    ref: bytes
+    balance: int
+
+    @classmethod
+    def decode(cls, raw: bytes) -> "Row":
+        """Decode a row of this node's own, or one that was checked."""
+        return cls._make(codec.decode_own(raw))  # type: ignore[arg-type]
+
+    @property
+    def credited(self) -> int:
+        """Return the amount, below 0 when it was debited."""
+        return self.amount if self.side == Side.CREDIT else -self.amount
+
+    @property
+    def contra_class(self) -> int:
+        """Return the class of the other account."""
+        return int.from_bytes(self.contra[20:22], "big")
+
+
+class Journal(Protocol):
+    """Where the rows of a year come from."""
+
+    def walk(self, prefix: bytes) -> Iterator[tuple[bytes, Iterable[Row]]]:
+        """Walk the accounts under a prefix, with at least their opening balance and rows of the year."""
+        ...
+
+    def walk_all(self, prefix: bytes) -> Iterator[tuple[bytes, Iterable[Row]]]:
+        """Walk them with all their rows."""
+        ...
+
+
+_CLASSES: Final[dict[int, tuple[bytes, tuple[int, ...]]]] = {
+    Source.SHARES: (shares.ADDRESS_OF, (Chart.SHARE_CAPITAL,)),
+    Source.SAVINGS: (savings.ADDRESS_OF, (Chart.SAVINGS, Chart.TERM_DEPOSITS)),
+    Source.LOAN_INTEREST: (lending.ADDRESS_OF, (Chart.INTEREST_RECEIVABLE,)),
+}
+"""Owner and classes of the accounts that a source reads."""
+
+
+def list_prefixes(measure: Measure, asset: int) -> tuple[bytes, ...]:
+    """Return how the keys of the accounts begin whose rows a measure reads."""
+    if measure.account is not None:
+        return (account_key(measure.account, Chart.FREE_BALANCE, asset),)
+    owner, classes = _CLASSES.get(measure.source, (b"", ()))
+    return tuple(account_key(owner, one, asset)[:-_SUB_BYTES] for one in classes)
+
+
+class Measures:
+    """Compute the measures of one year and currency."""
+
+    def __init__(self, journal: Journal, state: StateReader, year: Year, asset: int) -> None:
+        self._journal, self._view, self._asset = journal, View(state), asset
+        self._year, self._times = year, year.times
+
+    def count(self, measures: Iterable[Measure]) -> dict[Measure, Points]:
+        """Return the points of all members; they may be 0, or below it when more came back than was paid."""
+        samples: dict[Measure, set[int]] = defaultdict(set)
+        for measure in measures:
+            samples[replace(measure, sample=Sample.ONCE)].add(measure.sample)
+        return {
+            replace(source, sample=sample): points
+            for source, wanted in samples.items()
+            for sample, points in self._count_source(source, wanted).items()
+        }
+
+    def _count_source(self, measure: Measure, samples: set[int]) -> dict[int, Points]:
+        """Return the points by sample, from one walk."""
+        match measure.source:
+            case Source.SHARES:
+                return self._sum_holdings(self._walk_shares(measure), samples)
+            case Source.SAVINGS:
+                return self._sum_holdings(self._walk_savings(measure), samples)
+            case Source.LOAN_INTEREST:
+                points = self._sum_loan_interest(measure)
+            case Source.PAID_TO:
+                points = self._sum_paid_to(measure)
+            case Source.PAID_BY:
+                points = {member: -paid for member, paid in self._sum_paid_to(measure).items()}
+            case _:
+                points = self.read_noted(measure.name)
+        return {Sample.ONCE: points}
+
+    def read_noted(self, name: str) -> Points:
+        """Return what a recorder has noted under a name."""
+        return dict(scan_noted(self._view, name, self._year.name))
+
+    def _sum_holdings(self, holdings: Holdings, samples: set[int]) -> dict[int, Points]:
+        points: dict[int, Points] = {sample: defaultdict(int) for sample in samples}
+        joined: dict[int, array[int]] = defaultdict(lambda: array("q"))
+        for member, changes in holdings:
+            for sample in samples:
+                if sample == Sample.LOWEST_OF_MONTH:
+                    joined[member].extend(chain.from_iterable(changes))
+                else:
+                    add_up = sum_days if sample == Sample.DAILY else sum_month_ends
+                    points[sample][member] += add_up(changes, self._year)
+        for member, flat in joined.items():
+            changes = list(zip(flat[::2], flat[1::2], strict=True))
+            points[Sample.LOWEST_OF_MONTH][member] = sum_month_lows(changes, self._year)
+        return points
+
+    def _walk_shares(self, measure: Measure) -> Holdings:
+        """Walk the capital in one class.
+
+        A member has one ledger account for all classes: its rows tell the days, the state the shares.
+        """
+        share_class = measure.number
+        par = shares.get_class(self._view, share_class).par
+        for account, rows in self._walk(measure):
+            member = AccountName.from_key(account).sub
+            held = self._list_held(member, share_class, list(rows))
+            yield member, self._list_changes((time, par * count) for time, count in held)
+
+    def _list_held(self, member: int, share_class: int, rows: list[Row]) -> list[tuple[int, int]]:
+        """List, by one seek, the time of each row and the shares after its block, from the first share on."""
+        table, held = shares.HELD_AT, list[tuple[int, int]]()
+        if rows:
+            start = table.key(member, share_class, HEIGHT_LAST - rows[-1].height)
+            for key, record in table.scan(self._view, member, share_class, start=start):
+                since = HEIGHT_LAST - table.parts(key)[2]
+                while rows and rows[-1].height >= since:
+                    held.append((rows.pop().time, record.shares))
+                if not rows:
+                    break
+        return held[::-1]
+
+    def _walk_savings(self, measure: Measure) -> Holdings:
+        """Walk the savings in one product; 0: in all."""
+        for account, rows in self._walk(measure):
+            if changes := self._list_changes((row.time, row.balance) for row in rows):
+                saver = self._find_saver(account)
+                if saver is not None and measure.number in (0, saver.product):
+                    yield saver.member, changes
+
+    def _sum_loan_interest(self, measure: Measure) -> Points:
+        """Sum the interest that was paid on each member's loans; what was waived or written off was not."""
+        points: Points = defaultdict(int)
+        for _, rows in self._walk(measure):
+            for row in rows:
+                if (
+                    row.code == PostingCode.LOAN_MOVED
+                    and row.time in self._times
+                    and row.contra_class in LIABILITIES
+                ):
+                    loan = lending.get_loan(self._view, int.from_bytes(row.ref, "big"))
+                    points[loan.member] += row.credited
+        return points
+
+    def _sum_paid_to(self, measure: Measure) -> Points:
+        """Sum what went from each member's free balance to that of an address, less what came back."""
+        points: Points = defaultdict(int)
+        for _, rows in self._walk(measure):
+            for row in rows:
+                is_counted = row.time in self._times and row.contra_class == Chart.FREE_BALANCE
+                if is_counted and (member := self._members.get(row.contra[:20])):
+                    points[member] += row.credited
+        return points
+
+    def _walk(self, measure: Measure) -> Iterator[tuple[bytes, Iterable[Row]]]:
+        for prefix in list_prefixes(measure, self._asset):
+            yield from self._journal.walk(prefix)
+
+    def _list_changes(self, balances: Iterable[tuple[int, int]]) -> list[Change]:
+        """List how a balance changed from day to day; all that was before the year counts for its eve."""
+        ends: dict[int, int] = {}
+        eve, offset = self._year.first_day - 1, self._year.utc_offset_seconds
+        for time, balance in balances:
+            if time < self._times.stop:
+                ends[max(eve, compute_day(time, offset))] = balance
+        steps = zip(ends.items(), (0, *ends.values()), strict=False)
+        return [(day, balance - before) for (day, balance), before in steps if balance != before]
+
+    def _find_saver(self, account: bytes) -> savings.Closed | None:
+        number, view = AccountName.from_key(account).sub, self._view
+        if found := savings.ACCOUNTS.get(view, savings.ACCOUNTS.key(number)):
+            return savings.Closed(found.member, found.product)
+        return savings.CLOSED.get(view, savings.CLOSED.key(number)) or self._forgotten_savers.get(account)
+
+    @cached_property
+    def _forgotten_savers(self) -> dict[bytes, savings.Closed]:
+        """Version 1 of savings forgets a closed account: payments tell its owner, interest its product."""
+        found = {}
+        for prefix in list_prefixes(Measure(Source.SAVINGS), self._asset):
+            for account, rows in self._journal.walk_all(prefix):
+                others = {row.contra_class: row.contra for row in rows}
+                if member := self._members.get(others.get(Chart.FREE_BALANCE, b"")[:20]):
+                    interest = others.get(Chart.INTEREST_PAYABLE)
+                    found[account] = savings.Closed(
+                        member, AccountName.from_key(interest).sub if interest else 0
+                    )
+        return found
+
+    @cached_property
+    def _members(self) -> dict[bytes, int]:
+        """Return by address the newest membership that began by the end of the year."""
+        return {
+            member.account: int(MEMBERS.parts(key)[0])
+            for key, member in MEMBERS.scan(self._view)
+            if 0 < member.joined_day <= self._year.last_day
+        }

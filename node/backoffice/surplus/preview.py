@@ -1,0 +1,262 @@
+"""Try the plan of a file on a node's database, and say what it would give or why it is refused."""
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Any, Final
+
+from node.backoffice.risk.payout_effect import Crossed, list_crossed
+from node.backoffice.surplus.allocation import compute_list
+from node.backoffice.surplus.balances import Year
+from node.backoffice.surplus.describe import Money, tell_row, tell_steps
+from node.backoffice.surplus.stored_journal import find_height_before
+from node.backoffice.terms.context import Coop, Currency, Existing
+from node.backoffice.terms.form import BadTerms, describe_problems
+from node.backoffice.terms.surplus_files import read_plan
+from node.cli.session import say, session
+from node.client.json_values import record_json
+from node.common.amounts import format_amount
+from node.common.config import Config
+from node.common.error_catalog import by_code
+from node.common.failure import Exit, Failure, failure_of_entry
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual
+from node.common.i18n.percent import BP, PPM, write_percent
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.journal.memo_text import show_line
+from node.common.parsing import fold_name
+from node.common.rpc_errors import say_bound
+from node.common.toml_file import KeyPath, TomlFile, read_toml_file
+from node.store.store import Store
+from protocol.addresses import HRP_MAIN, parse_address
+from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.savings.records import PRODUCTS
+from protocol.contracts.shares.records import CLASSES
+from protocol.contracts.surplus.allocation import check_allocation, check_line, compute_amount, compute_steps
+from protocol.contracts.surplus.plans import check_terms, read_books
+from protocol.contracts.surplus.records import Steps, Terms
+from protocol.contracts.surplus.rows import Payout
+from protocol.contracts.treasury.records import FUNDS
+from protocol.contracts.treasury.years import get_calendar
+from protocol.errors import CallFailed, Rejected
+from protocol.types import Address
+from protocol.vm.records import replace
+from protocol.vm.view import View
+
+EXAMPLES: Final = 5
+"""Members who are shown, from the one who gets least to the one who gets most."""
+
+_NOTHING_PLANNED: Final = Bilingual("Nothing was planned.", "没有制定方案。")
+_KEYS: Final = {"surplus.cap_ppm": "rate", "surplus.cap_of_pool": "pool", "surplus.kept_bp": "kept"}
+"""The key of a line that a rule is about; for other rules the line itself is named."""
+
+
+@dataclass(frozen=True, slots=True)
+class Trial:
+    """A plan that the rules allow, with its list and the limits that paying it would cross."""
+
+    terms: Terms
+    days: int
+    payout: Payout
+    steps: Steps
+    money: Money
+    crossed: list[Crossed]
+
+
+def run_trial(config: Config, path: Path) -> Trial:
+    """Read a plan, compute its list and check the rules.
+
+    Raises:
+        Failure: what is wrong, and in which line of the file.
+        OperationError: those of the file and of the store.
+    """
+    choose_vocabulary(config.chinese_words)
+    file = read_toml_file(path)
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        with store.view() as state:
+            coop = _open_coop(View(state))
+            terms = _read(file, coop)
+            money = partial(format_amount, decimals=coop.using(terms.asset).currency.decimals)
+            _check_terms(View(state), terms, money, file)
+            books, calendar = read_books(View(state), terms), get_calendar(View(state))
+        year = Year(calendar.compute_first_day(terms.year), store.genesis().utc_offset_seconds)
+        if find_height_before(store, year.times.start) is None:
+            raise _lacks_rows(terms.year)
+        with _refusing(money, file):
+            payout = compute_list(store, terms, year)
+            sums = payout.summary.sums
+            base = compute_steps(terms, sums, books).base
+            for at, line in enumerate(terms.lines):
+                with _refusing(money, file, at):
+                    check_line(line, sums[at], books.caps_ppm[at], books, base)
+            steps = check_allocation(terms, sums, books)
+        return Trial(terms, year.days, payout, steps, money, list_crossed(store, terms.asset, sums))
+
+
+def _check_terms(view: View, terms: Terms, money: Money, file: TomlFile) -> None:
+    """Check what needs no list, a line at a time so that a refusal can name it."""
+    with _refusing(money, file):
+        check_terms(view, replace(terms, lines=()))
+    for at, line in enumerate(terms.lines):
+        with _refusing(money, file, at):
+            check_terms(view, replace(terms, lines=(line,)))
+
+
+@contextmanager
+def _refusing(money: Money, file: TomlFile, line: int | None = None) -> Iterator[None]:
+    try:
+        yield
+    except CallFailed as failed:
+        raise _refused(failed, money, file, line) from None
+
+
+def _read(file: TomlFile, coop: Coop) -> Terms:
+    try:
+        return read_plan(file, coop)
+    except BadTerms as bad:
+        do = Bilingual(
+            "correct each of them; docs/year/surplus.md shows a plan",
+            "请逐项更正；示例见 docs/year/surplus.zh.md",
+        )
+        raise Failure(
+            _NOTHING_PLANNED, describe_problems(bad.problems), do, "terms.refused", Exit.USAGE
+        ) from None
+
+
+def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None = None) -> Failure:
+    """Return what the contract would say, and where in the file."""
+    reason = failed.reason
+    rule = reason.rule
+    limit, actual = (_say_bound(rule, value, money) for value in (reason.limit, reason.actual))
+    params: dict[str, object] = {"rule": rule, "limit": limit, "actual": actual, "asked": actual}
+    said = failure_of_entry(by_code(failed.code), session.terminal.language, params)
+    path: KeyPath = ("year",) if rule == "surplus.year" else ()
+    if line is not None:
+        path = ("line", line, _KEYS.get(rule, ""))
+    why = Bilingual("{what} {why}", "{what}{why}", what=said.what, why=said.why)
+    do = Bilingual("{where}: {do}", "{where}：{do}", where=file.locate(*path), do=said.do)
+    return Failure(_NOTHING_PLANNED, why, do, said.label)
+
+
+def _say_bound(rule: str, value: int | str | bytes | None, money: Money) -> str:
+    if isinstance(value, int) and rule.endswith(("_ppm", "_bp")):
+        return write_percent(value, PPM if rule.endswith("_ppm") else BP, decimals=0)
+    plain = "-" if value is None else "0x" + value.hex() if isinstance(value, bytes) else str(value)
+    return say_bound(rule, value, money) or plain
+
+
+def _lacks_rows(year: int) -> Failure:
+    return Failure(
+        _NOTHING_PLANNED,
+        Bilingual(
+            "this node began with a snapshot, and lacks rows of {year}.",
+            "本节点从快照开始，缺少 {year} 年度的分录。",
+            year=year,
+        ),
+        Bilingual(
+            "type the same on a node that has all blocks of that year", "请到有这一年全部区块的节点上操作"
+        ),
+        "E0370 books.no_journal",
+    )
+
+
+def _open_coop(view: View) -> Coop:
+    """Return what a plan can name."""
+
+    def number(table: Any) -> dict[str, int]:
+        return {row.name: int(table.parts(key)[0]) for key, row in table.scan(view)}
+
+    def find_product(_: str, wanted: str) -> Existing | None:
+        found = [
+            Existing(int(PRODUCTS.parts(key)[0]), row.name, ())
+            for key, row in PRODUCTS.scan(view)
+            if fold_name(wanted) in (fold_name(row.name), str(PRODUCTS.parts(key)[0]))
+        ]
+        return found[0] if len(found) == 1 else None
+
+    currencies = [
+        Currency(int(ASSETS.parts(key)[0]), row.symbol, row.decimals) for key, row in ASSETS.scan(view)
+    ]
+    return Coop(
+        "sacco",
+        tuple(currencies),
+        share_price=next((row.par for _, row in CLASSES.scan(view)), 0),
+        funds=number(FUNDS),
+        share_classes=number(CLASSES),
+        find_address=_read_address,
+        find_existing=find_product,
+        list_existing=lambda _: tuple(f"{n} {name}" for name, n in number(PRODUCTS).items()),
+    )
+
+
+def _read_address(text: str) -> Address:
+    try:
+        return parse_address(text)[1]
+    except Rejected:
+        raise ValueError(Bilingual("a whole address: coop contacts", "完整的账号：coop contacts")) from None
+
+
+def describe_trial(trial: Trial) -> str:
+    """Say what all lines give, what stays, and what some members get."""
+    terms, sums, money = trial.terms, trial.payout.summary.sums, trial.money
+    heading = say(
+        "{year}|members|amount|tax|as shares|paid",
+        "{year} 年度|人数|金额|代扣税|转为股金|实付",
+        year=terms.year,
+    )
+    totals = [
+        [show_line(line.name), f"{one.rows:,}", *map(money, (one.gross, one.tax, one.kept, one.paid))]
+        for line, one in zip(terms.lines, sums, strict=True)
+    ]
+    amounts = [(line.name, compute_amount(line, one)) for line, one in zip(terms.lines, sums, strict=True)]
+    chosen = _choose_examples(trial.payout)
+    examples = [
+        [
+            say("member {n}", "{n} 号社员", n=row.member),
+            *tell_row(terms.lines[row.line - 1], row, sums[row.line - 1].points, trial.days, money, say),
+        ]
+        for row in trial.payout.rows
+        if row.member in chosen
+    ]
+    parts = (
+        line_up([heading.split("|"), *totals], right=range(1, 6)),
+        session.terminal.translate(tell_steps(trial.steps, amounts, money)),
+        line_up(examples, right=(3, 5)),
+        *map(_say_crossed, trial.crossed),
+    )
+    return "\n".join(filter(None, parts))
+
+
+def _say_crossed(one: Crossed) -> str:
+    return say(
+        "Paying it would take {name} beyond its limit of {limit}: from {now} to {then} (coopd watch).",
+        "发放后 {name} 将越过限值 {limit}：从 {now} 变为 {then}（coopd watch）。",
+        name=one.name,
+        **{
+            key: "-" if bp is None else session.terminal.translate(write_percent(bp))
+            for key, bp in zip(("limit", "now", "then"), one[1:], strict=True)
+        },
+    )
+
+
+def _choose_examples(payout: Payout) -> set[int]:
+    gets: dict[int, int] = {}
+    for row in payout.rows:
+        gets[row.member] = gets.get(row.member, 0) + row.gross
+    ranked = list(
+        {
+            amount: member for member, amount in sorted(gets.items(), key=lambda one: (one[1], -one[0]))
+        }.values()
+    )
+    return {ranked[(len(ranked) - 1) * step // (EXAMPLES - 1)] for step in range(EXAMPLES if ranked else 0)}
+
+
+def trial_json(trial: Trial) -> dict[str, Any]:
+    """Return root, sums and steps for programs."""
+    return {
+        **record_json(trial.payout.summary, HRP_MAIN),
+        "steps": record_json(trial.steps, HRP_MAIN),
+        "crossed": [one.name for one in trial.crossed],
+    }

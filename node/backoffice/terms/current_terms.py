@@ -1,0 +1,165 @@
+"""Read a co-op's current currencies, funds, products and types of votes from the chain."""
+
+from collections.abc import Callable
+from functools import cache
+from typing import Any, Final, NamedTuple
+
+from node.backoffice.terms.all_forms import FORMS
+from node.backoffice.terms.context import Coop, Currency, Existing
+from node.cli.member.member_session import session
+from node.client.arguments import Words, find_method
+from node.client.json_values import camel, kind_value
+from node.client.submit import ask, ask_all
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from protocol.addresses import format_address
+from protocol.contracts.voting.secret_records import BallotKind
+from protocol.types import Address
+
+KIND: Final = "sacco"
+"""Whose templates count where none is named: a chain does not say of what kind its co-op is."""
+
+Row = dict[str, Any]
+
+
+class List(NamedTuple):
+    """A query that lists things of a form.
+
+    Args:
+        key: field with the number of a thing.
+        is_paged: the query takes the number after which it begins.
+    """
+
+    query: str
+    key: str
+    is_paged: bool = False
+
+
+LISTS: Final = {
+    "shares": List("shares_classes", "class", True),
+    "savings": List("savings_products", "product"),
+    "loan": List("lending_products", "product"),
+    "vote": List("voting_policies", "type"),
+    "fund": List("treasury_funds", "fund", True),
+}
+"""Forms of which a co-op has several things, each with a name and a number."""
+
+
+def open_coop(words: Words) -> Coop:
+    """Return what a table can name in the co-op of this chain."""
+
+    @cache
+    def list_rows(form: str) -> list[Row]:
+        return list_existing(form, words) if form in LISTS else []
+
+    def number(form: str) -> dict[str, int]:
+        return {str(row["name"]): int(row[LISTS[form].key]) for row in list_rows(form)}
+
+    assets, classes = ask_all(words.client, "assets_assets", "asset", 0), list_rows("shares")
+    return Coop(
+        KIND,
+        tuple([Currency(int(row["asset"]), str(row["symbol"]), int(row["decimals"])) for row in assets]),
+        share_price=int(classes[0]["par"]) if classes else 0,
+        funds=number("fund"),
+        share_classes=number("shares"),
+        votes=number("vote"),
+        find_address=_find_address,
+        name_of=_name_address,
+        find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
+        list_existing=lambda form: tuple(number(form)),
+        registry=session.contracts(),
+    )
+
+
+def list_existing(form: str, words: Words) -> list[Row]:
+    """List what the co-op has of a form, as the chain answers it."""
+    listed = LISTS[form]
+    if listed.is_paged:
+        return ask_all(words.client, listed.query, listed.key, 0 if form == "fund" else None)
+    rows: list[Row] = words.client.call(listed.query)["value"]
+    return rows
+
+
+def _find_existing(form: str, wanted: str, rows: list[Row], words: Words) -> Existing | None:
+    """Return what the co-op has of a form by name or number; None: nothing of that name."""
+    if form in LISTS:
+        key = LISTS[form].key
+        same = [row for row in rows if wanted.casefold() in (str(row["name"]).casefold(), str(row[key]))]
+        if not same:
+            return None
+        # A product that was replaced has the name of the new one, and is closed.
+        row = max(same, key=lambda row: (row.get("isOpen", True), row[key]))
+        return _read(form, int(row[key]), str(row["name"]), {**row, **_find_rest(form, row, words)})
+    query = _SINGLE.get(form)
+    found = None if query is None else query(words, wanted)
+    return None if found is None else _read(form, 0, "" if FORMS[form].known_by == "" else wanted, found)
+
+
+def _find_rest(form: str, row: Row, words: Words) -> Row:
+    """Return what the list of a form does not say."""
+    if form == "savings":
+        return {"rates": ask(words.client, "savings_rates", product=row["product"])[0]["rates"]}
+    if form == "vote":
+        rest: Row = ask(words.client, "voting_policy", type=row["type"])
+        return rest
+    return {}
+
+
+def _read(form: str, number: int, name: str, row: Row) -> Existing:
+    """Return a row of the chain as the arguments that would make it."""
+    method, hrp = find_method(FORMS[form].method).method, session.home.chain().hrp
+    values = [kind_value(f.kind, row[camel(f.name)], hrp, f.name) for f in method.arguments]
+    return Existing(number, name, tuple(values))
+
+
+def _ask_office(words: Words, name: str) -> Row | None:
+    row = words.client.call("members_role", role=name)["value"]
+    return None if row is None else {**row, "role": name}
+
+
+def _ask_cashier(words: Words, name: str) -> Row | None:
+    asset, hrp = words.asset().number, session.home.chain().hrp
+    cashier = format_address(session.home.find_address(name), hrp)
+    row = words.client.call("assets_cashier", cashier=cashier, asset=asset)["value"]
+    return None if row is None else {**row, "cashier": cashier, "asset": asset}
+
+
+def _ask_payments(words: Words, _: str) -> Row | None:
+    asset = words.asset().number
+    row = words.client.call("treasury_tiers", asset=asset)["value"]
+    return None if row is None else {**row, "asset": asset}
+
+
+def _ask_ballot(words: Words, name: str) -> Row | None:
+    found = _find_existing("vote", name, list_existing("vote", words), words)
+    if found is None:
+        return None
+    row = words.client.call("voting_secrecy", type=found.number)["value"]
+    kind = BallotKind.NAMED if row is None else BallotKind.SECRET
+    return {"type": found.number, "ballot": int(kind), "clerks": row["clerks"] if row else ""}
+
+
+_SINGLE: Final[dict[str, Callable[[Words, str], Row | None]]] = {
+    "office": _ask_office,
+    "ballot": _ask_ballot,
+    "cashier": _ask_cashier,
+    "payments": _ask_payments,
+    "admission": lambda words, _: words.client.call("members_rules")["value"],
+    "security": lambda words, _: words.client.call("security_limits")["value"],
+}
+"""Queries of what a co-op has once, or for each name."""
+
+
+def _find_address(name: str) -> Address:
+    try:
+        return session.home.find_address(name)
+    except Failure as nobody:
+        raise ValueError(
+            Bilingual("a contact or an address: {what}", "联系人或账号：{what}", what=nobody.what)
+        ) from None
+
+
+def _name_address(address: Address) -> str:
+    """Return a contact's name, or the whole address, which can be read again."""
+    text = session.home.write_address(address)
+    return next((name for name, known in session.home.contacts().items() if known == text), text)

@@ -1,0 +1,322 @@
+"""Turn a TOML file or options into the program of a decision, for a vote or for the board."""
+
+import tomllib
+from collections.abc import Iterator, Mapping
+from dataclasses import make_dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, NamedTuple, TypeAlias
+
+from cyclopts import Parameter
+
+from node.backoffice.terms.all_forms import FORMS, SECTIONS
+from node.backoffice.terms.context import Coop, Existing
+from node.backoffice.terms.current_terms import LISTS, open_coop
+from node.backoffice.terms.decision import Decision, decide
+from node.backoffice.terms.describe import describe_decision
+from node.backoffice.terms.form import (
+    CHANGES,
+    LIKE,
+    BadTerms,
+    Form,
+    Locate,
+    Problem,
+    describe_problems,
+    locate_nothing,
+)
+from node.cli.member.member_session import session
+from node.client.arguments import Words, pin_program
+from node.client.submit import ask
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import NAME_ONE, SENTENCE, SENTENCE_ABOUT
+from node.common.parsing import find_name, read_number
+from node.common.toml_file import TomlFile, read_toml_file
+from protocol.codec import Value
+from protocol.types import Address
+from protocol.vm.contract import Role
+
+Table: TypeAlias = tuple[Form, Mapping[str, Any], Locate]
+"""A table with its form, and where its keys stand."""
+
+if TYPE_CHECKING:
+
+    class Options:
+        """An option for each key of each form."""
+
+else:
+    _NAMES = dict.fromkeys([LIKE, *[key.name for form in FORMS.values() for key in form.keys]])
+    Options = make_dataclass(
+        "Options",
+        [(name, Annotated[str | None, Parameter(show=False)], None) for name in _NAMES],
+        namespace={"__module__": __name__, "__doc__": "An option for each key of each form."},
+    )
+Values: TypeAlias = Annotated[Options | None, Parameter(name="*")]
+"""The values that somebody types for something new, or for a change."""
+
+
+class Asked(NamedTuple):
+    """What somebody typed to be decided: a file, or options.
+
+    Args:
+        new: form of something new, such as `loan`.
+        change: form and name of what there is, such as `loan Normal Loan`.
+    """
+
+    file: Path | None
+    new: str
+    change: str
+    values: Options | None
+
+    @property
+    def is_given(self) -> bool:
+        """Return whether anything was asked by name."""
+        return self.file is not None or bool(self.new or self.change or self.values)
+
+
+def find_form(name: str) -> Form:
+    """Return a form by its name or that of its section in a file.
+
+    Raises:
+        Failure: there is none.
+    """
+    form = FORMS.get(name.lower()) or SECTIONS.get(name.lower())
+    if form is None:
+        raise _refused(
+            Bilingual("there is nothing called {name}", "没有叫 {name} 的项目", name=name[:40]),
+            Bilingual("name one of: {names}", "请从中选一项：{names}", names=", ".join(FORMS)),
+        )
+    return form
+
+
+def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
+    """Return what the co-op has under a name, with its form: `loan 1`, or `Normal Loan` if one alone has it.
+
+    Raises:
+        Failure: there is none, or there are several.
+    """
+    first, _, rest = text.partition(" ")
+    if first.lower() in FORMS or first.lower() in SECTIONS:
+        form = find_form(first)
+        existing = coop.find_existing(form.name, rest)
+        if existing is not None:
+            return form, existing
+    found = [(FORMS[name], known) for name in LISTS if (known := coop.find_existing(name, text)) is not None]
+    if len(found) == 1:
+        return found[0]
+    names = ", ".join([f"{form.name} {known.number}" for form, known in found])
+    raise Failure(
+        Bilingual("Several things have that number or name.", "有几项用同一个编号或名称。")
+        if found
+        else Bilingual("There is nothing of that number or name.", "没有这个编号或名称。"),
+        SENTENCE_ABOUT(subject=text[:60], text=names) if names else SENTENCE(text=text[:60]),
+        Bilingual("name one of them: coop product list", "请指明是哪一项：coop product list"),
+        "cli.nothing",
+    )
+
+
+def read_shown(words: Words, asked: Asked, program: str) -> list[Decision]:
+    """Read what shall be decided by name, and show it in words.
+
+    Args:
+        program: calls that were typed; there must be none.
+
+    Raises:
+        Failure: terms.refused, with all problems at once; or nothing can be decided.
+    """
+    if program:
+        raise _refused(
+            Bilingual(
+                "calls were typed beside what is decided by name", "既写了调用，又写了按名称决定的内容"
+            ),
+            Bilingual("propose them by themselves", "请把调用单独提出"),
+        )
+    decisions = read_decisions(words, asked)
+    lines = [line for decision in decisions for line in describe_decision(decision)]
+    session.terminal.note("\n".join(lines))
+    return decisions
+
+
+def read_decisions(words: Words, asked: Asked) -> list[Decision]:
+    """Read what shall be decided.
+
+    Raises:
+        Failure: terms.refused, with all problems at once.
+    """
+    coop, problems, found = open_coop(words), list[Problem](), list[Decision]()
+    for form, table, locate in _list_tables(asked, coop, problems):
+        try:
+            found.append(decide(form, table, coop, locate))
+        except BadTerms as bad:
+            problems += bad.problems
+    if problems:
+        raise failure_of_terms(problems)
+    if not any(decision.differences or decision.changed is None for decision in found):
+        raise _refused(
+            Bilingual("nothing in it differs from what there is", "内容与现行规定完全相同"),
+            Bilingual("change a value", "请改动一个值"),
+        )
+    return found
+
+
+def _list_tables(asked: Asked, coop: Coop, problems: list[Problem]) -> Iterator[Table]:
+    if asked.file is not None:
+        if asked.new or asked.change or asked.values:
+            raise _refused(
+                Bilingual("a file says all by itself", "文件中已写明全部内容"),
+                Bilingual(
+                    "leave out --new, --change and what belongs to them",
+                    "请去掉 --new、--change 及其后的选项",
+                ),
+            )
+        yield from _list_sections(read_toml_file(asked.file), problems)
+        return
+    table = read_options(asked.values)
+    if bool(asked.new) == bool(asked.change):
+        unknown = ", ".join([f"--{name.replace('_', '-')}" for name in table])
+        why = (
+            Bilingual(
+                "it is not said to what {unknown} belongs", "没有写明 {unknown} 属于哪一项", unknown=unknown
+            )
+            if unknown
+            else Bilingual("it is both new and a change", "不能既新设又改动")
+        )
+        raise _refused(
+            why,
+            Bilingual(
+                'as in: coop propose --new loan --name "School Fees" --rate "4 %"',
+                '例如：coop propose --new loan --name "School Fees" --rate "4 %"',
+            ),
+        )
+    if asked.new:
+        yield find_form(asked.new), table, locate_nothing
+    else:
+        form, existing = find_named(asked.change, coop)
+        yield form, {**table, CHANGES: existing.number or existing.name}, locate_nothing
+
+
+def _list_sections(
+    file: TomlFile, problems: list[Problem]
+) -> Iterator[tuple[Form, Mapping[str, Any], Locate]]:
+    """List the tables of a file with their forms."""
+    for name, content in file.table.items():
+        tables = content if isinstance(content, list) else [content]
+        if name not in SECTIONS or not all(isinstance(table, dict) for table in tables):
+            right = Bilingual("a section of: {names}", "应为其中一节：{names}", names=", ".join(SECTIONS))
+            problems.append(Problem("terms.unknown_key", file.locate(name), "", name, "", right))
+            continue
+        for at, table in enumerate(tables):
+            path = (name, at) if isinstance(content, list) else (name,)
+            yield SECTIONS[name], table, lambda key, path=path: file.locate(*path, key)  # type: ignore[misc]
+
+
+def read_options(options: Options | None) -> dict[str, Any]:
+    """Return what was typed as a table: `--credited-every "1 month"` is `credited_every = "1 month"`."""
+    typed: dict[str, str | None] = {} if options is None else vars(options)
+    table: dict[str, Any] = {name: text for name, text in typed.items() if text is not None}
+    for name, text in table.items():
+        if text[:1] in ("[", "{"):
+            try:
+                table[name] = tomllib.loads(f"value = {text}", parse_float=str)["value"]
+            except tomllib.TOMLDecodeError:
+                continue  # The notation of the key says what would be right.
+    return table
+
+
+# --- who decides
+
+
+def make_program(decisions: list[Decision], actor: Value) -> bytes:
+    """Return the bytes of a stored program that carries decisions out."""
+    return pin_program(tuple([step.make_call(actor) for found in decisions for step in found.steps]))
+
+
+def find_type(words: Words, kind: str) -> int:
+    """Return the number of a type of proposals that is typed by name or number."""
+    if kind.strip().isdecimal():
+        return read_number(kind)
+    types = {row["name"]: int(row["type"]) for row in words.client.call("voting_policies")["value"]}
+    if name := find_name(kind, types):
+        return types[name]
+    names = join_messages(types)
+    raise Failure(
+        Bilingual("There is no such type of proposal.", "没有这类提案。"),
+        Bilingual("there are: {names}.", "现有：{names}。", names=names),
+        NAME_ONE,
+        "cli.nothing",
+    )
+
+
+def find_vote(words: Words, decisions: list[Decision]) -> str:
+    """Return the number of the first type of votes that can decide all of it.
+
+    Raises:
+        Failure: none can.
+    """
+    steps = [step for found in decisions for step in found.steps]
+    return find_vote_for(words, {(step.contract.id, step.method.id): step.name for step in steps})
+
+
+def find_vote_for(words: Words, needed: Mapping[tuple[int, int], str]) -> str:
+    """Do as `find_vote` for the names of some (contract, method)."""
+    for row in words.client.call("voting_policies")["value"]:
+        methods = ask(words.client, "voting_policy", type=row["type"])["methods"]
+        if needed.keys() <= {(one["contract"], one["method"]) for one in methods}:
+            return str(row["type"])
+    names = ", ".join(sorted(needed.values()))
+    raise _refused(
+        Bilingual(
+            "no type of votes can decide all of it: {names}", "没有一种表决能同时决定：{names}", names=names
+        ),
+        Bilingual("name fewer things in one proposal", "请分成几项提案"),
+    )
+
+
+def check_account(words: Words, account: Address, decisions: list[Decision]) -> None:
+    """Check that an account may decide, before its signers are asked.
+
+    Raises:
+        Failure: only members can, or holders of an office that the account does not have.
+    """
+    address = session.home.write_address(account)
+    held = set(words.client.call("auth_roles", address=address)["value"])
+    for step in [step for found in decisions for step in found.steps]:
+        offices = {known.name for known in step.method.capabilities if isinstance(known, Role)}
+        if not offices & held:
+            who = Bilingual("a vote of the members", "社员表决")
+            if offices:
+                who = (
+                    Bilingual("{offices} or ", "{offices} 或", offices=join_messages(sorted(offices), " or "))
+                    + who
+                )
+            raise Failure(
+                Bilingual("This account cannot decide it.", "这个账号不能决定此事。"),
+                Bilingual("{name} takes {who}.", "{name} 须由 {who} 决定。", name=step.name, who=who),
+                Bilingual(
+                    "put the same to the members: coop propose", "请把同样的内容提交社员表决：coop propose"
+                ),
+                "cli.not_allowed",
+            )
+
+
+def failure_of_terms(problems: list[Problem]) -> Failure:
+    """Return the failure for values that cannot be used."""
+    return Failure(
+        Bilingual("This cannot be decided.", "这些内容还不能用来决定。"),
+        describe_problems(problems),
+        Bilingual(
+            "correct each of them; all keys: coop product new loan",
+            "请逐项更正；全部项目见：coop product new loan",
+        ),
+        "terms.refused",
+        Exit.USAGE,
+    )
+
+
+def _refused(why: Bilingual, how: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("Nothing was decided.", "没有作出任何决定。"),
+        SENTENCE(text=why),
+        how,
+        "cli.usage",
+        Exit.USAGE,
+    )

@@ -1,0 +1,309 @@
+"""`coop key` and `coop contacts`: the keys of this machine, and names for the addresses of others."""
+
+import sys
+from contextlib import closing, suppress
+from typing import TYPE_CHECKING, Any
+
+from cyclopts import App
+
+from node.cli.member.actions import act, show_receipt
+from node.cli.member.devices import list_leaves
+from node.cli.member.member_session import say, session
+from node.client.failover import look_at
+from node.client.json_values import to_hex
+from node.client.profile import is_address
+from node.client.rpc import WRONG_KEY, RpcClient
+from node.client.signers import ask_is_signer, is_unused, not_signer
+from node.client.submit import open_actor
+from node.common.errors import OperationError
+from node.common.failure import Exit, Failure, slug_of
+from node.common.i18n.columns import pad
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.parsing import find_name, read_name, straighten
+from node.wallet.activation import compute_check_number
+from node.wallet.derivation import BOARD_KEY_INDEX
+from protocol.addresses import format_address
+from protocol.contracts import auth
+from protocol.contracts.policies import LeafTag, address_of_key
+from protocol.types import Address
+
+if TYPE_CHECKING:
+    from node.wallet.phrase import Phrase
+
+key_app = App(name="key", help="Keys of this machine.")
+contacts_app = App(name="contacts", help="Names for addresses.")
+
+
+@key_app.command(name="new")
+def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None:
+    """Make a key and show its recovery phrase once.
+
+    Args:
+        name: What to call it.
+        chinese: Write the phrase with Chinese words.
+        plain: Keep it unsealed: whoever reads the file can sign. For tests only.
+    """
+    from node.wallet.phrase import Language, new_phrase
+
+    phrase = new_phrase(Language.CHINESE if chinese else Language.ENGLISH)
+    entry = session.home.keyring.recover(name, phrase, None if plain else session.terminal.new_passphrase())
+    row = _describe_key(entry.name)
+    said = say(
+        "Write these words down and keep them; they are the key:", "请抄下这些恢复词并收好，它们就是密钥："
+    )
+    session.terminal.show(
+        {**row, "phrase": phrase.reveal()}, f"{name}   {row['address']}\n{said}\n\n  {phrase.reveal()}\n"
+    )
+
+
+@key_app.command(name="recover")
+def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> None:
+    """Make a key out of its recovery phrase, which is read from standard input.
+
+    Args:
+        name: What to call it.
+        board: The board's key, which the phrase of who founded a co-op alone holds, too.
+        plain: Keep it unsealed: whoever reads the file can sign. For tests only.
+    """
+    words = _read_typed_phrase()
+    passphrase = None if plain else session.terminal.new_passphrase()
+    entry = session.home.keyring.recover(name, words, passphrase, BOARD_KEY_INDEX if board else 0)
+    address = _address_text(entry.name)
+    session.terminal.show({"name": name, "address": address}, f"{name}   {address}")
+
+
+def _read_typed_phrase() -> "Phrase":
+    """Read a phrase from a pipe; at a terminal, one whole line, or lines up to an empty one."""
+    from node.wallet.phrase import read_phrase, read_piped_phrase
+
+    if not sys.stdin.isatty():
+        return read_phrase(read_piped_phrase(sys.stdin.buffer))
+    typed = session.terminal.secret(Bilingual("recovery phrase: ", "请按顺序输入恢复词（不显示）: "))
+    with suppress(OperationError):
+        return read_phrase(typed)
+    while more := session.terminal.secret(Bilingual("more words, or Enter: ", "请接着输入，输完直接回车: ")):
+        typed += f"\n{more}"
+    return read_phrase(typed)
+
+
+@key_app.command(name="show")
+def key_show(name: str = "", /) -> None:
+    """List the keys of this machine with their addresses.
+
+    Args:
+        name: Only this one.
+    """
+    home = session.home
+    rows = [_describe_key(one) for one in ([home.pick_key(name)] if name else home.keyring.names())]
+    lines = [
+        f"{row['name']:<12} {row['address']}{'' if row['sealed'] else say('   unsealed', '   未设密码')}\n"
+        + say("  public key {publicKey}   check number {check}", "  公钥 {publicKey}   校验码 {check}", **row)
+        for row in rows
+    ]
+    session.terminal.show(
+        rows, "\n".join(lines) or say("no keys yet: coop key new NAME", "还没有密钥：coop key new 名称")
+    )
+
+
+@key_app.command(name="use")
+def key_use(account: str, /) -> None:
+    """Let this key act from now on for an account that it was given, by a recovery or a rotation.
+
+    Args:
+        account: Contact or address.
+    """
+    home = session.home
+    name, address = home.pick_key(session.acts_as), home.find_address(account)
+    is_own = address == address_of_key(home.keyring.entry(name).public_key)
+    if not is_own and not ask_is_signer(session.client(), name, address):
+        raise not_signer(name, address)
+    use_account(name, address)
+
+
+def use_account(name: str, address: Address, *, dry_run: bool = False) -> None:
+    """Remember that a key signs for an account, and say so."""
+    home = session.home
+    shown = {"name": name, "address": home.write_address(address), "before": _address_text(name)}
+    if not dry_run:
+        home.save_account(name, address)
+        home.prefer_key(name)
+    said = say("The key {name} signs for {address}.", "密钥 {name} 已能为 {address} 签名。", **shown)
+    if shown["before"] != shown["address"]:
+        said += say("\nIts address before: {before}", "\n它原来的账号：{before}", **shown)
+    session.terminal.show(shown, said)
+
+
+@key_app.command(name="rotate")
+def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> None:
+    """Put another key in the place of this one; the account and its address stay.
+
+    Args:
+        new: Name of a key that coop key new has made here, or the public key of one elsewhere.
+        alone: Let no phone, browser or letter sign any longer either: after a theft.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    home, key = session.home, session.home.find_public_key(new)
+    name = home.name_of_key(key)
+    if session.acts_as is None and len(rest := set(home.keyring.names()) - {name}) == 1:
+        session.acts_as = rest.pop()
+    actor = open_actor()
+    old = home.keyring.entry(actor.name).public_key
+    if key == old or (name and home.account_of(name) != actor.address and not is_unused(actor.client, name)):
+        why = Bilingual("the key {name} is in use already.", "密钥 {name} 已经在用。", name=name)
+        do = Bilingual("make a new one: coop key new NAME", "请新建一把：coop key new 名称")
+        raise Failure(NOTHING_SIGNED, why, do, "cli.bad_key", Exit.USAGE)
+    others = [
+        (tag, who, *rest) for tag, who, *rest in list_leaves(actor) if not alone and who not in (old, key)
+    ]
+    said = say(
+        "The key with the check number {check} will sign for your account, and {old} no longer.",
+        "您的账户将改用校验码为 {check} 的密钥，密钥 {old} 将不能再签名。",
+        check=compute_check_number(key),
+        old=actor.name,
+    )
+    call = auth.rotate.instruction(actor.address, key)
+    if others:
+        call = auth.set_policy.instruction(actor.address, (1, ((LeafTag.KEY, key, 1), *others)))
+        said += say(" Your other devices and your letter stay.", "其他设备和开户信仍然有效。")
+    try:
+        show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
+    except Failure as failure:
+        if slug_of(failure) != WRONG_KEY or not failure.is_applied_unknown:
+            raise
+        session.terminal.show(
+            {"ok": True, "proven": False}, say("Only the new key can read it.", "只有新密钥才能查看回执。")
+        )
+    if dry_run:
+        return
+    if name:
+        home.prefer_key(name)
+    else:
+        there = say("Where the new key is, type: ", "请在新密钥所在的机器上输入：")
+        session.terminal.note(f"{there}coop key use {actor.account}")
+
+
+@contacts_app.command(name="add")
+def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
+    """Give a name to an address.
+
+    Args:
+        name: What to call it.
+        address: As its owner sees it with coop me; or https://... of a co-op to ask about invoices.
+        replace: The name stands for another address so far; change that.
+    """
+    if straighten(address).lower().startswith(("http://", "https://")):
+        _add_coop(read_name(name), straighten(address), replace=replace)
+        return
+    found = session.home.find_address(address)
+    name, text = add_contact(name, found, replace=replace), session.home.write_address(found)
+    session.terminal.show({"name": name, "address": text}, f"{name}   {text}")
+
+
+def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
+    """Save a contact; returns its name as it is kept.
+
+    Raises:
+        Failure: it cannot be a name, or is somebody else's.
+    """
+    home, name = session.home, read_name(name)
+    if is_address(name) or name.lower().startswith("coop:"):
+        why = Bilingual("an address cannot be a name.", "不能用账号当名字。")
+        raise _not_saved(
+            why, Bilingual("as in: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号")
+        )
+    text, contacts = home.write_address(address), home.contacts()
+    known = find_name(name, [*contacts, *home.keyring.names()])
+    if known is not None:
+        name, before = known, contacts[known] if known in contacts else _address_text(known)
+        _check_replacing(name, before, text, replace=replace)
+    elif known := find_name(name, home.other_coops()):
+        raise _name_taken(known)
+    home.save_contacts({**contacts, name: text})
+    return name
+
+
+def _add_coop(name: str, url: str, *, replace: bool) -> None:
+    """Save the gateway of another co-op, once it has answered as one."""
+    home, coops = session.home, session.home.other_coops()
+    if known := find_name(name, [*home.contacts(), *home.keyring.names()]):
+        raise _name_taken(known)
+    name = find_name(name, coops) or name
+    _check_replacing(name, coops.get(name, url), url, replace=replace)
+    try:
+        with closing(RpcClient(url, language=session.terminal.language)) as client:
+            served = look_at(client).genesis_hash
+    except Failure as silence:
+        raise _not_saved(
+            silence.why, Bilingual("check the address with that co-op", "请向对方核对网址")
+        ) from None
+    if served == to_hex(home.chain().genesis.compute_hash()):
+        why = Bilingual("{url} is a gateway of your own co-op.", "{url} 是本社的服务器。", url=url)
+        raise _not_saved(why, Bilingual("name one of another co-op", "请填写别的合作社的网址"))
+    home.save_other_coops({**coops, name: url})
+    session.terminal.show({"name": name, "address": url}, f"{name}   {url}")
+
+
+def _check_replacing(name: str, before: str, now: str, *, replace: bool) -> None:
+    if before != now:
+        why = Bilingual(
+            "{name} has been {before} so far.", "{name} 原来是 {before}。", name=name, before=before
+        )
+        if not (replace or session.terminal.yes):
+            do = Bilingual("choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换")
+            raise _not_saved(why, do)
+        session.terminal.note(session.terminal.translate(why))
+
+
+def _name_taken(name: str) -> Failure:
+    why = Bilingual("{name} cannot be a person and a co-op.", "{name} 不能既是个人又是合作社。", name=name)
+    return _not_saved(why, Bilingual("choose another name", "请换个名字"))
+
+
+@contacts_app.command(name="ls")
+def contacts_ls() -> None:
+    """List the names."""
+    contacts = session.home.contacts() | session.home.other_coops()
+    lines = [f"{pad(name, 12)} {address}" for name, address in sorted(contacts.items())]
+    none = say("no contacts yet: coop contacts add NAME ADDRESS", "还没有联系人：coop contacts add 名字 账号")
+    session.terminal.show(contacts, "\n".join(lines) or none)
+
+
+@contacts_app.command(name="rm")
+def contacts_rm(name: str, /) -> None:
+    """Forget a name."""
+    home = session.home
+    is_coop = find_name(name, home.other_coops()) is not None
+    contacts = home.other_coops() if is_coop else home.contacts()
+    known = find_name(name, contacts)
+    said = say("{name} was no contact", "联系人中没有 {name}", name=name)
+    if known is not None:
+        del contacts[known]
+        (home.save_other_coops if is_coop else home.save_contacts)(contacts)
+        said = say("{name} is forgotten", "已删除联系人 {name}", name=known)
+    session.terminal.show({"name": name, "removed": known is not None}, said)
+
+
+def _not_saved(why: Bilingual, do: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("The contact was not saved.", "没有保存联系人。"), why, do, "cli.bad_name", Exit.USAGE
+    )
+
+
+def _describe_key(name: str) -> dict[str, Any]:
+    entry = session.home.keyring.entry(name)
+    return {
+        "name": name,
+        "address": _address_text(name),
+        "sealed": entry.encrypted,
+        "publicKey": to_hex(entry.public_key),
+        "check": compute_check_number(entry.public_key),
+    }
+
+
+def _address_text(name: str) -> str:
+    try:
+        hrp = session.home.chain().hrp
+    except (Failure, OperationError):  # A new phrase must be shown whatever else is wrong.
+        hrp = "coop"
+    return format_address(session.home.account_of(name), hrp)

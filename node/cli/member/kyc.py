@@ -1,0 +1,404 @@
+"""`coop papers`: a registrar's vault of identity papers, and the tags that detect a second application.
+
+The chain has commitments, tags and how long papers must be kept; the papers themselves never leave this
+machine (`node/wallet/kyc_vault.py`). A desk gets a sealed copy of the register's entries
+(`member_register.py`).
+"""
+
+import base64
+import os
+import sys
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import msgspec
+from cyclopts import App
+
+from node.cli.member.actions import act_and_show
+from node.cli.member.member_session import say, session
+from node.cli.member.memos import ask_view_key
+from node.cli.member.national_number import ask_national_number
+from node.client.arguments import Words
+from node.client.json_values import from_hex
+from node.client.rpc import RpcClient
+from node.client.submit import ask, ask_all, open_words
+from node.common.errors import OperationError, disk_errors
+from node.common.failure import Failure
+from node.common.files import write_new, write_over
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.common.parsing import read_json_file
+from node.wallet.envelopes import seal_envelope
+from node.wallet.home import find_vault
+from node.wallet.kyc_vault import Papers, Vault, shape_name
+from node.wallet.member_register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
+from node.wallet.memo import derive_view_key
+from protocol.crypto import SecretKey
+from protocol.errors import Rejected
+from protocol.types import Address, Hash32, PublicKey
+
+KIND = "papers"
+
+papers_app = App(name="papers", help="Papers of members, sealed on this machine; for registrars.")
+
+
+def open_vault() -> Vault:
+    """Open the vault of whoever acts.
+
+    Raises:
+        Failure: no key, or one must be named.
+    """
+    return Vault(_find_folder(), _load_secret(), session.load_other_keys)
+
+
+def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
+    """Find name and papers behind commitments, in the own vault and in the copies that registrars sent."""
+    folder, found = _find_folder(), dict[bytes, Entry]()
+    if commitments and folder.exists():
+        for copy in folder.glob("*.copy"):
+            found |= _open_copy(copy.read_bytes())[1]
+        vault = open_vault()
+        for record in map(vault.open, filter(vault.has, commitments)):
+            if record.name == ENTRY_FILE:
+                found[record.compute_commitment()] = read_entry(record.content)
+    return {one: found[one] for one in commitments if one in found}
+
+
+def read_secret(prompt: str) -> str:
+    """Read a line that must not stand in the history of a shell: typed unseen, or from standard input."""
+    return session.terminal.secret(prompt) if sys.stdin.isatty() else sys.stdin.readline().strip()
+
+
+@papers_app.command
+def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: bool = False) -> None:
+    """Check papers against what the member committed to, seal them, and put on record how long they stay.
+
+    Args:
+        member: Name or number.
+        file: The papers, as the member brought them.
+        salt: As the member got it: 0x-hex, or @FILE that `coop apply` has written.
+        keep_until: Date until which the law wants them kept.
+        dry_run: Keep, sign and send nothing; show what would happen.
+    """
+    words, found = _find_member(member)
+    try:
+        content = file.read_bytes()
+    except OSError as error:
+        raise Failure(
+            Bilingual("The papers were not kept.", "没有保存证件。"),
+            SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
+            Bilingual("check the path", "请检查路径"),
+            "papers.file",
+        ) from None
+    papers = Papers(found["member"], shape_name(file.name), _read_salt(salt), content)
+    commitment = papers.compute_commitment()
+    if "0x" + commitment.hex() != found["kycCommit"]:
+        raise Failure(
+            Bilingual(
+                "These are not the papers that the member committed to.", "与社员申请时登记的证件不一致。"
+            ),
+            Bilingual(
+                "salt and file make 0x{commitment}..., the chain has {kyc_commit}...",
+                "随机码与文件得出 0x{commitment}...，账本上为 {kyc_commit}...",
+                commitment=commitment.hex()[:16],
+                kyc_commit=found["kycCommit"][:18],
+            ),
+            Bilingual(
+                "ask for the file as it was, and for the salt of that application",
+                "请索取原文件及这次申请的随机码",
+            ),
+            "papers.other",
+        )
+    if not dry_run:
+        open_vault().keep(papers)
+    until = keep_until if keep_until == "0" else str(words.seconds(keep_until))
+    act_and_show([("docs.register", ["0x" + commitment.hex(), KIND, until])], dry_run=dry_run)
+
+
+@papers_app.command
+def show(member: str, file: Path, /) -> None:
+    """Unseal the newest papers of a member into a file, which only you can read.
+
+    Args:
+        member: Name or number.
+        file: Where to write them; it must not exist.
+    """
+    _, found = _find_member(member)
+    papers = open_vault().open(from_hex(found["kycCommit"]))
+    try:
+        with open(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as target:
+            target.write(papers.content)
+    except OSError as error:
+        raise Failure(
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
+            NAME_A_NEW_FILE,
+            "papers.file",
+        ) from None
+    shown = {"member": papers.member, "name": papers.name, "bytes": len(papers.content), "file": str(file)}
+    session.terminal.show(
+        shown, say("{name}, {bytes:,} bytes, is in {file}", "{name}（{bytes:,} 字节）已写入 {file}", **shown)
+    )
+
+
+@papers_app.command(name="list")
+def list_papers() -> None:
+    """List what the vault holds, and until when it must."""
+    client = session.client()
+    words = open_words(client, session.home.chain().genesis)
+    vault, rows, lines = open_vault(), [], []
+    for commitment in vault.commitments():
+        papers, document = vault.open(commitment), _find_document(client, commitment)
+        until = 0 if document is None else int(document["keepUntil"])
+        rows.append({"member": papers.member, "name": papers.name, "keepUntil": until})
+        line = say(
+            "member {member}   {name}, {size:,} bytes",
+            "{member} 号社员   {name}，{size:,} 字节",
+            **rows[-1],
+            size=len(papers.content),
+        )
+        lines.append(
+            line + (say(", kept until {day}", "，保存到 {day}", day=words.show_time(until)) if until else "")
+        )
+    session.terminal.show(rows, "\n".join(lines) or say("the vault is empty", "还没有保存证件"))
+
+
+@papers_app.command
+def erase(member: str, /, *, dry_run: bool = False) -> None:
+    """Say on the chain that a member's papers are destroyed, and destroy them; not before their time.
+
+    Args:
+        member: Name or number.
+        dry_run: Destroy, sign and send nothing; show what would happen.
+    """
+    _, found = _find_member(member)
+    client, vault = session.client(), open_vault()
+    mine = [
+        one
+        for one in vault.commitments()
+        if vault.open(one).member == found["member"] or one == from_hex(found["kycCommit"])
+    ]
+    if not mine:
+        raise Failure(
+            Bilingual("There are no papers of this member here.", "这里没有这位社员的证件。"),
+            Bilingual("the vault has none, or they were erased already.", "证件库中没有，或已销毁。"),
+            Bilingual("see: coop papers list", "请看：coop papers list"),
+            "papers.none",
+        )
+    documents = {one: _find_document(client, one) for one in mine}
+    calls = [
+        ("docs.erase", [str(document["document"])])
+        for document in documents.values()
+        if document is not None and not document["erased"]
+    ]
+    if calls:
+        act_and_show(calls, dry_run=dry_run)
+    for commitment in () if dry_run else mine:
+        vault.erase(commitment)
+    said = (
+        ("papers of {member} that would be destroyed: {count}", "将销毁 {member} 的 {count} 份证件")
+        if dry_run
+        else ("papers of {member} that are destroyed: {count}", "已销毁 {member} 的 {count} 份证件")
+    )
+    session.terminal.note(say(*said, member=member, count=len(mine)))
+
+
+@papers_app.command
+def share(officer: str, file: Path, /) -> None:
+    """Seal the names and papers of your register for somebody at the desk; scans stay with you.
+
+    Args:
+        officer: Contact or address.
+        file: Where to write them; it must not exist.
+    """
+    key = _need_view_key(officer, session.home.find_address(officer))
+    _check_may_know_names(officer)
+    vault = open_vault()
+    records = [one for one in map(vault.open, vault.commitments()) if one.name == ENTRY_FILE]
+    with disk_errors("papers.file", KEEP_THE_PAPERS):
+        write_new(file, seal_copy(session.me().address, records, key))
+    session.terminal.show(
+        {"entries": len(records), "file": str(file)},
+        say(
+            "Entries sealed: {count}. {officer} takes them by: coop papers take {file}",
+            "已加密 {count} 条记录。请 {officer} 执行：coop papers take {file}",
+            count=len(records),
+            officer=officer,
+            file=file,
+        ),
+    )
+
+
+@papers_app.command
+def tell(member: str, file: Path, /) -> None:
+    """Seal all that you hold of a member, so that only that member opens it, with coop data.
+
+    Args:
+        member: Contact or address.
+        file: Where to write them; it must not exist.
+    """
+    client, address, vault = session.client(), session.home.find_address(member), open_vault()
+    key = _need_view_key(member, address)
+    number = client.call("member_getPayee", address=session.home.write_address(address))["member"]
+    own = session.home.write_address(session.me().address)
+    kept = {
+        row["commitment"]: row["keepUntil"]
+        for row in ask_all(client, "docs_byOwner", "document", 0, owner=own)
+    }
+    papers = [
+        {
+            "name": one.name,
+            "keepUntil": kept.get("0x" + one.compute_commitment().hex(), 0),
+            "base64": base64.b64encode(one.content).decode(),
+        }
+        for one in map(vault.open, vault.commitments())
+        if one.member == number
+    ]
+    with disk_errors("papers.file", KEEP_THE_PAPERS):
+        write_new(file, seal_envelope(msgspec.json.encode({"registrar": own, "papers": papers}), key))
+    session.terminal.show(
+        {"papers": len(papers), "file": str(file)},
+        say(
+            "Papers sealed: {count}, in {file}",
+            "已加密 {count} 份证件，写入 {file}",
+            count=len(papers),
+            file=file,
+        ),
+    )
+
+
+@papers_app.command
+def take(file: Path, /) -> None:
+    """Take a registrar's copy of the register, in the place of the one before."""
+    with disk_errors("papers.file", Bilingual("read the papers", "读取证件")):
+        copy = file.read_bytes()
+    registrar, entries = _open_copy(copy)
+    kept = _find_folder() / f"{registrar.hex()}.copy"
+    with disk_errors("papers.disk", KEEP_THE_PAPERS):
+        kept.parent.mkdir(mode=0o700, exist_ok=True)
+        (write_over if kept.exists() else write_new)(kept, copy)
+    session.terminal.show(
+        {"entries": len(entries)},
+        say(
+            "Entries taken: {count}. Delete {file}.",
+            "已收下 {count} 条记录。请删除 {file}。",
+            count=len(entries),
+            file=file,
+        ),
+    )
+
+
+@papers_app.command
+def tag() -> None:
+    """Show the tag of a national number, which is asked for: the same number always makes the same tag."""
+    made = "0x" + open_vault().compute_tag(ask_national_number()).hex()
+    session.terminal.show({"tag": made}, made)
+
+
+@papers_app.command
+def pepper(*, take: bool = False) -> None:
+    """Show the secret by which tags are made, for the co-op's other registrars alone; or take theirs over.
+
+    Args:
+        take: Ask for the one of another registrar, before you make a tag of your own.
+    """
+    vault = open_vault()
+    if take:
+        text = read_secret(Bilingual("pepper", "请输入查重密钥（不显示）"))
+        try:
+            vault.set_pepper(from_hex(text))
+        except Rejected:
+            vault.set_pepper(b"")
+        session.terminal.show(
+            {"taken": True}, say("You make the same tags now.", "现在两位生成的标记一样了。")
+        )
+        return
+    shown = "0x" + vault.pepper().hex()
+    session.terminal.show({"pepper": shown}, shown)
+
+
+def _need_view_key(who: str, address: Address) -> PublicKey:
+    if (key := ask_view_key(session.client(), address)) is None:
+        raise Failure(
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual("{who} has published no view key.", "{who} 尚未公布查看密钥。", who=who),
+            Bilingual("ask them to type: coop memo publish", "请对方执行：coop memo publish"),
+            "papers.no_view_key",
+        )
+    return key
+
+
+def _check_may_know_names(who: str) -> None:
+    """Refuse a reader whose engagement does not open names."""
+    from protocol.contracts.audit.records import ID, Scope
+
+    if ID not in dict(session.ask_versions()):
+        return
+    client, address = session.client(), session.home.write_address(session.home.find_address(who))
+    now = open_words(client, session.home.chain().genesis).now
+    terms = [row["terms"] for row in ask_all(client, "audit_engagements", "engagement") if not row["ended"]]
+    scopes = [one["scope"] for one in terms if one["reader"] == address and one["until"] >= now]
+    if scopes and not any(scope & Scope.NAMES for scope in scopes):
+        raise Failure(
+            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual(
+                "{who} is a reader without the scope names.", "{who} 受托查账的范围不含姓名。", who=who
+            ),
+            Bilingual("ask a supervisor: coop audit engage", "请监事办理委托：coop audit engage"),
+            "papers.no_names",
+        )
+
+
+def _find_folder() -> Path:
+    return find_vault(session.home.path, session.me().address)
+
+
+def _open_copy(copy: bytes) -> tuple[Address, dict[bytes, Entry]]:
+    secret = _load_secret()
+    try:
+        return open_copy(copy, derive_view_key(secret))
+    except OperationError:
+        for earlier in session.load_other_keys():
+            with suppress(OperationError):
+                return open_copy(copy, derive_view_key(earlier))
+        raise
+
+
+def _load_secret() -> SecretKey:
+    name, _ = session.me()
+    return session.load_key(name)
+
+
+def _find_member(who: str) -> tuple[Words, dict[str, Any]]:
+    client, chain = session.client(), session.home.chain()
+    words = open_words(client, chain.genesis)
+    found: dict[str, Any] = ask(client, "members_member", member=words.member(who))
+    return words, found
+
+
+def _find_document(client: RpcClient, commitment: Hash32) -> dict[str, Any] | None:
+    found: dict[str, Any] | None = client.call("docs_find", commitment="0x" + commitment.hex())["value"]
+    return found
+
+
+def _read_salt(text: str) -> bytes:
+    try:
+        if text.startswith("@"):
+            return bytes.fromhex(read_json_file(Path(text[1:]), dict[str, str])["salt"])
+        return from_hex(text)
+    except (ValueError, KeyError, Rejected):
+        raise Failure(
+            Bilingual("The salt cannot be read.", "无法读取随机码。"),
+            Bilingual(
+                "{text!r} is neither 0x-hex nor a file of `coop apply`.",
+                "{text!r} 既非 0x 十六进制，也非 `coop apply` 的文件。",
+                text=text[:60],
+            ),
+            Bilingual(
+                "ask the member for the file papers-NAME.json, and name it as @FILE",
+                "请向社员索取文件 papers-NAME.json，并以 @FILE 指定",
+            ),
+            "papers.salt",
+        ) from None

@@ -1,0 +1,485 @@
+"""`coop loan`: what a loan costs, asking for one, paying it back, and standing for somebody else's.
+
+Everything is a call of the contracts `lending` and `security`; what they ask and say is in their schemas.
+"""
+
+import datetime
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Literal
+
+from cyclopts import App
+
+from node.cli.exporting import save_export
+from node.cli.member import loan_output as told
+from node.cli.member.actions import act, act_and_show, show_receipt
+from node.cli.member.cash import place_order
+from node.cli.member.member_session import say, session
+from node.cli.terminal import in_language
+from node.client.arguments import NoMember, Words, find_method
+from node.client.describe.values import show_day
+from node.client.exports.schedule import Schedule, parse_rows, write_csv, write_icalendar
+from node.client.rpc import RpcClient
+from node.client.submit import ask, ask_all, ask_unhidden, open_actor, open_words
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.parsing import read_amount, read_date, read_number
+from protocol.codec import Value
+from protocol.contracts.grants import Cap
+from protocol.contracts.lending import repayments
+from protocol.contracts.lending.records import ID, LOAN, PRODUCT, LoanStatus
+from protocol.contracts.periods import Unit
+from protocol.money import compute_midnight
+from protocol.params import AMOUNT_MAX
+from protocol.vm.kinds import U32
+from protocol.vm.program import TAG_RESULT
+
+loan_app = App(name="loan", help="Loans: what they cost, how you ask for one, and how you pay it back.")
+_DAY_ZERO = datetime.date(1970, 1, 1).toordinal()
+ORDER_SECOND = 600
+"""Of the day, at which a standing order pays: after the chain has found out what is due."""
+ORDER_DAYS_AFTER = 30
+"""So long a standing order goes on after the last row, for what is paid late."""
+
+
+@loan_app.command
+def products() -> None:
+    """List what members can borrow."""
+    client, words = _open()
+    rows = client.call("lending_products")["value"]
+    lines = [told.show_product(row, _money(words, row["asset"])) for row in rows]
+    session.terminal.show(rows, "\n".join(lines) or say("there are none yet", "还没有贷款品种"))
+
+
+@loan_app.command
+def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
+    """Say what a loan would cost if it were paid out today; nothing is signed.
+
+    Args:
+        product: Number: see coop loan products.
+        amount: As in 1000 or 1000.50.
+        rows: How many instalments.
+        income: What you earn in a year: then it is also said what would be decided if you asked.
+    """
+    client, words = _open()
+    kept = ask(client, "lending_product", product=read_number(product, PRODUCT.low, PRODUCT.high, "PRODUCT"))
+    asset = words.usual_asset = words.asset(kept["asset"])
+    principal = read_amount(amount, asset.decimals, asset.symbol)
+    read_number(rows, kept["rowsMin"], kept["rowsMax"], "ROWS")
+    asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
+    if income:
+        asked["address"] = session.home.write_address(session.me().address)
+        asked["income"] = str(read_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
+    found = client.call("loan_quote", **asked)
+    lines = told.show_quote(kept["name"], principal, found, _money(words))
+    if found["decision"] is not None:
+        lines += [f"  {line}" for line in _show_decision(found["decision"], words)]
+    session.terminal.show(found, "\n".join(lines))
+
+
+def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
+    from node.client.describe.failures import show_bound  # It loads all contracts.
+
+    yield say(*told.OUTCOMES[found["outcome"]])
+    if found["rule"] is not None:
+        yield say(
+            "Rule {rule}: the limit is {limit}, here it is {actual}.",
+            "规定为 {limit}，本次为 {actual}（{rule}）。",
+            rule=found["rule"],
+            **{name: show_bound(found["rule"], found[name], words) for name in ("limit", "actual")},
+        )
+    yield say(
+        "your score of {score:,} and your savings carry {amount}",
+        "按您的信用分 {score:,} 和存款，可借 {amount}",
+        score=found["score"],
+        amount=_money(words)(found["carries"]),
+    )
+
+
+@loan_app.command(name="apply")
+def apply_for(
+    product: int, amount: str, rows: int, income: str, purpose: str, /, *, dry_run: bool = False
+) -> None:
+    """Ask for a loan; it is approved at once when the policy of the product can decide.
+
+    Args:
+        product: Number: see coop loan products.
+        amount: As in 1000 or 1000.50.
+        rows: How many instalments.
+        income: What you earn in a year.
+        purpose: What it is for; everybody can read it.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    asked = actor.words.read_call(
+        "lending.apply", [str(product), amount, str(rows), income, purpose], actor.address
+    )
+    contract, method = find_method("lending.decide")
+    decided: Value = (contract.id, method.id, 0, ((TAG_RESULT, 0),))  # of the loan that `asked` returns
+    try:
+        receipt = act(actor, (asked, decided), dry_run=dry_run)
+    except Failure as refused:
+        if not refused.label.endswith("lending.committee"):
+            raise
+        _, why, _ = in_language(refused, session.terminal.language)
+        session.terminal.note(say("Not decided yet. {why}", "还没有批准：{why}签名后等待审批。", why=why))
+        receipt = act(actor, (asked,), dry_run=dry_run)
+    show_receipt(receipt, actor.words)
+
+
+@loan_app.command
+def approve(loan: int, /, *, dry_run: bool = False) -> None:
+    """Approve an application as one of the committee."""
+    act_and_show([("lending.approve", [str(loan)])], dry_run=dry_run)
+
+
+@loan_app.command
+def reject(loan: int, /, *, dry_run: bool = False) -> None:
+    """Reject an application as one of the committee."""
+    act_and_show([("lending.reject", [str(loan)])], dry_run=dry_run)
+
+
+@loan_app.command
+def withdraw(loan: int, /, *, dry_run: bool = False) -> None:
+    """Take your application back."""
+    act_and_show([("lending.withdraw", [str(loan)])], dry_run=dry_run)
+
+
+@loan_app.command
+def decide(loan: int, /, *, dry_run: bool = False) -> None:
+    """Let the policy of the product decide on an application."""
+    act_and_show([("lending.decide", [str(loan)])], dry_run=dry_run)
+
+
+@loan_app.command
+def accept(loan: int, /, *, dry_run: bool = False) -> None:
+    """Accept the exact terms of today, which are shown before you sign, and be paid out."""
+    client, words = _open()
+    kept, _ = _ask_loan(words, loan)
+    offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
+    head = say(
+        "Borrow {amount} as loan {loan}, get {net} after the fee, and pay back in {count}:",
+        "将接受 {loan} 号贷款 {amount}，扣除手续费后到账 {net}，分 {count}归还：",
+        loan=loan,
+        amount=money(kept["principal"]),
+        net=money(int(kept["principal"]) - int(offer["fee"])),
+        count=told.show_count(kept["rows"]),
+    )
+    lines = [
+        head,
+        *told.show_instalments(offer["rows"], money),
+        *told.show_cost(offer, offer["annualPpm"], money),
+    ]
+    terms = [str(loan), offer["termsHash"], str(offer["annualPpm"] or 0)]
+    act_and_show([("lending.accept", terms)], dry_run=dry_run, said="\n".join(lines))
+
+
+@loan_app.command
+def show(member: str = "", /, *, loan: int = 0) -> None:
+    """Show your loans and applications that are open, or those of another member.
+
+    Args:
+        member: Contact, address or number; you without it.
+        loan: Number of one loan, whatever has become of it.
+    """
+    client, words = _open()
+    numbers = [read_number(loan, 0, LOAN.high, "--loan")]
+    if not loan:
+        who = member or session.home.write_address(session.me().address)
+        try:
+            rows = client.call("lending_loans", member=words.member(who))["value"]
+        except NoMember:
+            if member:
+                raise
+            session.terminal.show([], say("no loans yet: you are no member yet", "还没有贷款：您还不是社员"))
+            return
+        numbers = [row["loan"] for row in rows]
+    found = [client.call("loan_get", loan=number)["loan"] for number in numbers]
+    lines = [line for one in found for line in told.show_loan(one, _money(words, one["asset"]))]
+    session.terminal.show(found, "\n".join(lines) or say("nothing is borrowed", "没有贷款"))
+
+
+@loan_app.command
+def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file: Path | None = None) -> None:
+    """Show the instalments of a loan, or write them for a spreadsheet or a calendar.
+
+    Args:
+        loan: Number: see coop loan show.
+        form: text; csv; ics, a calendar (RFC 5545) with what is not paid.
+        file: Where to write csv or ics; standard output without it.
+    """
+    client, words = _open()
+    kept, product = _ask_loan(words, loan)
+    answer, asset = client.call("lending_rows", loan=loan), words.asset()
+    rows = parse_rows(answer["value"])
+    if form == "text":
+        lines = [told.show_row(number, row, _money(words)) for number, row in enumerate(rows, 1)]
+        session.terminal.show(answer["value"], "\n".join(lines) or say("not paid out yet", "还没有放款"))
+        return
+    if form == "ics" and not rows:
+        raise _not_running(loan, kept)
+    chain, former = (
+        session.home.chain().genesis.compute_hash().hex(),
+        product["rowsMax"] if kept["reschedules"] else 0,
+    )
+    made = Schedule(chain, loan, asset.symbol, asset.decimals, rows, answer["height"], former)
+    text = write_csv(made) if form == "csv" else write_icalendar(made, words.now, say)
+    if file is None:
+        session.terminal.show({"form": form, "text": text}, text)
+        return
+    save_export(file, text)
+    saved = say("{count} in {file}", "{count}还款已写入 {file}", count=told.show_count(len(rows)), file=file)
+    session.terminal.show({"form": form, "file": str(file)}, saved)
+
+
+@loan_app.command
+def repay(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
+    """Pay on a loan, yours or anybody's; every amount is taken.
+
+    Args:
+        loan: Number: see coop loan show.
+        amount: As in 100 or 100.50. What is more than is due follows the early rule of the product.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    act_and_show([("lending.repay", [str(loan), amount])], dry_run=dry_run)
+
+
+@loan_app.command
+def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = False) -> None:
+    """Let the chain pay what is due of a loan by itself, each day, as far as your balance goes.
+
+    Args:
+        loan: Number: see coop loan show; yours or anybody's.
+        most: That one day may take, as in 600; what is due without it.
+        until: Date of the last day; else 30 days after the last instalment. See coop order list, cancel.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    client, words = actor.client, actor.words
+    kept, _ = _ask_loan(words, loan)
+    asset = words.asset()
+    rows = parse_rows(client.call("lending_rows", loan=loan)["value"])
+    waiting = [row.due_day for row in rows if row.paid < row.principal + row.interest]
+    if not waiting or kept["status"] != LoanStatus.ACTIVE:
+        raise _not_running(loan, kept)
+    offset, first_day = actor.genesis.utc_offset_seconds, max(waiting[0], _today(words) + 1)
+    at_most = read_amount(most, asset.decimals, asset.symbol) if most else AMOUNT_MAX
+    first = compute_midnight(first_day, offset) + ORDER_SECOND
+    last = compute_midnight(max(waiting[-1], first_day) + ORDER_DAYS_AFTER, offset) + ORDER_SECOND
+    ends = words.last_second(until) if until else last
+    contract, method = find_method("lending.pay_due")
+    said = say(
+        "Pay what is due of loan {loan} each day, from {day} on",
+        "自 {day}起，每天将从可用余额自动归还 {loan} 号贷款的到期款。",
+        loan=loan,
+        day=show_day(first_day),
+    )
+    if most:
+        said += say(", at most {amount} a day", "每天最多 {amount}。", amount=words.show_amount(at_most))
+    payment: tuple[int, int, list[Value]] = (contract.id, method.id, [loan, at_most])
+    caps = (Cap(asset.number, per_call=at_most, per_period=AMOUNT_MAX),)
+    place_order(
+        actor, payment, caps, (), first, Unit.DAYS, ends, per_period=False, said=said, dry_run=dry_run
+    )
+
+
+@loan_app.command
+def prepay(loan: int, /, *, dry_run: bool = False) -> None:
+    """Pay a loan off today, with all that it owes."""
+    actor = open_actor()
+    kept, _ = _ask_loan(actor.words, loan)
+    if kept["status"] != LoanStatus.ACTIVE:
+        raise _not_running(loan, kept)
+    payoff = int(ask(actor.client, "lending_state", loan=loan)["payoff"])
+    # Only a payment closes a loan that its money in advance has come to cover.
+    call = repayments.repay.instruction(actor.address, loan, max(payoff, 1))
+    receipt = act(actor, (call,), dry_run=dry_run)
+    show_receipt(receipt, actor.words)
+    if not dry_run and (left := int(ask(actor.client, "lending_state", loan=loan)["payoff"])):
+        session.terminal.note(
+            say(
+                "{left} was added meanwhile. To pay that, too: coop loan prepay {loan}",
+                "这期间又产生了 {left}。要全部还清，请再输入：coop loan prepay {loan}",
+                left=actor.words.show_amount(left),
+                loan=loan,
+            )
+        )
+
+
+@loan_app.command
+def refund(loan: int, /, *, dry_run: bool = False) -> None:
+    """Get back what you paid on a loan and it does not need yet, or never will."""
+    act_and_show([("lending.refund", [str(loan)])], dry_run=dry_run)
+
+
+@loan_app.command
+def waive(loan: int, amount: str, /, *, interest: bool = False, dry_run: bool = False) -> None:
+    """Forgive penalties that are due of a loan, as an officer.
+
+    Args:
+        loan: Its number.
+        amount: As in 10 or 10.50; the product says how much one decision may forgive.
+        interest: Forgive interest instead.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    kind = "yes" if interest else "no"
+    act_and_show([("lending.waive", [str(loan), kind, amount])], dry_run=dry_run)
+
+
+@loan_app.command
+def reverse(loan: int, payment: int, /, *, dry_run: bool = False) -> None:
+    """Reverse a payment as an officer: what came after it is done over as if it had never been.
+
+    Args:
+        loan: Number: see coop loan show.
+        payment: Number: see coop loan payments.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    act_and_show([("lending.reverse", [str(loan), str(payment)])], dry_run=dry_run)
+
+
+@loan_app.command
+def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) -> None:
+    """Let a payment count from the day on which its money was taken, as an officer.
+
+    Args:
+        loan: Number: see coop loan show.
+        payment: Number: see coop loan payments.
+        date: Its value date, within the last 31 days.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    today = datetime.date.fromordinal(_today(actor.words) + _DAY_ZERO)
+    day = max(read_date(date, today).toordinal() - _DAY_ZERO, 0)
+    if dict(session.ask_versions()).get(ID, 1) == 1:
+        raise Failure(
+            NOTHING_SIGNED,
+            Bilingual(
+                "value dates come with version 2 of lending, which this co-op has not decided.",
+                "贷款规则第 2 版才能改起算日，本社还没有表决通过。",
+            ),
+            Bilingual(
+                "forgive what the delay has cost: coop loan waive", "请减免因此多算的部分：coop loan waive"
+            ),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    said = say(
+        "Count payment {payment} of loan {loan} from {day}, with interest and penalties as they follow",
+        "{loan} 号贷款的第 {payment} 笔还款将从 {day}起算，利息和罚息随之重算。",
+        loan=loan,
+        payment=payment,
+        day=show_day(day),
+    )
+    numbers = read_number(loan, LOAN.low, LOAN.high, "LOAN"), read_number(payment, 1, U32.high, "PAYMENT")
+    call = repayments.backdate.instruction(*numbers, day)
+    show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
+
+
+@loan_app.command
+def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
+    """Pay on a loan that was charged off; it is still owed.
+
+    Args:
+        loan: Its number.
+        amount: As in 100 or 100.50; no more is taken than is owed.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    act_and_show([("lending.recover", [str(loan), amount])], dry_run=dry_run)
+
+
+@loan_app.command
+def payments(loan: int, /) -> None:
+    """List what was paid on a loan, forgiven, given back, or taken from what stands for it."""
+    client, words = _open()
+    _ask_loan(words, loan)
+    rows = ask_all(client, "lending_events", "event", 0, loan=loan)
+    lines = [told.show_payment(row, _money(words)) for row in rows]
+    session.terminal.show(rows, "\n".join(lines) or say("nothing was paid yet", "还没有还款记录"))
+
+
+@loan_app.command
+def guarantee(
+    loan: int, account: int, amount: str, /, *, withdraw: bool = False, dry_run: bool = False
+) -> None:
+    """Stand for somebody's loan with a part of your savings, which is locked until the loan needs it no more.
+
+    Args:
+        loan: Its number.
+        account: Of your savings: see coop savings show.
+        amount: As in 100 or 100.50.
+        withdraw: Take the offer back; possible until the loan is paid out.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    if withdraw:
+        act_and_show([("security.withdraw_guarantee", [str(loan)])], dry_run=dry_run)
+        return
+    act_and_show([("security.offer_guarantee", [str(loan), str(account), amount])], dry_run=dry_run)
+
+
+@loan_app.command
+def pledge(loan: int, what: str, amount: str = "", /, *, dry_run: bool = False) -> None:
+    """Let something stand for your loan: an asset, or what is known by its papers.
+
+    Args:
+        loan: Its number.
+        what: The symbol of an asset; or @FILE, of which only the digest is sent, or 0x and a digest.
+        amount: Of the asset.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    if what.startswith(("@", "0x")):
+        act_and_show([("security.pledge_document", [str(loan), what])], dry_run=dry_run)
+        return
+    act_and_show([("security.pledge", [str(loan), what, amount])], dry_run=dry_run)
+
+
+@loan_app.command
+def risk(currency: str = "", /) -> None:
+    """Show the portfolio at risk: what is out of loans that are late.
+
+    Args:
+        currency: Its symbol, when there are several.
+    """
+    client, words = _open()
+    asset = words.find_asset(currency)
+    found = ask_unhidden(client, "loan_getRisk", asset=asset.number)
+    session.terminal.show(found, "\n".join(told.show_risk(found, _money(words, asset.number))))
+
+
+def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
+    what, why, do = (
+        Bilingual("Nothing is owed.", "没有欠款。"),
+        Bilingual("loan {loan} is paid.", "{loan} 号贷款已还清。", loan=loan),
+        Bilingual("nothing to do", "无需操作"),
+    )
+    if not kept["start"]:
+        why = Bilingual("loan {loan} was not paid out.", "{loan} 号贷款没有放款。", loan=loan)
+    elif kept["status"] == LoanStatus.CHARGED_OFF:
+        what, why, do = (
+            NOTHING_SIGNED,
+            Bilingual("loan {loan} was charged off.", "{loan} 号贷款已核销，仍须归还。", loan=loan),
+            Bilingual("pay on it with: coop loan recover", "请这样归还：coop loan recover"),
+        )
+    return Failure(what, why, do, "cli.nothing", Exit.USAGE)
+
+
+def _open() -> tuple[RpcClient, Words]:
+    client = session.client()
+    return client, open_words(client, session.home.chain().genesis)
+
+
+def _ask_loan(words: Words, loan: int) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Return a loan and its product; its currency is the usual one from then on."""
+    kept = ask(words.client, "lending_loan", loan=read_number(loan, LOAN.low, LOAN.high, "LOAN"))
+    product = ask(words.client, "lending_product", product=kept["product"])
+    words.usual_asset = words.asset(product["asset"])
+    return kept, product
+
+
+def _today(words: Words) -> int:
+    return datetime.datetime.fromtimestamp(words.now, words.zone).toordinal() - _DAY_ZERO
+
+
+def _money(words: Words, asset: int | None = None) -> told.Money:
+    return lambda amount: words.show_amount(int(amount), asset)

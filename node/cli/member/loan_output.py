@@ -1,0 +1,210 @@
+"""Loans as members read them, in both languages: products, quotes, terms, standing, payments, risk.
+
+Is given the answers of a node, and asks for nothing.
+"""
+
+from collections.abc import Callable
+from typing import Any, Final, TypeAlias
+
+from node.cli.member.member_session import say
+from node.client.describe.values import name_of, show_percent
+from node.client.exports.schedule import ScheduleRow, show_date
+from node.common.i18n.columns import pad
+from node.common.journal.memo_text import show_line
+from protocol.addresses import parse_address
+from protocol.contracts.lending.records import EntryKind
+
+Money: TypeAlias = Callable[[int | str], str]
+"""Writes minor units in the currency of a loan."""
+PPM_PER_BP: Final = 100
+
+STATUSES: Final = {
+    "applied": ("applied", "待审批"),
+    "secured": ("secured", "担保已齐，待审批"),
+    "approved": ("approved", "已批准"),
+    "active": ("active", "还款中"),
+    "closed": ("closed", "已还清"),
+    "charged_off": ("charged off", "已核销，仍须归还"),
+    "rejected": ("rejected", "未获批准"),
+    "withdrawn": ("withdrawn", "已撤回"),
+    "recovered": ("recovered", "核销后已还清"),
+    "lapsed": ("lapsed", "批准已过期"),
+}
+_CLASSES: Final = (
+    ("still rated sound", "仍列为正常"),
+    ("being watched", "已列为关注"),
+    ("rated substandard", "已列为次级"),
+    ("rated doubtful", "已列为可疑"),
+    ("rated a likely loss", "已列为损失"),
+)
+"""The last one stands for all further classes of a product, too."""
+_NOTICES: Final = (
+    ("no reminder yet", "还没有提醒"),
+    ("first reminder sent", "已第一次提醒"),
+    ("second reminder sent", "已第二次提醒"),
+    ("third reminder sent", "已第三次提醒"),
+    ("last reminder sent", "已最后一次提醒"),
+)
+_PAYMENTS: Final = {
+    EntryKind.PAID: ("paid, {who}", "{who} 归还"),
+    EntryKind.REFUNDED: ("refunded, {who}", "退还给 {who}"),
+    EntryKind.PENALTIES_WAIVED: ("penalties waived", "减免罚息"),
+    EntryKind.TAKEN_FROM_SECURITY: ("taken from security", "从存款或担保中扣还"),
+    EntryKind.INTEREST_FORGIVEN: ("interest forgiven", "减免利息"),
+}
+OUTCOMES: Final = {
+    "approved": ("you would be approved at once", "申请后将立即批准"),
+    "committee": ("the committee would decide", "申请后将由贷款审批小组决定"),
+    "refused": ("it would be refused", "按现在的情况不能批准"),
+}
+
+
+def show_count(rows: int) -> str:
+    """Write a number of instalments."""
+    return say("1 instalment" if rows == 1 else "{rows} instalments", "{rows} 期", rows=rows)
+
+
+def show_product(one: dict[str, Any], money: Money) -> str:
+    """Write what can be borrowed in one line."""
+    terms = say(
+        "{low} to {high}, {least} to {most}, {rate}",
+        "{low}至 {high}，{least} 至 {most}，年利率 {rate}",
+        low=money(one["principalMin"]),
+        high=money(one["principalMax"]),
+        least=one["rowsMin"],
+        most=show_count(one["rowsMax"]),
+        rate=show_percent(one["ratePpm"]),
+    )
+    terms += say(", more by score", "，按信用分上浮") if one["byScore"] else ""
+    terms += "" if one["isOpen"] else say("   closed", "   已停办")
+    return f"{one['product']:>3}  {pad(show_line(one['name']), 20)} {terms}"
+
+
+def show_quote(name: str, principal: int, found: dict[str, Any], money: Money) -> list[str]:
+    """Write what a loan would cost, and its instalments."""
+    head = say(
+        "{name}   {amount} in {count} at {rate}",
+        "{name}   {amount}，分 {count}，年利率 {rate}",
+        name=show_line(name),
+        amount=money(principal),
+        count=show_count(len(found["rows"])),
+        rate=show_percent(found["rateFromPpm"]),
+    )
+    lines = [head, *show_cost(found, found["ratePpm"], money)]
+    if found["rateFromPpm"] != found["rateToPpm"]:
+        lines.append(
+            say(
+                "  this is the best score's; others pay up to {rate}: --income says what you do",
+                "  以上按最高信用分计算，年利率最高 {rate}。查看您的利率请加：--income",
+                rate=show_percent(found["rateToPpm"]),
+            )
+        )
+    return lines + show_instalments(found["rows"], money)
+
+
+def show_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> list[str]:
+    """Write interest, fee and the yearly rate of a quote or an offer."""
+    interest, fee = sum([int(row["interest"]) for row in terms["rows"]]), int(terms["fee"])
+    cost = say(
+        "  interest {interest}, fee {fee}, in all {cost}",
+        "  利息 {interest}，一次性手续费 {fee}，合计 {cost}",
+        interest=money(interest),
+        fee=money(fee),
+        cost=money(interest + fee),
+    )
+    if annual_ppm is None:
+        return [cost]
+    rate = show_percent((annual_ppm + PPM_PER_BP // 2) // PPM_PER_BP * PPM_PER_BP)
+    return [
+        cost,
+        say("  {rate} a year, all that it costs included", "  贷款年化利率 {rate}，已含全部费用", rate=rate),
+    ]
+
+
+def show_instalments(rows: list[dict[str, Any]], money: Money) -> list[str]:
+    """Write the instalments of a quote or an offer under their heading."""
+    head = f"  {pad(say('due on', '还款日'), 10)}  {pad(say('instalment', '应还本息'), 16, is_right=True)}"
+    return [head, *[_show_dated(r["dueDay"], money(int(r["principal"]) + int(r["interest"]))) for r in rows]]
+
+
+def _show_dated(day: int, amount: str) -> str:
+    return f"  {show_date(day)}  {pad(amount, 16, is_right=True)}"
+
+
+def show_row(number: int, row: ScheduleRow, money: Money) -> str:
+    """Write an instalment of a loan that was paid out."""
+    whole = row.principal + row.interest
+    line = f"{number:>3}{_show_dated(row.due_day, money(whole))}"
+    if row.paid == whole:
+        return line + say("   paid", "   已还")
+    return line + (say("   {left} left", "   还差 {left}", left=money(whole - row.paid)) if row.paid else "")
+
+
+def show_loan(one: dict[str, Any], money: Money) -> list[str]:
+    """Write how a loan stands."""
+    lines = [
+        say(
+            "loan {loan}   {amount} in {count}   {status}",
+            "{loan} 号贷款   {amount}，分 {count}   {status}",
+            loan=one["loan"],
+            amount=money(one["principal"]),
+            count=show_count(one["rows"]),
+            status=say(*STATUSES[one["status"]]),
+        )
+    ]
+    if one["owed"] is not None:
+        lines.append(say("  owed     ", "  尚未归还 ") + money(one["owed"]))
+    elif one["status"] == "active":
+        lines.append(say("  due      ", "  到期应还 ") + money(one["due"]) + _show_late(one))
+        lines.append(say("  pays off ", "  今天一次还清，共需 ") + money(one["payoff"]))
+    if int(one["advance"]):
+        lines.append(say("  advance  ", "  已预先还入 ") + money(one["advance"]))
+    if int(one["cover"]):
+        lines.append(say("  secured by ", "  担保金额 ") + money(one["cover"]))
+    return lines
+
+
+def _show_late(one: dict[str, Any]) -> str:
+    if not one["daysLate"]:
+        return ""
+    return say(
+        ", 1 day late: {rated}, {told}" if one["daysLate"] == 1 else ", {days} days late: {rated}, {told}",
+        "，逾期 {days} 天：{rated}，{told}",
+        days=one["daysLate"],
+        rated=say(*_CLASSES[min(one["loanClass"], len(_CLASSES) - 1)]),
+        told=say(*_NOTICES[one["notices"]]),
+    )
+
+
+def show_payment(row: dict[str, Any], money: Money) -> str:
+    """Write what was paid, forgiven, given back or taken."""
+    what = say(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
+    what += say("   reversed", "   已撤销") if row["isReversed"] else ""
+    return f"{row['event']:>3}{_show_dated(row['day'], money(row['amount']))}  {what}"
+
+
+def show_risk(found: dict[str, Any], money: Money) -> list[str]:
+    """Write the portfolio at risk."""
+    lines = [
+        say(
+            "{loans:,} loans   {out} out   {aside} set aside   {day}",
+            "{loans:,} 笔贷款   余额 {out}   贷款损失准备 {aside}   {day}",
+            loans=found["loans"],
+            out=money(found["principal"]),
+            aside=money(found["allowance"]),
+            day=show_date(found["asOf"]),
+        )
+    ]
+    for line in found["atRisk"]:
+        name = ("late ", pad("全部逾期", 12)) if line["days"] == 1 else ("PAR{days}", "逾期超 {days} 天")
+        count = say("{loans:>6,} loans", "{loans:>6,} 笔", loans=line["loans"])
+        out, part = (
+            pad(money(line["principal"]), 18, is_right=True),
+            show_percent(line["partBp"] * PPM_PER_BP),
+        )
+        lines.append(f"  {say(*name, days=line['days'])}  {count}  {out}  {part:>8}")
+    if "hidden" in found:
+        lines.append(say("  lines of fewer than 5 members are not shown", "  不足 5 位社员的各行不显示"))
+    if not found["isComplete"]:
+        lines.append(say("  there are more loans than one answer holds", "  贷款太多，这里只统计了一部分"))
+    return lines

@@ -1,0 +1,167 @@
+"""`coop pay` and `coop request`: a payment, and the line of text that asks for one."""
+
+import time
+from urllib.parse import quote, urlencode
+
+from node.cli.member.member_session import is_chinese, say, session
+from node.client.arguments import read_memo
+from node.client.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
+from node.client.submit import Actor, find_gas_terms, open_actor, send_once, sign, try_out, warn_of_equal
+from node.client.transactions import GAS_LIMIT, Asset, read_typed_amount
+from node.common.amounts import format_amount
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE
+from node.common.i18n.translation import as_message
+from node.common.journal.memo_text import show_line
+from protocol.addresses import format_tx_id
+from protocol.chain.transaction import SignedTransaction
+from protocol.contracts.assets import payments as assets
+from protocol.types import Address
+
+
+def pay(
+    who: str,
+    amount: str | None = None,
+    /,
+    *,
+    memo: str = "",
+    private: bool = False,
+    auditor: str = "",
+    currency: str | None = None,
+    dry_run: bool = False,
+) -> None:
+    """Pay somebody: a contact's name, an address, or a payment request.
+
+    Args:
+        who: Contact, address, or coop:... payment request.
+        amount: As in 25 or 25.50 or 25CNY.
+        memo: For the receiver; everybody can read it, unless it is private.
+        private: Seal the memo, so that only payer and payee read it: coop memo read.
+        auditor: Contact or address of somebody else who may read the private memo.
+        currency: Which one, when there are several.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    expires = None
+    if who.strip().lower().startswith("coop:"):  # What is typed counts where the request leaves it open.
+        asked = _read_request(who.strip())
+        who, amount, expires = asked.address, asked.amount or amount, asked.expires
+        memo, currency = asked.memo or memo, asked.currency or currency
+    if amount is None:
+        raise Failure(
+            Bilingual("Nothing was paid.", "没有付款。"),
+            Bilingual("no amount was given.", "没有给出金额。"),
+            Bilingual("as in: coop pay bo 25", "例如：coop pay bo 25"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    note, payee, actor = read_memo(memo), session.home.find_address(who), open_actor()
+    _check_expiry(expires, actor)
+    minor, asset = read_typed_amount(actor.client, amount, currency)
+    actor.words.usual_asset = asset
+    terminal, terms = session.terminal, find_gas_terms(actor, will_sign=not dry_run)
+    terminal.note(_describe_payment(actor, payee, minor, asset, memo))
+    if private:
+        from node.cli.member.memos import seal_for
+
+        note = seal_for(actor.client, actor.name, memo, actor.address, payee, auditor)
+    calls = (assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None),)
+    if dry_run:
+        trial = try_out(actor, calls, terms, GAS_LIMIT)
+        said = say(
+            "It would be applied, for {gas:,} gas of your free quota. Nothing was signed or sent.",
+            "试算可以办理；没有签名，也没有提交。",
+            **trial,
+        )
+        return terminal.show({"ok": True, "gas": trial["gas"], "height": trial["height"]}, said)
+    warn_of_equal(actor, (actor.address,), calls)
+    _send_payment(actor, sign(actor, calls, terms, GAS_LIMIT), minor, asset)
+
+
+def _send_payment(actor: Actor, signed: SignedTransaction, minor: int, asset: Asset) -> None:
+    began = time.monotonic()
+    receipt, proven, file = send_once(actor, signed)
+    paid = {
+        "id": format_tx_id(signed.id),
+        "height": receipt["height"],
+        "amount": str(minor),
+        "currency": asset.symbol,
+        "ms": round((time.monotonic() - began) * 1_000),
+        "signers": list(proven.signers),
+        "receipt": str(file),
+    }
+    said = say(
+        "committed {id}\n  height {height:,}, {ms} ms, certificate {some} of {all} operators, receipt saved",
+        "已入账    {id}\n  账页 {height:,}，{all} 家运营方中 {some} 家已签名确认，回执已保存",
+        some=len(proven.signers),
+        all=len(proven.record.validators),
+        **paid,
+    )
+    session.terminal.show(paid, f"{said}\n  {file}")
+
+
+def request_payment(
+    amount: str = "", /, *, memo: str = "", until: str = "", currency: str | None = None
+) -> None:
+    """Print a request to be paid; the payer types: coop pay 'REQUEST'.
+
+    Args:
+        amount: As in 25 or 25.50; without it the payer chooses.
+        memo: What it is for; everybody can read it.
+        until: Last day; without end if not said.
+        currency: Which one, when there are several.
+    """
+    actor, fields = open_actor(), dict[str, str | int]()
+    if amount:
+        minor, asset = read_typed_amount(actor.client, amount, currency)
+        fields = {"amount": format_amount(minor, asset.decimals).replace(",", ""), "cur": asset.symbol}
+    elif currency:
+        fields["cur"] = actor.words.find_asset(currency).symbol
+    if read_memo(memo):
+        fields["memo"] = " ".join(memo.split())
+    if until:
+        fields["exp"] = actor.words.last_second(until)
+    uri = f"coop:{actor.account}?{urlencode(fields, quote_via=quote)}".removesuffix("?")
+    _check_expiry(_read_request(uri).expires, actor)
+    session.terminal.show({"request": uri}, uri)
+
+
+def _read_request(text: str) -> PaymentUri:
+    try:
+        return parse_payment_uri(text)
+    except BadPaymentUri as bad:
+        raise Failure(
+            Bilingual("The payment request is not usable.", "付款请求不可用。"),
+            SENTENCE(text=as_message(bad)),
+            Bilingual("ask for another", "请另要一份"),
+            "cli.bad_uri",
+            Exit.USAGE,
+        ) from None
+
+
+def _check_expiry(expires: int | None, actor: Actor) -> None:
+    if expires is not None and expires < actor.words.now:
+        raise Failure(
+            Bilingual("The payment request has expired.", "付款请求已过期。"),
+            Bilingual("its time is over.", "期限已过。"),
+            Bilingual("ask for another", "请另要一份"),
+            "cli.bad_uri",
+        )
+
+
+def _describe_payment(actor: Actor, payee: Address, minor: int, asset: Asset, memo: str) -> str:
+    """Say what is about to be signed: who gets how much, and what for."""
+    said = say(
+        "Pay {amount} to {name} ({address})",
+        "将付给 {name} {amount}（账号 {address}）。",
+        amount=actor.words.show_amount(minor, asset.number),
+        name=session.home.name_of(payee),
+        address=session.home.write_address(payee),
+    )
+    if memo:
+        said += say(', memo "{memo}"', "附言：{memo}。", memo=show_line(memo))
+    if is_chinese():
+        has = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
+        if has and payee != actor.address and (left := int(has["available"]) - minor) >= 0:
+            said += f"付款后可用余额 {actor.words.show_amount(left, asset.number)}。"
+    return said

@@ -1,0 +1,154 @@
+"""Say what a plan of the surplus gives a member: ahead of the vote, and as a slip once it is paid."""
+
+from functools import partial
+from typing import Any
+
+from node.backoffice.surplus.describe import Money, tell_row, tell_steps
+from node.backoffice.surplus.verify import Checked
+from node.cli.member.member_session import say, session
+from node.client.describe.calls import say_code
+from node.client.json_values import kind_value
+from node.client.submit import Actor
+from node.common.amounts import format_amount
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import join_messages
+from node.common.journal.memo_text import show_line
+from node.common.journal.postings import format_day
+from protocol.contracts.surplus.allocation import compute_amount
+from protocol.contracts.surplus.records import Plan, PlanState, Row, Steps, Where
+from protocol.vm.records import from_value, replace, shape_of
+
+
+def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
+    """Return all lines of `coop year`."""
+    plan, sums, asset = checked.plan, checked.summary.sums, actor.words.asset(checked.plan.terms.asset)
+    money, lines = partial(format_amount, decimals=asset.decimals), plan.terms.lines
+    days = plan.last_day - plan.first_day + 1
+    rows = [
+        replace(row, kept=0, paid=row.paid + row.kept) if part["keptAsMoney"] else row for row in checked.rows
+    ]
+    cells = [tell_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, say) for row in rows]
+    steps = from_value(
+        Steps, kind_value(shape_of(Steps).kind, part["steps"], session.home.chain().hrp, "steps")
+    )
+    amounts = [(line.name, compute_amount(line, of_line)) for line, of_line in zip(lines, sums, strict=True)]
+    told = (
+        _say_state(actor, part, checked),
+        not part["refusal"] and _say_outcome(part, plan, rows, partial(money, currency=asset.symbol)),
+        *[f"  {line}" for line in line_up(cells, right=(2, 4)).splitlines()],
+        session.terminal.translate(tell_steps(steps, amounts, money)),
+        *_say_checks(part, checked),
+        int(part["waits"])
+        and say(
+            "{amount} wait for you: coop year claim",
+            "还有 {amount} 等您领取：coop year claim",
+            amount=money(int(part["waits"])),
+        ),
+    )
+    return "\n".join(line for line in told if line)
+
+
+def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
+    plan, proposal = checked.plan, part["proposal"]
+    if plan.state >= PlanState.DECLARED:
+        return say(
+            "Surplus of {first} to {last}, declared on {day}, for member {members}",
+            "{first} 至 {last} 的盈余，{day} 表决生效；{members} 号社员",
+            first=format_day(plan.first_day),
+            last=format_day(plan.last_day),
+            day=format_day(plan.declared_day),
+            members=", ".join(map(str, part["members"])) or "-",
+        )
+    heading = say(
+        "Surplus of {year}, plan {plan}: ",
+        "{year} 年度盈余分配，{plan} 号方案：",
+        year=plan.terms.year,
+        plan=part["plan"],
+    )
+    if part["refusal"]:
+        return heading + say(
+            "as the books stand, it cannot be paid. {why}",
+            "按现在的账目无法发放。{why}",
+            why=say_code(part["refusal"]),
+        )
+    if proposal is None:
+        return heading + say("no vote on it is under way.", "目前没有在表决。")
+    vote = actor.client.call("gov_get", proposal=proposal)
+    if vote["state"] == "passed":
+        return heading + say(
+            "passed; it is paid from {time} on.",
+            "已通过，{time} 起发放。",
+            time=actor.words.show_time(vote["ready"]),
+        )
+    return heading + say(
+        "vote until {time}: coop vote {n} yes|no",
+        "{time} 截止表决：coop vote {n} yes|no",
+        time=actor.words.show_time(vote["ends"]),
+        n=proposal,
+    )
+
+
+def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money) -> str:
+    days = [row["paidDay"] for row in part["rows"]]
+    if not rows:
+        return say("It has nothing for you.", "这个方案中没有您的份额。")
+    gross, tax, kept, paid = (
+        money(sum(getattr(row, name) for row in rows)) for name in ("gross", "tax", "kept", "paid")
+    )
+    has_kept = any(row.kept for row in rows)
+    if None not in days:
+        slip = say(
+            "Paid on {day}: {gross}, less {tax} tax",
+            "{day} 已发放：应发 {gross}，代扣税 {tax}",
+            day=format_day(max(days)),
+            gross=gross,
+            tax=tax,
+        )
+        of_it = say(" and {kept} kept as shares", "，转为股金 {kept}", kept=kept) if has_kept else ""
+        return slip + of_it + say(", is {paid}.", "，实付 {paid}。", paid=paid)
+    where, number = part["destination"]["where"], part["destination"]["number"]
+    if where == Where.SAVINGS and number not in part["savings"]:
+        where = Where.FREE_BALANCE
+    place = {
+        Where.SAVINGS: say("savings account {n}", "{n} 号存款账户", n=number),
+        Where.SHARES: say(
+            "shares of class {n}, or your free balance if you may hold no more",
+            "第 {n} 类股金（超过持股上限则转入可用余额）",
+            n=number,
+        ),
+    }.get(where, say("free balance", "可用余额"))
+    start = "" if plan.state >= PlanState.DECLARED else say("If members say yes, ", "如果表决通过，")
+    more = say(", and {kept} are kept as shares", "，另有 {kept} 转为股金", kept=kept) if has_kept else ""
+    return say(
+        "{start}{paid} come into your {place}{more}. Elsewhere: coop year into",
+        "{start}{paid} 将转入您的{place}{more}。改到别处：coop year into",
+        start=start,
+        paid=paid,
+        place=place,
+        more=more,
+    )
+
+
+def _say_checks(part: dict[str, Any], checked: Checked) -> list[str]:
+    def join(names: list[str]) -> str:
+        return session.terminal.translate(join_messages(map(show_line, names)))
+
+    unchecked = [checked.plan.terms.lines[number - 1].name for number in checked.unchecked]
+    but = say(" but for: {names}", "（{names} 除外）", names=join(unchecked)) if unchecked else ""
+    said = [
+        say(
+            "Computed alike by {names}; checked here against the root, and against your own statements{but}.",
+            "{names} 算出的清单相同；本机已核对清单，并已对照您的对账单{but}。",
+            names=join(part["alike"]) or say("earlier operators", "当时的运营方"),
+            but=but,
+        )
+    ]
+    if part["differing"]:
+        said.append(
+            say(
+                "{names} computed another list, which does not count.",
+                "{names} 算出的清单不同，不予采用。",
+                names=join(part["differing"]),
+            )
+        )
+    return said

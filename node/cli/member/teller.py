@@ -1,0 +1,608 @@
+"""`coop desk`: what officers do for members at the counter: letters, claims, and members without a phone."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, Final
+
+from cyclopts import App
+
+from node.cli.member.actions import act, act_and_show, describe_calls, describe_receipt, show_receipt
+from node.cli.member.activate import Letter, offer_file, open_letter
+from node.cli.member.devices import find_page
+from node.cli.member.kyc import find_entries, open_vault
+from node.cli.member.member_session import is_chinese, say, session
+from node.client.arguments import NOTHING, split_call
+from node.client.instructions import list_calls
+from node.client.json_values import from_hex, to_hex
+from node.client.submit import Actor, deliver, open_actor, warn_of_equal
+from node.client.transactions import read_clock, read_typed_amount
+from node.common.amounts import format_amount
+from node.common.failure import Exit, Failure
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.common.parsing import straighten
+from node.wallet.activation import (
+    compute_check_number,
+    derive_letter_key,
+    draw_code,
+    format_code,
+    letter_policy,
+    read_claim,
+)
+from node.wallet.activation_letter import PrintedLetter, render_letters
+from node.wallet.member_register import Entry
+from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed, make_signature
+from protocol.codec import Value
+from protocol.contracts import auth, recovery
+from protocol.contracts.assets.cash import confirm_cash
+from protocol.contracts.members import methods as members
+from protocol.contracts.members.records import MemberKind
+from protocol.contracts.multisig import methods as multisig
+from protocol.contracts.policies import address_of_key, compute_address, read_policy
+from protocol.types import Address, PublicKey
+from protocol.vm.program import TAG_RESULT, acted_by
+
+COUNTER_GAS: Final = 100_000
+"""For what a member does at the counter; the officer cannot try it first, since the rows are not his."""
+
+desk_app = App(name="desk", help="At the counter: letters, new phones, members without a phone.")
+
+
+@desk_app.command
+def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_run: bool = False) -> None:
+    """Take somebody's application as a registrar, and write the letter whose code opens the account.
+
+    Args:
+        name: For the letter and your sealed register; it is sent nowhere.
+        file: HTML to print, and then to delete.
+        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
+        page: Address of the members' page; that of your gateway without it.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    printed, key = _draw(actor, name, file, page)
+    account = compute_address(letter_policy(key))
+    receipt = _apply(
+        actor,
+        MemberKind.PERSON,
+        account,
+        Entry(name, papers),
+        dry_run=dry_run,
+        keep=lambda: _write(file, printed),
+    )
+    if dry_run:
+        return show_receipt(receipt, actor.words)
+    printed = printed._replace(member=receipt["results"][0])
+    _write(file, printed)
+    _hand_out(file, printed, account)
+
+
+@desk_app.command
+def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_run: bool = False) -> None:
+    """Take the application of a group as a registrar: two of its three key holders sign for it.
+
+    Args:
+        name: For your sealed register; it is sent nowhere.
+        holders: Each by member number, or by the file of: coop found card --for officer
+        needed: So many of them sign together.
+        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    accounts, policy = _read_holders(actor, holders, needed)
+    account = compute_address(policy)
+    calls = [
+        multisig.reveal.instruction(account, policy),
+        *[auth.open_.instruction(one) for one in accounts],
+    ]
+    receipt = _apply(actor, MemberKind.GROUP, account, Entry(name, papers), *calls, dry_run=dry_run)
+    if dry_run:
+        return show_receipt(receipt, actor.words)
+    member = receipt["results"][0]
+    shown = {"member": member, "address": _name(account), "needed": needed, "holders": len(accounts)}
+    session.terminal.show(
+        shown,
+        say(
+            "Member {member}: {needed} of {holders} sign. They begin with: coop multisig propose {address}",
+            "{member} 号社员：{holders} 人中须有 {needed} 人签名。办理业务：coop multisig propose {address}",
+            **shown,
+        ),
+    )
+
+
+@desk_app.command
+def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: bool = False) -> None:
+    """Replace a lost letter, as one of the board. A second one confirms; seven days later it counts.
+
+    Args:
+        member: Number.
+        name: For the letter alone; it is sent nowhere.
+        file: HTML to print, and then to delete.
+        page: Address of the members' page; that of your gateway without it.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    account = _find_account(actor, member)
+    printed, key = _draw(actor, name, file, page)
+    printed = printed._replace(member=member)
+    receipt = act(
+        actor,
+        (recovery.attest.instruction(account, letter_policy(key), bytes(32)),),
+        keep=lambda: _write(file, printed),
+        dry_run=dry_run,
+    )
+    if dry_run:
+        return show_receipt(receipt, actor.words)
+    _hand_out(file, printed, account)
+    _note(
+        Bilingual(
+            "It counts in seven days, if another one of the board types: coop desk confirm {member}",
+            "七天后生效，还须另一位理事执行：coop desk confirm {member}",
+            member=member,
+        )
+    )
+
+
+@desk_app.command
+def confirm(member: int, /, *, dry_run: bool = False) -> None:
+    """Confirm a member's new letter, as the second one of the board."""
+    act_and_show([("recovery.confirm", [_name(_find_account(open_actor(), member))])], dry_run=dry_run)
+
+
+@desk_app.command
+def claim(
+    check: str = "", /, *, file: Path | None = None, name: str = "", papers: str = "", dry_run: bool = False
+) -> None:
+    """List the claims that wait; with the check number that a member shows you, let that device in.
+
+    Args:
+        check: Six digits, read on the member's own screen.
+        file: A claim that came from afar, as `coop claim --out` writes it.
+        name: Of somebody who joins now, for your sealed register.
+        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    if file is not None:
+        offer_file(file)
+    actor, terminal = open_actor(), session.terminal
+    items = _list_claims(actor)
+    if not check:
+        return terminal.show(
+            items,
+            "\n".join(map(_describe, items))
+            or terminal.translate(Bilingual("No claim waits.", "没有待开通的账户。")),
+        )
+    check = straighten(check).replace(" ", "")
+    matching = [one for one in items if one["check"] == check]
+    if len(matching) != 1:
+        raise _other_device(check)
+    (item,) = matching
+    terminal.note(_describe(item))
+    account = session.home.find_address(item["address"])
+    if not item["isOpen"]:
+        receipt = _apply(actor, MemberKind.PERSON, account, Entry(name, papers), dry_run=dry_run)
+    if item["tx"] is not None:
+        signed = decode_signed(from_hex(item["tx"]), actor.genesis.compute_hash())
+        found, officer = read_claim(signed) or (None, None)
+        if found is None or (found.account, officer, compute_check_number(found.new_key)) != (
+            account,
+            actor.address,
+            check,
+        ):
+            raise _other_device(check)
+        _note(
+            Bilingual(
+                "Compare the papers with the register: this device will sign for the account, and no "
+                "earlier one.",
+                "请核对证件。这台设备将能为账户签名，原来的设备全部失效。",
+            )
+        )
+        if dry_run:
+            return _show_untried(actor, signed.tx)
+        receipt = _countersign(actor, signed)
+    show_receipt(receipt, actor.words)
+
+
+@desk_app.command
+def pay(
+    who: str,
+    amount: str,
+    /,
+    *,
+    memo: str = NOTHING,
+    currency: str = "",
+    member: int | None = None,
+    dry_run: bool = False,
+) -> None:
+    """Pay for a member without a phone, who types the code of the letter; prints the slip.
+
+    Args:
+        who: Contact or address of who is paid.
+        amount: As in 25 or 25.50.
+        memo: For the payee; everybody can read it.
+        currency: Its symbol; that of the co-op without it.
+        member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    minor, asset = read_typed_amount(session.client(), amount, currency or None)
+    _note(
+        Bilingual(
+            "The member pays {minor} to {who}.",
+            "这位社员将付给 {who} {minor}。",
+            minor=format_amount(minor, asset.decimals, asset.symbol),
+            who=who,
+        )
+    )
+    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, dry_run)
+
+
+@desk_app.command
+def cash(
+    amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
+) -> None:
+    """Pay out cash as a cashier, to a member without a phone who types the code; prints the slip.
+
+    Args:
+        amount: As in 25 or 25.50.
+        ref: Number of the paper receipt.
+        currency: Its symbol; that of the co-op without it.
+        member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    card = _open_card(actor, member)
+
+    def make_calls(own: int) -> tuple[Value, ...]:
+        asking = actor.words.read_call(
+            "assets.cash_out", [actor.account, currency, amount, ref], card.account, own
+        )
+        return asking, (confirm_cash.contract, confirm_cash.id, 1 - own, ((TAG_RESULT, 0),))
+
+    _act_for(actor, card, make_calls, dry_run)
+
+
+@desk_app.command
+def claim_group(*holders: str, needed: int = 2, member: int | None = None, dry_run: bool = False) -> None:
+    """Give the account of a group that has a letter to its key holders. The code is dead from then on.
+
+    Args:
+        holders: Each by member number, or by the file of: coop found card --for officer
+        needed: So many of them sign together.
+        member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    actor = open_actor()
+    accounts, policy = _read_holders(actor, holders, needed)
+    card = _open_card(actor, member)
+
+    def make_calls(own: int) -> tuple[Value, ...]:
+        # Opening an account takes a registrar; holders who are members have theirs.
+        new = [one for one, holder in zip(accounts, holders, strict=True) if not holder.isdecimal()]
+        opening = [acted_by(1 - own, auth.open_.instruction(one)) for one in new]
+        return *opening, acted_by(own, auth.set_policy.instruction(card.account, policy))
+
+    _act_for(actor, card, make_calls, dry_run)
+
+
+@desk_app.command(name="call")
+def call_for(first: str, /, *further: str, member: int | None = None, dry_run: bool = False) -> None:
+    """Do anything else for a member without a phone, all or nothing: members.pay_fee 'shares.buy 1 5'.
+
+    Args:
+        first: Method and arguments, as in a proposal; the member's own account is left out.
+        further: More of them.
+        member: Number, if the letter replaces a lost one.
+        dry_run: Sign and send nothing; show what would happen.
+    """
+    _serve([split_call(text) for text in (first, *further)], member, dry_run)
+
+
+@desk_app.command
+def audit() -> None:
+    """List the members who act at one desk alone, as an auditor or one of the board: ask them if they did."""
+    actor, terminal, items, after = open_actor(), session.terminal, [], 0
+    while True:
+        page = actor.client.call("desk_listServed", officer=_name(actor.address), after=after)
+        items += page["items"]
+        if page["next"] is None:
+            break
+        after = page["next"]
+    lines = [
+        Bilingual(
+            "Member {member} acts only beside {officer}; times: {times}.",
+            "{member} 号社员只经 {officer} 办理，共 {times} 次。",
+            member=one["member"],
+            officer=_contact(one["officer"]),
+            times=one["times"],
+        )
+        for one in items
+    ]
+    terminal.show(
+        items,
+        "\n".join(
+            map(
+                terminal.translate,
+                lines or [Bilingual("Nobody acts at one desk alone.", "没有只经一名柜台人员办理的社员。")],
+            )
+        ),
+    )
+
+
+def _open_card(actor: Actor, member: int | None) -> Letter:
+    """Take the code that a member types, and show the officer whose it is."""
+    card = open_letter("", member)
+    if actor.address not in card.officers:
+        raise Failure(
+            NOTHING_SIGNED,
+            Bilingual(
+                "a letter counts together with somebody else who holds the office desk.",
+                "开户信须由另一位担任柜台职务的人共同签名。",
+            ),
+            Bilingual("ask one of them to do it", "请交给他们办理"),
+            "desk.office",
+        )
+    if card.member is not None:
+        found = actor.client.call("desk_findMember", officer=actor.account, member=card.member)
+        commitment = from_hex(found["kycCommit"])
+        entry = find_entries([commitment]).get(commitment, Entry("", ""))
+        whose = say("The letter is of member {member}.", "这是 {member} 号社员的开户信。", member=card.member)
+        session.terminal.note(f"{whose}\n  {_describe_entry(*entry)}")
+    return card
+
+
+def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
+    actor = open_actor()
+    card = _open_card(actor, member)
+
+    def make_calls(own: int) -> tuple[Value, ...]:
+        return tuple([actor.words.read_call(name, texts, card.account, own) for name, *texts in calls])
+
+    _act_for(actor, card, make_calls, dry_run)
+
+
+def _act_for(
+    actor: Actor, card: Letter, make_calls: Callable[[int], tuple[Value, ...]], dry_run: bool
+) -> None:
+    """Sign with letter and office, and print the slip."""
+    tx = card.build(actor.address, make_calls, COUNTER_GAS, read_clock(actor.client, actor.genesis))
+    if dry_run:
+        return _show_untried(actor, tx)
+    if is_chinese() or not session.terminal.yes:
+        session.terminal.note("\n".join(describe_calls(tx, actor.words)))
+    coop = actor.client.call("page_getSetup")["name"]
+    receipt = _countersign(actor, card.sign(tx))
+    slip = [
+        say(
+            "{coop}: counter slip, {time}\nMember {member} ({account}), served by {officer}",
+            "{coop} 柜台单据，{time}\n{member} 号社员（{account}），经办人 {officer}",
+            coop=coop,
+            time=actor.words.show_time(actor.words.now),
+            member=card.member or "-",
+            account=_name(card.account),
+            officer=actor.name,
+        ),
+        *describe_receipt(receipt, actor.words),
+        receipt["ref"],
+        say(
+            "Keep this slip, and compare your statement: who has seen your code could use it again.",
+            "请保存这张单据，并核对对账单。见过开户码的柜台有可能再次使用它。",
+        ),
+    ]
+    session.terminal.show(receipt | {"slip": slip}, "\n".join(slip))
+
+
+def _show_untried(actor: Actor, tx: Transaction) -> None:
+    calls = describe_calls(tx, actor.words)
+    end = say(
+        "Nothing was signed. It was not tried either: an officer cannot read the member's balances.",
+        "没有签名，也没有试算：柜台人员看不到社员的余额。",
+    )
+    session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))
+
+
+def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
+    warn_of_equal(actor, half.tx.actors, list_calls(half.tx.program))
+    session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
+    secret = session.load_key(actor.name)
+    signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
+    return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
+
+
+def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:
+    """Draw a code, unless who draws it could also use it and the co-op has somebody else for the desk."""
+    if file.exists() or not file.parent.is_dir():
+        raise _not_written(
+            Bilingual(
+                "{file} exists, or its folder does not.", "{file} 已存在，或它的文件夹不存在。", file=file
+            )
+        )
+    chain, code = actor.genesis.name, draw_code()
+    key = derive_letter_key(chain, code).public_key
+    officers = actor.client.call("claim_prepare", key=to_hex(key))["officers"]
+    if _name(actor.address) in officers and len(officers) > 1:
+        raise Failure(
+            Bilingual("No letter was made.", "没有生成开户信。"),
+            Bilingual(
+                "you hold the office desk: with the code you could act for the member alone.",
+                "您担任柜台职务，知道开户码就能独自动用社员的账户。",
+            ),
+            Bilingual(
+                "ask a colleague without that office, or let the member draw a code on the page",
+                "请交给不担任这个职务的同事，或请社员在页面上自己生成开户码",
+            ),
+            "desk.draws_code",
+        )
+    coop = actor.client.call("page_getSetup")["name"]
+    return PrintedLetter(
+        coop, actor.genesis.compute_hash(), find_page(page), name, format_code(chain, code)
+    ), key
+
+
+def _write(file: Path, printed: PrintedLetter) -> None:
+    try:
+        write_whole(file, render_letters([printed], session.terminal.language).encode())
+    except OSError as error:
+        raise _not_written(SENTENCE_ABOUT(subject=file, text=as_message(error.strerror))) from None
+
+
+def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
+    session.terminal.show(
+        {"member": printed.member, "address": _name(account), "code": printed.code, "link": printed.link},
+        session.terminal.translate(
+            Bilingual(
+                "Member {member}, account {account}. Print {file}, then delete it.",
+                "{member} 号社员，账号 {account}。请打印 {file}，然后删除它。",
+                member=printed.member,
+                account=_name(account),
+                file=file,
+            )
+        ),
+    )
+
+
+def _apply(
+    actor: Actor,
+    kind: int,
+    account: Address,
+    entry: Entry,
+    *further: Value,
+    dry_run: bool,
+    keep: Callable[[], None] = lambda: None,
+) -> dict[str, Any]:
+    """Take an application that commits to an entry of the register, sealed before anything is sent."""
+    record = entry.make_record()
+
+    def keep_both() -> None:
+        keep()
+        open_vault().keep(record)
+
+    application = members.apply.instruction(kind, account, record.compute_commitment(), None)
+    receipt = act(actor, (application, *further), dry_run=dry_run, keep=keep_both)
+    if not dry_run:
+        open_vault().keep(replace(record, member=receipt["results"][0]))
+    return receipt
+
+
+def _list_claims(actor: Actor) -> list[dict[str, Any]]:
+    """List the claims that wait, with name and papers where the register on this machine has them."""
+    items = actor.client.call("claim_list", officer=_name(actor.address))["items"]
+    commitments = [from_hex(item["kycCommit"] or "0x") for item in items]
+    entries = find_entries(commitments)
+    return [
+        item | entries.get(one, Entry("", ""))._asdict() for item, one in zip(items, commitments, strict=True)
+    ]
+
+
+def _read_holders(actor: Actor, holders: tuple[str, ...], needed: int) -> tuple[list[Address], Value]:
+    """Return the accounts of a group's key holders, and the policy by which so many of them sign."""
+    accounts = [_find_holder(actor, holder) for holder in holders]
+    if not 2 <= needed <= len(set(accounts)) == len(accounts):
+        raise Failure(
+            NOTHING_SIGNED,
+            Bilingual(
+                "{needed} shall sign, and {count} different key holders are named.",
+                "须有 {needed} 人签名，而列出了 {count} 位不同的签名人。",
+                needed=needed,
+                count=len(set(accounts)),
+            ),
+            Bilingual(
+                "name each key holder once; at least two sign together",
+                "请把每位签名人列一次，至少两人共同签名",
+            ),
+            "desk.holders",
+            Exit.USAGE,
+        )
+    # Accounts, not keys: a holder who gets a new phone still signs for the group.
+    policy = (needed, tuple([(1, holder, 1) for holder in accounts]))
+    read_policy(policy)
+    return accounts, policy
+
+
+def _find_holder(actor: Actor, holder: str) -> Address:
+    from node.backoffice.founding.cards import read_card
+    from node.common.toml_file import read_toml_file
+
+    if holder.isdecimal():
+        return _find_account(actor, actor.words.member(holder))
+    return address_of_key(read_card(read_toml_file(Path(holder))).key)
+
+
+def _find_account(actor: Actor, member: int) -> Address:
+    found = actor.client.call("desk_findMember", officer=_name(actor.address), member=member)
+    return session.home.find_address(found["address"])
+
+
+def _describe(item: dict[str, Any]) -> str:
+    who = _contact(item["address"])
+    if not item["isOpen"]:
+        return session.terminal.translate(
+            Bilingual(
+                "{who} wants to join: a registrar takes the application first.",
+                "{who} 想入社，先由登记员受理申请。",
+                who=who,
+            )
+        )
+    entry = _describe_entry(item["name"], item["papers"])
+    return (
+        session.terminal.translate(
+            Bilingual(
+                "Member {member} ({who}) waits with a letter.",
+                "{member} 号社员（{who}）凭开户信等待开通。",
+                member=item["member"],
+                who=who,
+            )
+        )
+        + f"\n  {entry}"
+    )
+
+
+def _describe_entry(name: str, papers: str) -> str:
+    if not name:
+        return say(
+            "The register here has no name. Ask the registrar: coop papers share",
+            "这里的名册中没有姓名。请登记员执行：coop papers share",
+        )
+    return say(
+        "name: {name}   papers: {papers}", "姓名：{name}   证件：{papers}", name=name, papers=papers or "-"
+    )
+
+
+def _name(address: Address) -> str:
+    return session.home.write_address(address)
+
+
+def _contact(address: str) -> str:
+    return session.home.name_of(session.home.find_address(address))
+
+
+def _note(text: str) -> None:
+    session.terminal.note(session.terminal.translate(text))
+
+
+def _not_written(why: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("No letter was made.", "没有生成开户信。"),
+        why,
+        NAME_A_NEW_FILE,
+        "desk.file",
+        Exit.USAGE,
+    )
+
+
+def _other_device(check: str) -> Failure:
+    return Failure(
+        NOTHING_SIGNED,
+        Bilingual(
+            "no claim with the check number {check} waits for you at this gateway.",
+            "这台服务器上没有核对号为 {check} 的待办。",
+            check=check[:20],
+        ),
+        Bilingual(
+            "read it again, and let the member use the same gateway; see: coop desk claim",
+            "请再看一遍，并请社员使用同一台服务器。查看：coop desk claim",
+        ),
+        "desk.no_claim",
+    )

@@ -1,0 +1,279 @@
+"""`coop verify`: what a member checks on this machine, trusting no node; and evidence of the forks seen here.
+
+What proves a receipt is `proving.py`, what is believed of the chain of epochs `epochs.py`.
+"""
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import msgspec
+from cyclopts import App
+
+from node.cli.member.annual_report import verify_report
+from node.cli.member.member_session import say, session
+from node.cli.member.served_page import verify_page
+from node.client.rpc import RpcClient
+from node.client.verify.epochs import EpochChain, Seal
+from node.client.verify.fetch import prove, verify
+from node.client.verify.receipts import Proven, load_bundle
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from protocol.addresses import format_tx_id, parse_tx_id
+from protocol.contracts.ledger.chart import Chart
+from protocol.params import JOB_INDEX_FIRST
+from protocol.types import TxId
+
+EPOCHS_PAGE = 30
+
+verify_app = App(name="verify", help="Check on this machine, trusting no node.")
+verify_app.command(verify_page, name="page")
+verify_app.command(verify_report, name="report")
+
+
+@verify_app.command(name="chain")
+def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None:
+    """Follow the chain of epochs from genesis to the newest block of the node, and remember it.
+
+    Args:
+        accept_raft: Accept that the chain went back from BFT to Raft.
+        accept_restart: Hash of the record of a restart, as the co-operative published it.
+    """
+    home, client = session.home, session.client()
+    epochs = home.epochs()
+    if accept_restart:
+        epochs.accept_restart(accept_restart)
+    _fetch_epochs(client, epochs)
+    if accept_raft:
+        epochs.accept_raft()
+    header = client.call("chain_getHeader", block="latest")
+    certificate = client.call("chain_getCertificate", height=header["height"])
+    newest = epochs.see_newest(str(header["raw"]), str(certificate["raw"]))
+    home.save_epochs(epochs)
+    record = epochs.records[newest.header.epoch]
+    signers = [record.validators[i].operator for i in newest.certificate.signer_indexes()]
+    trust = [session.terminal.translate(line) for line in epochs.explain_trust(record.number)]
+    ends = [say(" to {n:,}", "，到第 {n:,} 页", n=seal.header.height) for seal in epochs.seals]
+    comma = say(", ", "、")
+    lines = [
+        say(
+            "epoch {one.number:<4} {one.engine.name:<5} from {one.first_height:,}",
+            "第 {one.number} 届  {one.engine.name:<5} 从第 {one.first_height:,} 页起",
+            one=one,
+        )
+        + f"{end}   {comma.join(sorted(v.operator for v in one.validators))}"
+        for one, end in zip(epochs.records, [*ends, ""], strict=True)
+    ]
+    final = say(
+        "block {height:,} is final: {n} of {all} operators signed it: ",
+        "第 {height:,} 页账已确定，{all} 家运营方中有 {n} 家签名确认：",
+        height=newest.header.height,
+        n=len(signers),
+        all=len(record.validators),
+    ) + comma.join(signers)
+    proved = say("The chain is proved from genesis on. ", "账本从创立起已核对无误。")
+    session.terminal.show(
+        {
+            "valid": True,
+            "height": newest.header.height,
+            "epoch": record.number,
+            "protocol": record.engine.name.lower(),
+            "signers": signers,
+            "restarts": [
+                {"height": one.first_height - 1, "hash": "0x" + one.compute_hash().hex()}
+                for one in epochs.restarts
+            ],
+        },
+        "\n".join([*lines, final, proved + trust[0], *trust[1:]]),
+    )
+
+
+@verify_app.command(name="receipt")
+def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
+    """Check a receipt on this machine: certificate, Merkle proof, result.
+
+    Args:
+        receipt: A file that `coop pay` saved, or the id of a transaction; the newest saved one without it.
+        accept_raft: Accept that the chain went back from BFT to Raft.
+    """
+    home, epochs = session.home, session.home.epochs()
+    path = Path(receipt) if receipt else home.newest_receipt()
+    if not path.is_file() and receipt.startswith(("tx1", "0x")):
+        path = home.receipt_file(_read_id(receipt))
+    if path.is_file():
+        proven = verify(load_bundle(path), epochs, accept_raft=accept_raft)
+    elif receipt.startswith(("tx1", "0x")):
+        client = session.client()
+        state = client.call("tx_get", id=receipt)
+        if "legs" in (state["receipt"] or ()):
+            return _verify_own_legs(client, state, epochs)
+        raw = "" if state["transaction"] is None else state["transaction"]["raw"]
+        _fetch_epochs(client, epochs)
+        proven, path = prove(client, _read_id(receipt), raw, epochs, accept_raft=accept_raft)
+    else:
+        raise Failure(
+            Bilingual("There is no such receipt.", "没有这份回执。"),
+            Bilingual(
+                "{receipt!r} is neither a file nor the id of a transaction.",
+                "{receipt!r} 既非文件，也非交易号。",
+                receipt=receipt[:80],
+            ),
+            Bilingual(
+                "look into {path}, or give the id: coop verify receipt tx1...",
+                "请查看 {path}，或给出交易号：coop verify receipt tx1...",
+                path=home.path / "receipts",
+            ),
+            "cli.no_receipt",
+            Exit.USAGE,
+        )
+    trust = [session.terminal.translate(line) for line in epochs.explain_trust(proven.record.number)]
+    session.terminal.show(
+        {
+            "valid": True,
+            "id": format_tx_id(proven.receipt.tx_id),
+            "height": proven.header.height,
+            "ok": proven.receipt.is_ok,
+            "epoch": proven.record.number,
+            "protocol": proven.record.engine.name.lower(),
+            "signers": list(proven.signers),
+        },
+        "\n".join([*explain(proven), say("The receipt is valid. ", "回执有效。") + trust[0], *trust[1:]]),
+    )
+
+
+def explain(proven: Proven) -> Iterator[str]:
+    """Say in one line each what was proved."""
+    receipt, record = proven.receipt, proven.record
+    yield say(
+        "chain        genesis {hash}... is the one you pinned",
+        "账本      正是您连接时记下的那一本（{hash}……）",
+        hash=proven.header.genesis_hash.hex()[:16],
+    )
+    yield say(
+        "certificate  {n} of {all} operators signed block {height:,}: {who}",
+        "签名      第 {height:,} 页账，{all} 家运营方中有 {n} 家签名确认：{who}",
+        n=len(proven.signers),
+        all=len(record.validators),
+        height=proven.header.height,
+        who=say(", ", "、").join(proven.signers),
+    )
+    yield say(
+        "epoch        {n}, {engine}, proved from genesis on",
+        "运营方    第 {n} 届（{engine}），从创立起已核对",
+        n=record.number,
+        engine=record.engine.name,
+    )
+    if proven.signed is None:
+        yield say(
+            "receipt      stands at place {n} among the jobs that the state root of that block names",
+            "回执      在这一页的定时任务中，位置 {n}",
+            n=receipt.index - JOB_INDEX_FIRST,
+        )
+        yield say("job run      ", "定时任务  ") + format_tx_id(receipt.tx_id)
+    else:
+        yield say(
+            "receipt      stands at place {n} under the receipts root of that block",
+            "回执      就在这一页，位置 {n}",
+            n=receipt.index,
+        )
+        yield say("transaction  ", "业务      ") + format_tx_id(proven.signed.id)
+    if receipt.is_ok:
+        yield say("result       applied", "结果      已入账")
+    else:
+        from node.client.describe.calls import say_code  # It loads all contracts.
+
+        yield say("result       failed: ", "结果      没有办成：") + say_code(receipt.code)
+
+
+@verify_app.command(name="accuse")
+def verify_accuse() -> None:
+    """Show a node the evidence of the forks that were seen here; it gets into a block of its chain."""
+    client, pieces = session.client(), session.home.evidence()
+    shown = []
+    for piece in pieces:
+        try:
+            shown.append({**client.call("chain_submitEvidence", evidence=piece), "known": False})
+        except Failure as failure:
+            if not failure.label.endswith("evidence.known"):
+                raise
+            shown.append({"evidence": piece, "known": True})
+    news = sum(not one["known"] for one in shown)
+    session.terminal.show(
+        shown,
+        say(
+            "{n} pieces of evidence, {news} new to the node. See what follows: coopd validator evidence",
+            "共 {n} 份证据，{news} 份是新提交的。查看处理结果：coopd validator evidence",
+            n=len(shown),
+            news=news,
+        )
+        if shown
+        else say(
+            "There is no evidence: no fork was seen here whose certificates convict somebody.",
+            "没有证据：本机没见过运营方为两本不同的账签名。",
+        ),
+    )
+
+
+def _fetch_epochs(client: RpcClient, epochs: EpochChain) -> None:
+    """Follow the epochs that a node knows, from the last one on that was proved before."""
+    number: int | None = max(1, len(epochs.records) - 1)
+    while number is not None:
+        page = client.call("chain_getEpochs", first=number, limit=EPOCHS_PAGE)
+        seals = msgspec.convert(page["seals"], list[Seal])
+        epochs.follow(seals, number)
+        number = page["next"] if seals else None
+
+
+def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChain) -> None:
+    """Prove by the own statement what came of a transaction that is not shown whole."""
+    from node.client.verify.statements import fetch_statement
+    from node.common.amounts import format_amount
+    from protocol.contracts.ledger.accounts import account_key
+
+    own, place, legs, lines = session.me().address, (state["height"], state["index"]), [], []
+    for asset in sorted({leg["asset"] for leg in state["receipt"]["legs"]}):
+        proven = fetch_statement(
+            client, account_key(own, Chart.FREE_BALANCE, asset), session.home.chain().hrp, epochs
+        )
+        for one in proven.postings:
+            if (one.height, one.index) == place:
+                legs.append({"asset": asset, "amount": str(one.signed)})
+                lines.append(format_amount(one.signed, proven.asset.decimals, proven.asset.symbol))
+    session.home.save_epochs(epochs)
+    if not legs:
+        raise Failure(
+            Bilingual("There is no such receipt.", "没有这份回执。"),
+            Bilingual(
+                "it concerns others, and moved nothing of your free balance.",
+                "这笔业务涉及他人，也没有变动您的可用余额。",
+            ),
+            Bilingual(
+                "prove the account that it moved: coop statement --help",
+                "请核对有变动的账户：coop statement --help",
+            ),
+            "cli.no_receipt",
+        )
+    session.terminal.show(
+        {"valid": True, "id": state["receipt"]["ref"], "height": state["height"], "legs": legs},
+        say(
+            "It concerns others. Your statement proves your part of block {height:,}, place {index}: {sums}",
+            "这笔业务还涉及他人。您的对账单证明了第 {height:,} 页、位置 {index} 中您的部分：{sums}",
+            sums=", ".join(lines),
+            **state,
+        ),
+    )
+
+
+def _read_id(text: str) -> TxId:
+    if text.startswith("tx1"):
+        return parse_tx_id(text)
+    try:
+        return TxId(bytes.fromhex(text[2:]))
+    except ValueError:
+        raise Failure(
+            Bilingual("This is no transaction id.", "这不是交易号。"),
+            Bilingual("{text!r}.", "{text!r}。", text=text[:80]),
+            Bilingual("it begins with tx1", "交易号以 tx1 开头"),
+            "cli.usage",
+            Exit.USAGE,
+        ) from None

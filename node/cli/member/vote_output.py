@@ -1,0 +1,182 @@
+"""How a proposal stands, in words: what it would do, what was cast, what it still takes, who may vote.
+
+A proposal is what `gov_get` answers. The contract books a sealed ballot as an abstention and a ranking as a
+yes; neither is called so here.
+"""
+
+from collections.abc import Iterator
+from typing import Any, Final
+
+from node.cli.member.member_session import say
+from node.client.arguments import Words
+from node.client.describe.calls import say_code
+from node.client.json_values import from_hex
+from node.common.journal.memo_text import show_line
+
+STATES: Final = {
+    "draft": ("draft", "征集联名中"),
+    "open": ("open", "表决中"),
+    "counting": ("counting", "计票中"),
+    "passed": ("passed, waits", "已通过待执行"),
+    "rejected": ("rejected", "未通过"),
+    "no_quorum": ("no quorum", "投票人数不足"),
+    "vetoed": ("vetoed", "被叫停"),
+    "executed": ("executed", "已执行"),
+    "lapsed": ("lapsed", "过期未执行"),
+    "withdrawn": ("withdrawn", "已撤回"),
+}
+CHOICES: Final = {"yes": "赞成", "no": "反对", "abstain": "弃权"}
+_WHY_NOT: Final = {
+    "voting.member": ("is no member.", "还不是社员"),
+    "voting.active_at_snapshot": (
+        "was no active member at block {limit}, when it was put to the members.",
+        "提出这项提案时还不是正式社员",
+    ),
+    "voting.member_days": (
+        "it takes {limit} days as a member, and it is {actual}.",
+        "须入社满 {limit} 天，当时是 {actual} 天",
+    ),
+    "voting.shares_at_snapshot": (
+        "held no share of the class when it was put to the vote.",
+        "提出这项提案时没有这类股金",
+    ),
+}
+
+
+def compute_closing(proposal: dict[str, Any]) -> int:
+    """Return until when the sealed ballots of a proposal can be opened, Unix seconds."""
+    return int(proposal["ends"] + proposal["policy"]["quiet"])
+
+
+def describe_proposal(proposal: dict[str, Any], words: Words) -> list[str]:
+    """Say what a proposal would do, how it stands, and what it still takes."""
+    head = say(
+        "proposal {number}: {title}: {state}",
+        "{number} 号提案“{title}”：{state}",
+        number=proposal["proposal"],
+        title=show_line(proposal["title"]),
+        state=say_state(proposal, words.now),
+    )
+    from node.backoffice.terms.describe import describe_program  # It loads all contracts.
+
+    program = describe_program(from_hex(proposal["program"]), words) if proposal["program"] else []
+    return [head, *program, *[f"  {line}" for line in _describe_standing(proposal, words)]]
+
+
+def say_state(proposal: dict[str, Any], now: int) -> str:
+    """Name the state of a proposal."""
+    is_discussed = proposal["state"] == "open" and now < proposal["starts"]
+    return say("open", "讨论中") if is_discussed else say(*STATES[proposal["state"]])
+
+
+def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
+    number, state, tally = proposal["proposal"], proposal["state"], proposal["tally"]
+    yield say_tally(
+        proposal, tally, words.now, say(" of {electorate}", "（全体共 {electorate} 票）", **tally)
+    )
+    yield from say_times(proposal, words)
+    if state == "open":
+        if time := words.client.call("voting_hearing", proposal=number)["value"]:
+            yield say("hearing at {time}", "申辩时间：{time}", time=words.show_time(time))
+        if proposal.get("isSecret"):
+            yield say(
+                "secret: coop vote secret {n} CHOICE", "无记名投票：coop vote secret {n} 选择", n=number
+            )
+        if proposal["policy"]["sealed"]:
+            yield say("{quorum} must take part", "满 {quorum} 票有效", **tally)
+        elif proposal["kind"] == "program":
+            yield _say_missing(tally["missingYes"])
+    if state == "passed" and proposal["objectionsNeeded"]:
+        yield say(
+            "{objections} members object; {objectionsNeeded} stop it",
+            "已有 {objections} 位社员要求叫停，满 {objectionsNeeded} 位就叫停",
+            **proposal,
+        )
+    if proposal["kind"] == "priorities":
+        for row in words.client.call("voting_ranking", proposal=number)["value"]:
+            yield f"{row['votes'] // 1_000:>6}.{row['votes'] % 1_000:03}  {show_line(row['name'])}"
+    if proposal["code"]:
+        yield say(
+            "its program failed {tries} times, the last time: {why}",
+            "有 {tries} 次没能执行，最近一次：{why}",
+            tries=proposal["tries"],
+            why=say_code(proposal["code"]),
+        )
+
+
+def say_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all: str = "") -> str:
+    """Say what was cast; `of_all` follows the figures."""
+    if proposal["kind"] != "program":
+        texts = "papers {yes}{of_all}", "已投 {yes} 票{of_all}"
+    elif not proposal["policy"]["sealed"]:
+        texts = (
+            "yes {yes}, no {no}, abstain {abstain}{of_all}",
+            "赞成 {yes} 票，反对 {no} 票，弃权 {abstain} 票{of_all}",
+        )
+    elif now < proposal["ends"]:
+        texts = (
+            "sealed, {abstain} ballots{of_all}, not counted yet",
+            "已密封 {abstain} 票{of_all}，还没有计票",
+        )
+    else:
+        texts = (
+            "yes {yes}, no {no}, not opened or blank {abstain}{of_all}",
+            "赞成 {yes} 票，反对 {no} 票，没拆封或弃权 {abstain} 票{of_all}",
+        )
+    return say(*texts, of_all=of_all, **tally)
+
+
+def say_times(proposal: dict[str, Any], words: Words) -> Iterator[str]:
+    """Say until when members can do something about a proposal."""
+    times = {key: words.show_time(proposal[key]) for key in ("starts", "ends", "ready")}
+    if proposal["state"] == "draft":
+        yield say(
+            "{has} of {needs} have signed, until {ends}",
+            "已有 {has} 位社员联名，需要 {needs} 位，{ends} 截止",
+            has=proposal["signatures"],
+            needs=proposal["policy"]["sponsors"],
+            **times,
+        )
+    elif proposal["state"] == "passed":
+        yield say("runs from {ready} on", "{ready} 起执行", **times)
+    elif proposal["state"] == "open":
+        yield say("votes from {starts} to {ends}", "{starts} 开始投票，{ends} 截止", **times)
+        if proposal["policy"]["sealed"]:
+            yield say(
+                "ballots are opened from then until {closes}",
+                "截止后拆封公开，最晚到 {closes}；不是无记名投票",
+                closes=words.show_time(compute_closing(proposal)),
+            )
+
+
+def _say_missing(missing: int | None) -> str:
+    if missing is None:
+        return say("it cannot pass any more", "已经不可能通过")
+    if missing:
+        return say("{n} more yes needed", "还差 {n} 张赞成票", n=missing)
+    return say("enough yes, as it stands", "目前赞成票已够")
+
+
+def say_right(name: str, proposal: int, right: dict[str, Any], ballot: dict[str, Any]) -> str:
+    """Say whether a member may vote and has voted, as `gov_getEligibility` and `gov_getVote` answer."""
+    known = {"name": name, "proposal": proposal, **right}
+    if not right["mayVote"]:
+        return say(
+            "{name} may not vote on proposal {proposal}: {why}\n  Rule {rule}",
+            "{name} 不能参加 {proposal} 号提案的表决：{why}（{rule}）",
+            why=say(*_WHY_NOT.get(right["rule"], ("a rule forbids it.", "不符合本社规则")), **right),
+            **known,
+        )
+    text = say(
+        "{name} may vote on proposal {proposal}, with weight {weight}",
+        "{name} 可以参加 {proposal} 号提案的表决，有 {weight} 票",
+        **known,
+    )
+    weight, choice = ballot["own"] + ballot["carried"], ballot["choice"]
+    if ballot["isSealed"]:
+        return text + say("; has sealed a ballot, for {n}", "；已密封 {n} 票，还没有拆封", n=weight)
+    if choice:
+        return text + say(
+            "; has voted {en}, for {n}", "；已投{zh}票，计 {n} 票", en=choice, zh=CHOICES[choice], n=weight
+        )
+    return text + (say("; has cast a paper", "；已投票") if ballot["hasPaper"] else "")

@@ -1,0 +1,19 @@
+"""`coopd watch`; its tables are made in `indicator_tables.py`, which is loaded when it runs."""
+
+from node.cli.session import session
+from node.common.config import load
+from node.common.i18n.vocabulary import choose_vocabulary
+
+
+def watch(*, day: str = "", private: bool = False) -> None:
+    """Show how safe the co-op is: indicators and their limits, late loans, what falls due, large debtors.
+
+    Args:
+        day: At the end of a past day, such as 2026-07-31.
+        private: For the board alone: also figures of fewer than 5 members, and members' own numbers.
+    """
+    from node.cli.operator.indicator_tables import show_watch
+
+    config = load(session.home)
+    choose_vocabulary(config.chinese_words)
+    show_watch(config, day, is_private=private)

@@ -1,0 +1,514 @@
+"""Parse typed arguments by their kinds: names, amounts, dates, files, programs.
+
+It reads by the schema of the contracts alone, so an argument that is added to one can be typed at once. The
+rules are those that `coop call --help` shows.
+"""
+
+import datetime
+import re
+import shlex
+import unicodedata
+from collections.abc import Sequence
+from contextlib import suppress
+from difflib import get_close_matches
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+import msgspec
+
+from node.cli.member.member_session import is_chinese, say, session
+from node.client.instructions import name_call
+from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value
+from node.client.known_contracts import get_contract
+from node.client.lookups import find_currency
+from node.client.plugin_enums import find_plugin_words
+from node.client.profile import MemberHome
+from node.client.rpc import RpcClient
+from node.client.transactions import Asset
+from node.common.amounts import format_amount
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
+from node.common.parsing import (
+    BadInput,
+    digest_file,
+    find_name,
+    fold_name,
+    read_amount,
+    read_date,
+    read_moment,
+    read_number,
+    straighten,
+)
+from protocol import codec
+from protocol.codec import Value
+from protocol.contracts.policies import single_key_policy
+from protocol.errors import Rejected
+from protocol.money import SECONDS_PER_DAY
+from protocol.params import MEMO_BYTES_MAX
+from protocol.types import Address
+from protocol.vm.kinds import (
+    Anything,
+    Data,
+    Field,
+    Fields,
+    Flag,
+    Integer,
+    Kind,
+    Many,
+    Maybe,
+    Named,
+)
+
+if TYPE_CHECKING:
+    from protocol.vm.contract import Contract, Method
+
+NOTHING: Final = "-"
+UNIT_SECONDS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}
+_CHINESE_UNITS: Final = {"秒": "s", "分钟": "m", "小时": "h", "天": "d", "周": "w"}
+_SPAN: Final = re.compile(rf"(\+?)([0-9]{{1,9}}) ?([smhdw]|{'|'.join(_CHINESE_UNITS)})")
+
+_YES: Final = {"yes": True, "true": True, "no": False, "false": False, "是": True, "否": False}
+
+
+class FoundMethod(NamedTuple):
+    """A method with its contract."""
+
+    contract: "Contract"
+    method: "Method"
+
+
+class NoMember(Failure, ValueError):
+    """Somebody has not applied for membership."""
+
+
+class Words:
+    """Read arguments as they are typed.
+
+    Args:
+        now: time of the chain, Unix seconds, from which `+3d` counts.
+        utc_offset_seconds: of the co-op's calendar.
+
+    Attributes:
+        usual_asset: is meant where none is named; without it, the first one of the chain.
+    """
+
+    def __init__(self, client: RpcClient, home: MemberHome, now: int, utc_offset_seconds: int) -> None:
+        self.client = client
+        self.home = home
+        self.now = now
+        self.zone = datetime.timezone(datetime.timedelta(seconds=utc_offset_seconds))
+        self.usual_asset: Asset | None = None
+        self._offset_seconds = utc_offset_seconds
+        self._assets: dict[int, Asset] = {}
+        self._height = 0
+
+    # --- calls
+
+    def read_call(self, name: str, texts: list[str], owner: Address | None, actor: Value = 0) -> Value:
+        """Read one call.
+
+        Args:
+            owner: fills the argument whose owner must act, unless all arguments are typed.
+            actor: as a program says it; `NO_ACTOR` for what the co-op does itself.
+
+        Raises:
+            Failure: no such method, or arguments that do not fit it.
+        """
+        from protocol.vm.program import literal
+
+        contract, method = find_method(name)
+        fields, at = list(method.arguments), method.owner_at
+        given: list[str | None] = list(texts)
+        if owner is not None and at >= 0 and len(texts) < len(fields):
+            given.insert(at, None)
+        while len(given) < len(fields) and isinstance(fields[len(given)].kind, Maybe):
+            given.append(NOTHING)
+        if len(given) != len(fields):
+            typed = [f for index, f in enumerate(fields) if owner is None or index != at]
+            raise _refused(
+                Bilingual(
+                    "{name} takes {count} arguments, {texts} were typed",
+                    "{name} 需要 {count} 个参数，输入了 {texts} 个",
+                    name=name,
+                    count=len(typed),
+                    texts=len(texts),
+                ),
+                Bilingual(
+                    "as in: coop call {name} {method} {names}",
+                    "例如：coop call {name} {method} {names}",
+                    name=contract.name,
+                    method=method.name,
+                    names=" ".join(f.name.upper() for f in typed),
+                ),
+            )
+        values = self.read_arguments(contract, method, given, owner)
+        return (contract.id, method.id, actor, tuple([literal(value) for value in values]))
+
+    def read_arguments(
+        self, contract: "Contract", method: "Method", given: list[str | None], owner: Address | None
+    ) -> tuple[Value, ...]:
+        """Read all arguments of a method; None stands for the owner."""
+        fields, known = method.arguments, dict[str, Value]()
+        for field, text in zip(fields, given, strict=True):
+            asset = self.find_currency(fields, known) if field.kind.name in AMOUNT_NAMES else None
+            known[field.name] = owner if text is None else self.read(field, text, {"asset": asset, **known})
+        return tuple(known.values())
+
+    def read_program(self, text: str, owner: Address | None, actor: Value = 0) -> bytes:
+        """Read calls, separated by `;`, as the bytes of a stored program that pins what it calls."""
+        calls = []
+        for part in text.split(";"):
+            name, *texts = split_call(part)
+            calls.append(self.read_call(name, texts, owner, actor))
+        return pin_program(tuple(calls))
+
+    # --- values
+
+    def read(self, field: Field, text: str, known: dict[str, Value]) -> Value:
+        """Read the value of a field.
+
+        Args:
+            known: the arguments before it: an amount is one of the asset among them.
+
+        Raises:
+            Failure: the text is no such value.
+        """
+        kind = field.kind
+        if isinstance(kind, Maybe):
+            if text == NOTHING:
+                return None
+            kind = kind.kind
+        try:
+            value = self._read(Field(field.name, kind, field.doc), text, known)
+        except (BadInput, NoMember) as bad:
+            why = Bilingual("{name}: ", "", name=field.name) + bad.why
+            raise Failure(bad.what, why, bad.do, "cli.usage", Exit.USAGE) from None
+        except (ValueError, OSError, Rejected, msgspec.MsgspecError) as bad:
+            raise _misfit(field, kind, text, f" ({bad})") from None
+        if not kind.holds(value):
+            raise _misfit(field, kind, text)
+        return value
+
+    def _read(self, field: Field, text: str, known: dict[str, Value]) -> Value:
+        match field.kind:
+            case Integer() as kind:
+                return self._integer(field, kind, text, known)
+            case Flag():
+                return _YES.get(fold_name(text))
+            case Data(name="address"):
+                return self.home.find_address(text)
+            case Data(name=name) if name.startswith("program"):
+                from protocol.vm.program import NO_ACTOR
+
+                if text.startswith("0x"):
+                    return from_hex(text)
+                return b"" if text == NOTHING else self.read_program(text, None, NO_ACTOR)
+            case Data(name="hash"):
+                return bytes(32) if text == NOTHING else read_digest(text)
+            case Data(name="public key"):
+                return from_hex(text) if text.startswith("0x") else self.home.find_public_key(text)
+            case Data(name="memo") if not text.startswith("0x"):
+                return read_memo(text)
+            case Data():
+                return from_hex(text) if text.startswith("0x") else text.encode()
+            case Many() | Fields():
+                return kind_value(field.kind, msgspec.json.decode(text), self.home.chain().hrp, field.name)
+            case Anything(name="policy") if not text.lstrip().startswith(("[", "{")):
+                return single_key_policy(self.home.find_public_key(text))
+            case Anything():
+                return read_plain(msgspec.json.decode(text))
+            case _:
+                return unicodedata.normalize("NFC", text)
+
+    def _integer(self, field: Field, kind: Integer, text: str, known: dict[str, Value]) -> int:
+        if kind.name in AMOUNT_NAMES:
+            asset = self.asset(known.get("asset"))
+            if field.name == "cap" and isinstance(decimals := known.get("decimals"), int):
+                asset = Asset(0, str(known.get("symbol", "")), decimals)  # The call creates it.
+            return read_amount(text, asset.decimals, asset.symbol, may_be_zero=True)
+        text = straighten(text)
+        is_date = kind.name == "seconds" and re.fullmatch("20[2-9][0-9][01][0-9][0-3][0-9]", text)
+        if re.fullmatch("[0-9][0-9,]*", text) and not (is_date and _is_day(text)):
+            return read_number(text, name=field.name)
+        if kind.name == "asset" and not text:
+            return self.asset().number
+        if kind.name == "asset":
+            return {a.symbol: a.number for a in self._all_assets().values()}.get(text.upper(), -1)
+        if kind.name == "member":
+            return self.member(text)
+        if kind.name == "seconds":
+            return self.seconds(text)
+        if field.name in ("contract", "method"):
+            contract = known.get("contract")
+            if not isinstance(contract, int):
+                return find_contract(text).id
+            if (found := get_contract(contract)) is None:
+                raise ValueError(
+                    f"contract {contract} is not known here: give the number of its {field.name}"
+                )
+            return find_method(f"{found.name}.{text}").method.id
+        words = {word: number for number, word in words_of(kind, field.doc).items()}
+        if word := find_name(text, words) or find_name(f"{text}/{text}", words):  # ACT is short for ACT/ACT
+            return words[word]
+        raise ValueError("a whole number" if not words else f"one of {', '.join(words)}")
+
+    def seconds(self, text: str) -> int:
+        """Read a span such as 3d, a time from now on such as +3d, or a date of the co-op's calendar."""
+        span = _SPAN.fullmatch(straighten(text).replace("D", "d").replace("H", "h").replace("W", "w"))
+        if span:
+            return int(span[2]) * UNIT_SECONDS[_CHINESE_UNITS.get(span[3], span[3])] + (
+                self.now if span[1] else 0
+            )
+        return read_moment(text, self._offset_seconds, self.now)
+
+    def last_second(self, text: str) -> int:
+        """Read an end as `seconds` does; a day without a time belongs to it whole."""
+        return self.seconds(text) + (SECONDS_PER_DAY - 1 if _is_day(text) else 0)
+
+    def member(self, who: str) -> int:
+        """Return the number of a member that is named by name, address or number.
+
+        Raises:
+            NoMember: whoever it is has not applied.
+        """
+        if re.fullmatch("[0-9]+", straighten(who)):
+            return read_number(who)
+        address = self.home.find_address(who)
+        found = self.client.call("members_byAccount", account=self.home.write_address(address))["value"]
+        if found is None:
+            name = self.home.name_of(address)
+            why = Bilingual("{name} is no member yet.", "{name} 还不是社员。", name=name)
+            raise NoMember(
+                Bilingual("There is no such member.", "没有找到这位社员。"),
+                why,
+                Bilingual("apply with: coop apply", "请申请：coop apply"),
+                "cli.nothing",
+            )
+        return int(found["member"])
+
+    def asset(self, number: Value = None) -> Asset:
+        """Return an asset, or the usual one."""
+        assets = self._all_assets()
+        if isinstance(number, int) and number in assets:
+            return assets[number]
+        return self.usual_asset or next(iter(assets.values()))
+
+    def has_currencies(self) -> bool:
+        """Return whether the co-op has more than one asset."""
+        return len(self._all_assets()) > 1
+
+    def find_currency(self, fields: Sequence[Field], values: dict[str, Any]) -> int | None:
+        """Return the asset of the amounts in a record: the one it names, or that of its account or loan."""
+        if isinstance(
+            named := values.get("asset", values.get("depositAsset", values.get("deposit_asset"))), int
+        ):
+            return named
+        return find_currency(self.client, fields, values) if self.has_currencies() else None
+
+    def height(self) -> int:
+        """Return a height that the chain has reached in this run."""
+        self._all_assets()
+        return self._height
+
+    def show_amount(self, minor: int, asset_number: Value = None) -> str:
+        """Write an amount with its currency."""
+        asset = self.asset(asset_number)
+        is_yuan = is_chinese() and asset.symbol == "CNY" and len(self._assets) == 1
+        return format_amount(minor, asset.decimals, "元" if is_yuan else asset.symbol)
+
+    def find_asset(self, symbol: str) -> Asset:
+        """Return the asset of a symbol, or the first one of the chain when none is named.
+
+        Raises:
+            Failure: there is no such asset.
+        """
+        for asset in self._all_assets().values():
+            if straighten(symbol).upper() in ("", asset.symbol):
+                return asset
+        raise _refused(
+            Bilingual("there is no currency {symbol}", "没有币种 {symbol}", symbol=symbol[:20]),
+            Bilingual("see: coop query assets assets 0", "请看：coop query assets assets 0"),
+        )
+
+    def show_time(self, seconds: int) -> str:
+        """Write a time as the co-op's calendar and clocks show it."""
+        try:
+            at = datetime.datetime.fromtimestamp(seconds, self.zone)
+        except (ValueError, OverflowError, OSError):
+            return f"{seconds:,}"  # beyond the calendar
+        return say("{at:%Y-%m-%d %H:%M}", "{at.year}年{at.month}月{at.day}日 {at:%H:%M}", at=at)
+
+    def _all_assets(self) -> dict[int, Asset]:
+        if not self._assets:
+            answer = self.client.call("assets_assets", after=0)
+            self._height = answer.get("height", 0)
+            for item in answer["value"]:
+                number = int(item["asset"])
+                self._assets[number] = Asset(number, str(item["symbol"]), int(item["decimals"]))
+        return self._assets
+
+
+def _is_day(text: str) -> bool:
+    """Return whether a text names a day, and no time of it."""
+    try:
+        read_date(text, datetime.date.today())
+    except BadInput:
+        return False
+    return True
+
+
+def read_memo(text: str) -> bytes:
+    """Return the bytes of a memo.
+
+    Raises:
+        Failure: it is too long.
+    """
+    memo = text.encode()
+    if len(memo) > MEMO_BYTES_MAX:
+        why = Bilingual(
+            "a memo has at most {most} bytes, yours has {has:,}.",
+            "附言最多 {most} 字节，这条有 {has:,} 字节；一个汉字占 3 字节。",
+            most=MEMO_BYTES_MAX,
+            has=len(memo),
+        )
+        raise Failure(NOTHING_SIGNED, why, Bilingual("shorten it", "请写短一些"), "cli.long_memo", Exit.USAGE)
+    return memo
+
+
+def words_of(kind: Integer, doc: str) -> dict[int, str]:
+    """Return the words for the numbers of a field; nothing for plain numbers."""
+    if isinstance(kind, Named):
+        return kind.words
+    return find_plugin_words(kind, doc) if session.has_plugins else {}
+
+
+def pin_program(calls: tuple[Value, ...]) -> bytes:
+    """Return the bytes of a stored program that runs with today's versions of its contracts, or fails."""
+    from protocol.builtins import NEWEST
+
+    used: list[int] = sorted({call.contract.id for call in map(name_call, calls) if call})
+    versions = {number: session.contracts().by_id[number].version for number in used}
+    if any(number in versions for number, _ in NEWEST):
+        versions = dict.fromkeys(used, 1) | dict(session.ask_versions())
+    return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
+
+
+def split_call(text: str) -> list[str]:
+    """Split a call into its method and its arguments, as a shell does.
+
+    Raises:
+        Failure: it is empty, or a quote is not closed.
+    """
+    with suppress(ValueError):
+        if words := shlex.split(text):
+            return words
+    raise _refused(
+        Bilingual("a call is empty, or a quote in it is not closed", "有一项是空的，或引号没有配对"),
+        Bilingual("as in: 'shares.buy 1 5'", "例如：'shares.buy 1 5'"),
+    )
+
+
+def read_digest(text: str) -> bytes:
+    """Return a digest that is typed as 0x-hex, or that of a file, named as @FILE."""
+    return digest_file(Path(text[1:])) if text.startswith("@") else from_hex(text)
+
+
+def find_contract(name: str) -> "Contract":
+    """Return a contract by name.
+
+    Raises:
+        Failure: there is none.
+    """
+    found = get_contract(name)
+    if found is None:
+        close = join_messages(get_close_matches(name, sorted(session.contracts().by_name)))
+        raise _refused(
+            Bilingual("there is no contract {name}", "没有合约 {name}", name=name[:40]),
+            Bilingual("the closest: {close}", "相近的有：{close}", close=close)
+            if close
+            else Bilingual("see: coop call --help", "请看：coop call --help"),
+        )
+    return found
+
+
+def find_method(name: str) -> FoundMethod:
+    """Return `contract.method`, also as it is written in JSON.
+
+    Raises:
+        Failure: there is none.
+    """
+    contract = find_contract(name.partition(".")[0])
+    wanted = name.partition(".")[2]
+    for method in contract.methods:
+        if wanted in (method.name, camel(method.name)):
+            return FoundMethod(contract, method)
+    names = ", ".join(method.name for method in contract.methods)
+    raise _refused(
+        Bilingual(
+            "{name} has no method {wanted}",
+            "{name} 没有方法 {wanted}",
+            name=contract.name,
+            wanted=wanted[:40],
+        ),
+        Bilingual("it has: {names}", "可用：{names}", names=names),
+    )
+
+
+def explain_kind(kind: Kind) -> str:
+    """Say how a value of a kind is typed."""
+    match kind:
+        case Maybe(kind=inner):
+            return explain_kind(inner) + say(", or -", "，没有则写 -")
+        case Data(name="address"):
+            return say("a contact or an address", "联系人或账号")
+        case Data(name="hash"):
+            return say("0x-hex, or @FILE for the digest of a file", "0x 开头的校验码，或 @文件")
+        case Data(name=name) if name.startswith("program"):
+            return say("calls as in ", "要办的事，例如 ") + "'treasury.approve 3; assets.set_status CNY 1'"
+        case Integer(name=name) if name in AMOUNT_NAMES:
+            return say("an amount such as 25.50", "金额，例如 25.50")
+        case Integer(name="seconds"):
+            return say("3d, +3d from now, or a date", "3d、+3d（从现在起）或日期")
+        case Integer(name="member" | "asset" as name):
+            return say("{name}: number or name", "编号或名称", name=name)
+        case Many() | Fields() | Anything():
+            return f"JSON of {kind.name[:60]}"
+        case Integer():
+            return say("{kind.name}", "{kind.low:,} 到 {kind.high:,} 的整数", kind=kind)
+        case Flag():
+            return say(kind.name, "是或否")
+        case _:
+            return kind.name
+
+
+def read_plain(value: Any) -> Value:
+    """Return a value of JSON as one of a program: lists become tuples, 0x-hex bytes."""
+    if isinstance(value, float | dict):
+        raise ValueError("a whole number")
+    if isinstance(value, list):
+        return tuple([read_plain(item) for item in value])
+    return from_hex(value) if isinstance(value, str) and value.startswith("0x") else value
+
+
+def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:
+    """Refuse a text that is no value of its field; the causes and texts of the schemas are English."""
+    why = Bilingual(
+        "{name}: {text!r} is no {kind}{cause}",
+        "参数 {name} 不能是 {text!r}",
+        name=field.name,
+        text=text[:60],
+        kind=kind.name,
+        cause=cause,
+    )
+    return _refused(why, verbatim(field.doc or "see: coop call --help", f"请填写：{explain_kind(kind)}"))
+
+
+def _refused(why: Bilingual, how: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("This cannot be sent.", "无法发送。"),
+        SENTENCE(text=why),
+        how,
+        "cli.usage",
+        Exit.USAGE,
+    )

@@ -1,0 +1,396 @@
+"""Calls and events in words: in English by the names of their schemas, in Chinese as whole sentences.
+
+A call shows all its arguments, since it is read before a signature. The sentences stand at the
+declarations; what has none, as the calls of a plugin, is written by its schema. What loads all contracts
+is imported where it is used.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Final
+
+from node.cli.member.member_session import is_chinese, say, session
+from node.client.arguments import Words
+from node.client.describe.values import (
+    SPAN_SECONDS_MAX,
+    find_word,
+    name_of,
+    quote,
+    show_day,
+    show_field,
+    show_percent,
+    show_role,
+    show_value,
+)
+from node.client.instructions import list_calls, name_call, unwrap
+from node.client.json_values import camel, from_hex, kind_json, kind_value, plain_json
+from node.client.known_contracts import BUILTIN_NAMES, get_contract
+from node.client.lookups import find_title, try_asking
+from node.common.amounts import format_amount
+from node.common.i18n.sentences import fill_gaps, join, list_gaps, load_table
+from node.common.i18n.vocabulary import reword
+from node.common.journal.memo_text import show_line
+from protocol.addresses import parse_address
+from protocol.codec import Value
+from protocol.contracts.policies import LeafTag
+from protocol.contracts.voting.records import ProposalState, Vote
+from protocol.errors import Rejected
+from protocol.types import Address
+from protocol.vm.contract import Contract, EventType, Method
+from protocol.vm.declare import DeclaredMethod
+from protocol.vm.events import DeclaredEvent
+from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text, bare
+from protocol.vm.program import TAG_RESULT
+
+PROGRAM_DEPTH_MAX: Final = 2
+"""Programs inside of programs that are put into words; a deeper one is shown as bytes."""
+
+_PPM_PER_BP: Final = 100
+_SPANS: Final = ((86_400, "天"), (3_600, "小时"), (60, "分钟"), (1, "秒"))
+_NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
+_SUMS: Final = {
+    ("members", "feePaid"): ("amount", "The entry fee is {sum}.", "入社费为 {sum}。"),
+    ("shares", "bought"): ("paid", "The shares cost {sum}.", "股金共 {sum}。"),
+    ("savings", "moved"): ("paidOut", "You get {sum}.", "您将收到 {sum}。"),
+}
+_DAY_FIELDS: Final = (
+    "day",
+    "until",
+    "until_day",
+    "anchor_day",
+    "holidays",
+    "joined",
+    "since",
+    "opened",
+    "matures",
+    "start",
+    "due_day",
+    "first_day",
+    "last_day",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class _Piped:
+    """An argument that is known only when the program runs, such as the result of an earlier call."""
+
+    reference: Any
+
+
+def describe_call(call: Value, words: Words, signer: Address | None = None, depth: int = 0) -> str:
+    """Write a call on one line; what is not known here is written as plain values.
+
+    Args:
+        signer: who reads it; a sentence names the account that acts only when it is another.
+        depth: how many programs stand around it.
+    """
+    match call:
+        case (0, _, _, terms):
+            return _say_condition(plain_json(terms))
+        case (int(contract_id), int(method_id), _, tuple(arguments)):
+            if (found := name_call(call)) is None:
+                return f"{contract_id}.{method_id} {plain_json(arguments)}"
+        case _:
+            return str(plain_json(call))
+    contract, method = found.contract, found.method
+    values, hrp = dict[str, Any](), session.home.chain().hrp
+    for field, argument in zip(method.arguments, arguments, strict=True):
+        value = unwrap(argument)
+        is_literal = field.kind.holds(value) and not (isinstance(argument, tuple) and value is argument)
+        values[camel(field.name)] = (
+            kind_json(field.kind, value, hrp) if is_literal else _Piped(plain_json(value))
+        )
+    return _describe(contract, method, values, words, signer, depth)
+
+
+def describe_told_call(call: dict[str, Any], words: Words) -> str:
+    """Write a call that JSON-RPC has told by name."""
+    if (call["contract"], call["method"]) == ("kernel", "assert"):
+        return _say_condition(call["arguments"])
+    contract, given = get_contract(call["contract"]), call["arguments"]
+    method = (
+        next((m for m in contract.methods if camel(m.name) == call["method"]), None) if contract else None
+    )
+    if contract is None or method is None or not isinstance(given, dict):
+        return f"{call['contract']}.{call['method']} {given}"
+    values = dict(given)
+    for field in method.arguments:
+        key = camel(field.name)
+        try:
+            kind_value(field.kind, given[key], session.home.chain().hrp, key)
+        except (Rejected, KeyError):
+            values[key] = _Piped(given.get(key))
+    return _describe(contract, method, values, words, None, 0)
+
+
+def _say_condition(terms: Any) -> str:
+    return say("kernel.assert {terms}", "核对一项条件：{terms}。", terms=terms)
+
+
+def _describe(
+    contract: Contract,
+    method: Method,
+    values: dict[str, Any],
+    words: Words,
+    signer: Address | None,
+    depth: int,
+) -> str:
+    if spoken := _say_in_module(contract.name, method, values, words, signer):
+        return spoken
+    record = _Record(values, words, words.find_currency(method.arguments, values), depth)
+    sentence = _find_sentence(method)
+    if not sentence:
+        return f"{contract.name}.{method.name}: {record.list_fields(method.arguments)}"
+    told, said = list_gaps(sentence), record.fill(sentence, method.arguments)
+    name = method.arguments[method.owner_at].name if method.owner_at >= 0 else ""
+    if name not in told and isinstance(address := values.get(camel(name)), str):
+        if (owner := parse_address(address)[1]) != signer:
+            said = join("由", name_of(owner), said)
+        told.append(name)
+    if not words.has_currencies():
+        told.append("asset")
+    rest = [f for f in method.arguments if f.name not in told and values[camel(f.name)] not in _NOTHING]
+    return f"{said}。{record.list_fields(rest)}。" if rest else f"{said}。"
+
+
+def _say_in_module(
+    name: str, what: Method | EventType, values: dict[str, Any], words: Words, signer: Address | None = None
+) -> str | None:
+    """Say a call or an event in its module's words; None for a builtin, or when a value is not known."""
+    if name in BUILTIN_NAMES.values():
+        return None
+    from node.client.describe.module_context import find_wording, open_speaker
+
+    wording = find_wording(name)
+    if wording is None or any(isinstance(value, _Piped) for value in values.values()):
+        return None
+    fields = what.arguments if isinstance(what, Method) else what.fields
+    try:
+        plain: Any = kind_value(Fields(fields), values, session.home.chain().hrp, "")
+    except Rejected:
+        return None
+    speaker = open_speaker(wording.module, words)
+    return speaker.call(what, plain, signer) if isinstance(what, Method) else speaker.event(what, plain)
+
+
+def describe_event(event: dict[str, Any], words: Words, time: int | None = None) -> str:
+    """Write an event on one line, with names for addresses and amounts as people read them.
+
+    Args:
+        time: when it happened, Unix seconds; just now without it.
+    """
+    declared, values = _find_event(event), event["fields"]
+    if declared is None or not isinstance(values, dict):
+        return f"{event['contract']}.{event['event']} {values}"
+    if spoken := _say_in_module(event["contract"], declared, values, words):
+        return spoken
+    name = f"{event['contract']}.{declared.name}"
+    if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
+        return ballot
+    asset = words.find_currency(declared.fields, values)
+    if sentence := _find_sentence(declared):
+        sentence = _find_case(name, values) or sentence
+        return _Record(values, words, asset).fill(sentence, declared.fields).removesuffix("。") + "。"
+    shown = [
+        show_field(f, values, words, asset) for f in declared.fields if values[camel(f.name)] is not None
+    ]
+    return f"{name}: {', '.join(shown)}"
+
+
+def _find_case(event: str, values: dict[str, Any]) -> str | None:
+    """Return the Chinese for a usual case of an event, where it has a sentence of its own."""
+    match event, values:
+        case "savings.moved", {"paidIn": "0"}:
+            return "已从{account}取出{paid_out}"
+        case "savings.moved", {"paidOut": "0"}:
+            return "已向{account}存入{paid_in}"
+        case "voting.changed", {"state": state} if state == ProposalState.OPEN:
+            return "{proposal}已交付讨论，{time}开始投票"
+    return None
+
+
+def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | None:
+    """Write what is no choice: the contract books a sealed ballot as abstain, and a ranking as yes."""
+    proposal = (
+        {} if cast["choice"] == Vote.NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
+    )
+    if proposal and proposal["kind"] != "program":
+        return say(
+            "voting.cast: proposal {proposal}, member {member}, a paper",
+            "{member} 号社员已对 {proposal} 号提案投票。",
+            **cast,
+        )
+    if (
+        proposal
+        and proposal["policy"]["sealed"]
+        and cast["choice"] == Vote.ABSTAIN
+        and time < proposal["ends"]
+    ):
+        return say(
+            "voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}",
+            "{member} 号社员已对 {proposal} 号提案投密封票，还没有计票。",
+            **cast,
+        )
+    return None
+
+
+def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
+    """Say from a trial what the call does not: what is paid for shares, what follows in a module."""
+    for event in events:
+        if (declared := _find_event(event)) is None:
+            continue
+        if spoken := _say_in_module(event["contract"], declared, event["fields"], words):
+            yield say("It would follow: ", "（试算）") + spoken
+        elif found := _SUMS.get((event["contract"], event["event"])):
+            key, english, chinese = found
+            if minor := int(event["fields"][key]):
+                asset = words.find_currency(declared.fields, event["fields"])
+                yield say(english, chinese, sum=words.show_amount(minor, asset))
+
+
+def _find_event(event: dict[str, Any]) -> EventType | None:
+    contract = get_contract(event["contract"])
+    return next((e for e in contract.events if camel(e.name) == event["event"]), None) if contract else None
+
+
+def say_code(code: int) -> str:
+    """Return the sentence for the code of a failure, with its number."""
+    from node.common.error_catalog import by_code, fill
+
+    what = fill(by_code(code), session.terminal.language, {}).what
+    return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
+
+
+def say_method(contract: Contract, method: Method) -> str:
+    """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
+    from node.client.describe.module_context import find_wording
+
+    if is_chinese() and (wording := find_wording(contract.name)):
+        return wording.purpose(method)
+    sentence = _find_sentence(method)
+    return fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)}) if sentence else method.doc
+
+
+def say_purpose(contract: Contract) -> str:
+    """Say what a contract is for; the text of a builtin's later version says only what changes."""
+    from protocol.builtins import FIRST_VERSIONS
+
+    first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
+    return say("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
+
+
+def _find_sentence(declared: Method | EventType) -> str:
+    return declared.zh if isinstance(declared, DeclaredMethod | DeclaredEvent) and is_chinese() else ""
+
+
+@dataclass(frozen=True, slots=True)
+class _Record:
+    """The values of one call or event, as JSON-RPC writes them, and the asset that its amounts are of."""
+
+    values: dict[str, Any]
+    words: Words
+    asset: int | None
+    depth: int = 0
+
+    def fill(self, sentence: str, fields: Sequence[Field]) -> str:
+        """Put the fields that a sentence names into it."""
+        gaps = list_gaps(sentence)
+        shown = {field.name: self._show(field) for field in fields if field.name in gaps}
+        if "code" in shown:
+            shown["code"] = say_code(self.values["code"])
+        return fill_gaps(sentence, shown)
+
+    def list_fields(self, fields: Sequence[Field]) -> str:
+        """Write fields, each after its name."""
+        if not is_chinese():
+            return ", ".join(f"{_name_field(field)} {self._show(field)}" for field in fields)
+        names = load_table("contracts")["fields"]
+        return "，".join(f"{reword(names.get(f.name, f.name))}：{self._show(f)}" for f in fields)
+
+    def _show(self, field: Field) -> str:
+        kind, key = bare(field.kind), camel(field.name)
+        match kind, value := self.values[key]:
+            case _, _Piped([tag, int(step)]) if tag == TAG_RESULT and not is_chinese():
+                return f"the result of call {step + 1}"
+            case _, _Piped(reference):
+                return say("{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference)
+            case Many(kind=inner), list():
+                items = [replace(self, values={**self.values, key: item}) for item in value]
+                shown = [item._show(Field(field.name, inner)) for item in items]
+                return ("、".join(shown) or "无") if is_chinese() else f"[{', '.join(shown)}]"
+            case Fields(fields=fields), dict():
+                inside = replace(self, values=value, asset=value.get("asset", self.asset))
+                return say("({fields})", "（{fields}）", fields=inside.list_fields(fields))
+            case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
+                return format_amount(int(value), self.values["decimals"], show_line(self.values["symbol"]))
+            case Integer() as integer, int():
+                said = find_word(field, self.values) or self._show_number(field.name, integer.name, value)
+            case Data(name=name), str() if name.startswith("program"):
+                said = self._show_program(from_hex(value))
+            case Data(name="public key"), str():
+                said = value  # Whole: another key with the same beginning is quickly made.
+            case Text(name=name), str() if is_chinese():
+                said = show_role(value) if name == "role" else quote(value)
+            case _, list() if kind.name == "policy" and is_chinese():
+                said = _say_policy(value)
+            case _:
+                said = None
+        return said or show_value(kind, value, self.words, self.asset)
+
+    def _show_number(self, name: str, kind: str, number: int) -> str | None:
+        if name.endswith("_bp"):
+            return show_percent(number * _PPM_PER_BP)
+        if name.endswith("_ppm") or "ppm" in kind:
+            return show_percent(number)
+        if name in _DAY_FIELDS and kind == "u32":
+            return show_day(number) if number else say("-", "无")
+        if (name, number) == ("year", 0):
+            return say("this one", "本年")
+        if name in ("year", "class") and kind != "share class":
+            return str(number)
+        title = find_title(self.words.client, kind, number)
+        if not is_chinese():
+            return f"{number} {quote(title)}" if title else None
+        if kind == "seconds" and number <= SPAN_SECONDS_MAX:
+            return (
+                next(f"{number // size:,} {unit}" for size, unit in _SPANS if number % size == 0)
+                if number
+                else "无"
+            )
+        called = load_table("contracts")["kinds"].get(kind)
+        return (
+            None if called is None else fill_gaps(called, {"": str(number)}) + (quote(title) if title else "")
+        )
+
+    def _show_program(self, raw: bytes) -> str | None:
+        if not raw:
+            return say("-", "无")
+        try:
+            calls = list_calls(raw) if self.depth < PROGRAM_DEPTH_MAX else ()
+        except Rejected:
+            return None
+        said = [describe_call(call, self.words, depth=self.depth + 1) for call in calls]
+        return "".join(said).removesuffix("。") if is_chinese() or not said else f"({'; '.join(said)})"
+
+
+def _name_field(field: Field) -> str:
+    return field.name.removesuffix("_bp").removesuffix("_ppm").replace("_", " ")
+
+
+def _say_policy(tree: Any) -> str:
+    """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
+    match tree:
+        case [1, [[LeafTag.KEY, str(key), 1]]]:
+            return f"只认密钥 {show_line(key)}"
+        case [int(threshold), list(leaves)]:
+            return f"签名满 {threshold} 份有效（{'、'.join(map(_say_policy, leaves))}）"
+        case [LeafTag.KEY, str(key), int(weight)]:
+            return f"密钥 {show_line(key)} 算 {weight} 份"
+        case [LeafTag.ACCOUNT, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
+            return join(name_of(Address(from_hex(address))), f"算 {weight} 份")
+        case [LeafTag.ROLE, str(role), int(weight)]:
+            return f"{show_role(role)}算 {weight} 份"
+        case [LeafTag.TREE, threshold, leaves, int(weight)]:
+            return f"{_say_policy([threshold, leaves])}算 {weight} 份"
+    return repr(tree)

@@ -1,0 +1,92 @@
+"""The error message for a failed receipt: rule, limit and actual value as people read them."""
+
+from typing import Any, Final
+
+from node.cli.member.member_session import say, session
+from node.client.arguments import Words
+from node.client.describe.error_values import say_bounds
+from node.client.describe.module_context import NodeBooks
+from node.client.describe.values import SPAN_SECONDS_MAX, name_of, show_bytes, show_choice
+from node.common.failure import Failure, failure_of_entry
+from node.common.rpc_errors import failure_of_receipt, room_left, say_bound
+from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.contracts.audit.records import FindingState
+from protocol.contracts.ledger.accounts import HoldState
+from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.members.status import STEPS
+from protocol.contracts.multisig.records import PendingState
+from protocol.contracts.opening import BookState
+from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.records import ProductKind
+from protocol.contracts.sched import JobState
+from protocol.contracts.security.records import CollateralState, GuaranteeState
+from protocol.contracts.surplus.records import PlanState
+from protocol.contracts.treasury.records import PaymentState
+from protocol.contracts.voting.records import ProposalState
+from protocol.money import date_from_days
+from protocol.types import Address
+from protocol.vm.kinds import Choice
+
+_RULES_OF_STATES: Final = {
+    BookState: "opening.state",
+    CollateralState: "security.for_sale security.pledged",
+    FindingState: "audit.state",
+    GuaranteeState: "security.offered security.substitute",
+    HoldState: "ledger.hold_resolved",
+    JobState: "sched.quarantined",
+    LoanStatus: "lending.status",
+    MemberStatus: "lending.standing members.attest_kyc members.estate_open members.open_estate "
+    "members.pay_fee savings.deposit savings.open savings.owner security.guarantor shares.buy shares.refund "
+    "shares.request voting.candidate voting.delegate voting.proposer voting.sponsor "
+    + " ".join(f"members.{step}" for step in STEPS),
+    PaymentState: "treasury.approve treasury.pay treasury.reject",
+    PendingState: "multisig.open",
+    PlanState: "surplus.state",
+    ProposalState: "voting.candidacy voting.close voting.draft voting.leave voting.open voting.opening "
+    "voting.veto voting.withdraw",
+}
+STATE_RULES: Final = {rule: states for states, rules in _RULES_OF_STATES.items() for rule in rules.split()}
+"""Rules whose limit and actual value are named numbers."""
+_OF_PRODUCT: Final = ("savings.notice", "savings.term")
+_KIND_NAMES: Final[dict[type[Choice], str]] = {
+    FindingState: "finding state",
+    LoanStatus: "loan status",
+    MemberStatus: "status",
+}
+
+
+def failure_of(receipt: dict[str, Any], words: Words) -> Failure:
+    """Return the three lines for a receipt of a program that failed: rule, limit, actual value."""
+    decoded: Receipt = decode_receipt(bytes.fromhex(str(receipt["raw"])[2:]))
+    failure = failure_of_receipt(decoded, session.contracts())
+    params, reason = dict(failure.params), decoded.reason
+    if reason is not None:
+        shown = {"limit": show_bound(reason.rule, room_left(reason.limit), words)}
+        shown["actual"] = shown["asked"] = show_bound(reason.rule, reason.actual, words)
+        if decoded.code == SavingsError.KIND and isinstance(reason.limit, int) and reason.rule in _OF_PRODUCT:
+            limit, actual = (_show_kind_or_day(value) for value in (reason.limit, reason.actual))
+            shown = {"limit": limit, "actual": actual}
+        params.update(shown | say_bounds(decoded.code, reason, NodeBooks(words), session.terminal.language))
+    return failure_of_entry(failure.entry, session.terminal.language, params)
+
+
+def _show_kind_or_day(value: Any) -> str:
+    """Write what does not fit a savings product: its kind, or a day before the end of its term."""
+    word = ProductKind.words().get(value)
+    return show_choice("", word) if word else "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
+
+
+def show_bound(rule: str, value: int | str | bytes | None, words: Words) -> str:
+    """Write the limit of a rule, or what was found instead, as people read it."""
+    if isinstance(value, bytes) and len(value) == len(Address(bytes(20))):
+        return name_of(Address(value))
+    if isinstance(value, bytes):
+        return show_bytes(value)
+    if (states := STATE_RULES.get(rule)) and isinstance(value, int) and value in states.words():
+        return show_choice(_KIND_NAMES.get(states, ""), states.words()[value])
+    if said := say_bound(rule, value, words.show_amount):
+        return said.replace(" %", say(" %", "%"))
+    if isinstance(value, int) and value > SPAN_SECONDS_MAX:
+        return words.show_time(value)
+    return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)

@@ -1,0 +1,70 @@
+"""OFX 2.2: the statement of one account, as programs for personal finance import it.
+
+An entry's `FITID` is its sequence in the account, so statements that overlap book nothing twice.
+"""
+
+import datetime
+import xml.etree.ElementTree as ET
+from typing import Final
+
+from node.client.exports.bank_xml import add, clean_text, compute_identity, name_currency
+from node.client.exports.descriptions import SAVINGS_CLASSES, name_party, tell_purpose
+from node.common.journal.model import AccountExport, Place, write_amount
+from node.common.journal.postings import asset_of, class_of
+
+_HEAD: Final = (
+    '<?xml version="1.0" encoding="UTF-8" standalone="no"?>\n'
+    '<?OFX OFXHEADER="200" VERSION="220" SECURITY="NONE" OLDFILEUID="NONE" NEWFILEUID="NONE"?>\n'
+)
+_HOUR_SECONDS: Final = 3_600
+
+
+def write_account(export: AccountExport, place: Place) -> str:
+    """Write the statement of one account."""
+    asset = place.asset(asset_of(export.account))
+    begin, end = place.find_period(export.days, export.postings)
+    document = ET.Element("OFX")
+    sign_on = add(document, "SIGNONMSGSRSV1/SONRS")
+    _add_success(sign_on)
+    add(sign_on, "DTSERVER", _write_time(place.time, place))
+    add(sign_on, "LANGUAGE", place.say("ENG", "ZHO"))
+    response = add(document, "BANKMSGSRSV1/STMTTRNRS")
+    add(response, "TRNUID", "0")
+    _add_success(response)
+    statement = add(response, "STMTRS")
+    add(statement, "CURDEF", name_currency(asset))
+    account = add(statement, "BANKACCTFROM")
+    add(account, "BANKID", compute_identity(place.genesis_hash, 9))
+    add(account, "ACCTID", compute_identity(place.genesis_hash + export.account, 22))
+    add(account, "ACCTTYPE", "SAVINGS" if class_of(export.account) in SAVINGS_CLASSES else "CHECKING")
+    entries = add(statement, "BANKTRANLIST")
+    add(entries, "DTSTART", _write_time(begin, place))
+    add(entries, "DTEND", _write_time(end + 1, place))  # Where the next statement begins.
+    for posting in export.postings:
+        entry = add(entries, "STMTTRN")
+        add(entry, "TRNTYPE", "CREDIT" if posting.signed >= 0 else "DEBIT")
+        add(entry, "DTPOSTED", _write_time(posting.time, place))
+        add(entry, "TRNAMT", write_amount(posting.signed, asset.decimals))
+        add(entry, "FITID", str(posting.sequence))
+        add(entry, "NAME", clean_text(name_party(posting.contra, place), 32))
+        add(entry, "MEMO", clean_text(tell_purpose(posting, place), 255))
+    balance = add(statement, "LEDGERBAL")
+    add(balance, "BALAMT", write_amount(export.closing, asset.decimals))
+    add(balance, "DTASOF", _write_time(end, place))
+    ET.indent(document)
+    return _HEAD + ET.tostring(document, encoding="unicode") + "\n"
+
+
+def _add_success(parent: ET.Element) -> None:
+    status = add(parent, "STATUS")
+    add(status, "CODE", "0")
+    add(status, "SEVERITY", "INFO")
+
+
+def _write_time(time: int, place: Place) -> str:
+    """Write a moment in a zone of whole hours in which it is the same day: readers differ on +5.30."""
+    hours = place.utc_offset_seconds // _HOUR_SECONDS
+    clock = datetime.datetime.fromtimestamp(time + hours * _HOUR_SECONDS, datetime.UTC)
+    if clock.date().isoformat() != place.day(time):
+        hours, clock = hours + 1, clock + datetime.timedelta(hours=1)
+    return f"{clock:%Y%m%d%H%M%S}.000[{hours:+d}:LOC]"

@@ -1,0 +1,49 @@
+"""Add details from receipts to postings: a payment's memo, and the reversal of a loan payment."""
+
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from itertools import groupby
+from operator import attrgetter
+
+from node.common.journal.postings import Posting, asset_of, owner_of
+from protocol.chain.receipt import Receipt
+from protocol.codec import Value
+from protocol.contracts.assets.payments import Transferred
+from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.lending.events import Reversed
+
+
+def add_remarks(
+    postings: Iterable[Posting], find_receipt: Callable[[int, int], Receipt | None]
+) -> Iterator[Posting]:
+    """Yield postings with what their receipts say.
+
+    Args:
+        postings: in their order, from the first of a transaction on: equal payments differ by place alone.
+        find_receipt: by height and index.
+    """
+    for (height, index), group in groupby(postings, attrgetter("height", "index")):
+        together = list(group)
+        may_say_more = height and any(
+            posting.code in (PostingCode.PAYMENT, PostingCode.LOAN_MOVED) for posting in together
+        )
+        receipt = find_receipt(height, index) if may_say_more else None
+        yield from together if receipt is None else _read_receipt(together, receipt)
+
+
+def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting]:
+    memos: dict[tuple[Value, ...], deque[bytes]] = defaultdict(deque)
+    reversed_loans = [found.loan for found in Reversed.find_all(receipt.events)]
+    for paid in Transferred.find_all(receipt.events):
+        memos[paid.from_, paid.to, paid.asset, paid.amount].append(paid.memo or b"")
+    for posting in postings:
+        waiting = memos[
+            owner_of(posting.debit), owner_of(posting.credit), asset_of(posting.account), posting.amount
+        ]
+        if posting.code == PostingCode.PAYMENT and waiting and (memo := waiting.popleft()):
+            yield replace(posting, memo=memo, receipt_id=receipt.tx_id)
+        elif posting.code == PostingCode.LOAN_MOVED and int.from_bytes(posting.ref, "big") in reversed_loans:
+            yield replace(posting, is_reversal=True, receipt_id=receipt.tx_id)
+        else:
+            yield posting

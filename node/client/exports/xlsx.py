@@ -1,0 +1,80 @@
+"""Workbooks (xlsx): headings in the first row, amounts as numbers, days as dates, and never a formula."""
+
+import io
+from collections.abc import Sequence
+from decimal import Decimal
+from typing import Any, Final
+
+from openpyxl import Workbook
+from openpyxl.cell import WriteOnlyCell
+from openpyxl.styles import Font
+from openpyxl.utils import get_column_letter
+
+from node.client.exports.bank_xml import clean_text
+from node.client.exports.report_table import Cell, Figure, Table, safe_text, tabulate_account
+from node.common.journal.model import AccountExport, Place
+
+DIGITS_MAX: Final = 15
+"""That a spreadsheet keeps of a number; a longer one is written as text."""
+SHEET_ROWS_MAX: Final = 1_048_575
+"""Below the headings; a longer table goes on in further sheets."""
+_CELL_CHARS: Final = 32_767
+_WIDE: Final = ("name", "description", "memo", "account", "contra", "party", "member", "product", "line")
+
+
+def write_table(table: Table, place: Place, about: Sequence[tuple[str, Cell]] = ()) -> bytes:
+    """Write a table, and a last sheet that says where it is from.
+
+    Args:
+        about: further lines of that sheet.
+    """
+    book, say = Workbook(write_only=True), place.say
+    sheet = _add_sheet(book, table, place)
+    for at, row in enumerate(table.rows):
+        if at and not at % SHEET_ROWS_MAX:
+            sheet = _add_sheet(book, table, place)
+        sheet.append([_make_cell(sheet, value) for value in row])
+    sheet = book.create_sheet(say("About", "说明"))
+    sheet.column_dimensions["A"].width = sheet.column_dimensions["B"].width = 28
+    lines: list[tuple[str, Cell]] = [
+        (say("chain", "账本"), place.name),
+        (say("height", "区块"), place.height),
+    ]
+    for line in (*lines, (say("as of", "截至"), place.timestamp(place.time)), *about):
+        sheet.append([_make_cell(sheet, value) for value in line])
+    data = io.BytesIO()
+    book.save(data)
+    return data.getvalue()
+
+
+def write_account(export: AccountExport, place: Place) -> bytes:
+    """Write the postings of one account with their running balance."""
+    about = [(place.say("account", "账户"), place.account(export.account))]
+    return write_table(tabulate_account(export, place), place, about)
+
+
+def _add_sheet(book: Any, table: Table, place: Place) -> Any:
+    sheet = book.create_sheet(f"{table.title} {len(book.worksheets) + 1}" if book.worksheets else table.title)
+    sheet.freeze_panes = "A2"
+    for number, column in enumerate(table.columns, 1):
+        sheet.column_dimensions[get_column_letter(number)].width = 34 if column.key in _WIDE else 18
+    headings = [_make_cell(sheet, place.say(one.key.replace("_", " "), one.zh)) for one in table.columns]
+    for heading in headings:
+        heading.font = Font(bold=True)
+    sheet.append(headings)
+    return sheet
+
+
+def _make_cell(sheet: Any, value: Cell) -> Any:
+    digits = value.minor if isinstance(value, Figure) else value
+    if isinstance(digits, int) and abs(digits) >= 10**DIGITS_MAX:
+        value = str(value)
+    if isinstance(value, Figure):
+        cell = WriteOnlyCell(sheet, Decimal(str(value)))
+        cell.number_format = "#,##0" + ("." + "0" * value.decimals if value.decimals else "")
+    elif isinstance(value, str):
+        cell = WriteOnlyCell(sheet, clean_text(safe_text(value), _CELL_CHARS))
+        cell.data_type = "s"  # or `#N/A` would be an error
+    else:
+        return value
+    return cell

@@ -1,0 +1,130 @@
+"""The gateways that a member's program knows: it asks the first that is ready, and the next when that fails.
+
+A transaction is signed once: whoever is asked next gets the same one, and the chain takes it once.
+"""
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Final, NamedTuple
+
+from node.client.rpc import RpcClient
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+
+LOOK_SECONDS: Final = 10.0
+"""How long a gateway may take to say how it is."""
+
+
+class Look(NamedTuple):
+    """What a gateway says of its node."""
+
+    genesis_hash: str
+    operator: str
+    version: str
+    height: int
+    is_ready: bool
+
+
+def look_at(client: RpcClient) -> Look:
+    """Ask a gateway which chain its node follows, and how it is.
+
+    Raises:
+        Failure: it does not answer.
+    """
+    client.timeout = LOOK_SECONDS
+    info, status = client.call("node_getInfo"), client.call("node_getStatus")
+    return Look(
+        str(info["genesisHash"]),
+        str(status["operator"]),
+        str(status["version"]),
+        int(status["height"]),
+        bool(status["ready"]),
+    )
+
+
+class Gateways:
+    """The gateways of one run of the program.
+
+    Args:
+        urls: in the order in which they are asked.
+        open_client: makes a client of one of them.
+        genesis_hash: of the chain that this program is pinned to, as 0x-hex.
+    """
+
+    def __init__(
+        self, urls: Sequence[str], open_client: Callable[[str], RpcClient], genesis_hash: str
+    ) -> None:
+        self._left = list(urls)
+        self._open_client = open_client
+        self._genesis_hash = genesis_hash
+        # Who knows one gateway has no choice, and need not ask first how it is.
+        self._is_chosen = len(urls) == 1
+
+    def client(self) -> RpcClient:
+        """Return a client of the first that is ready; when none is, of the first that answers.
+
+        Raises:
+            Failure: none answers, or none serves the chain of this program.
+        """
+        if not self._is_chosen:
+            self._choose()
+        url = self._left[0]
+        client = self._open_client(url)
+        client.find_spare = partial(self._find_spare, url)
+        return client
+
+    def _find_spare(self, failed: str) -> RpcClient | None:
+        """Leave a gateway for the rest of this run; return a client of another one, if one answers."""
+        if self._left == [failed]:
+            return None
+        if failed in self._left:
+            self._left.remove(failed)
+            self._is_chosen = False
+        try:
+            return self.client()
+        except Failure:
+            return None
+
+    def _choose(self) -> None:
+        """Bring the gateway to be asked to the front, and leave those that are of no use."""
+        usable: list[str] = []
+        failure: Failure | None = None
+        for place, url in enumerate(self._left):
+            try:
+                look = look_at(self._open_client(url))
+                check_chain(url, look.genesis_hash, self._genesis_hash)
+            except Failure as refusal:
+                failure = refusal
+                continue
+            if look.is_ready:
+                usable = [url, *usable, *self._left[place + 1 :]]
+                break
+            usable.append(url)
+        if not usable:
+            assert failure is not None, "there is at least one"
+            raise failure
+        self._left, self._is_chosen = usable, True
+
+
+def check_chain(url: str, served: str, pinned: str) -> None:
+    """Refuse a gateway whose chain is not the one of this program, by their genesis hashes.
+
+    Raises:
+        Failure: `member.other_chain`.
+    """
+    if served != pinned:
+        raise Failure(
+            Bilingual(
+                "Not connected: this node serves another chain than yours.", "未连接：这个节点属于另一本账。"
+            ),
+            Bilingual(
+                "{url} has another genesis; a wrong node would look like this.",
+                "{url} 的创世与这里的不同；连错节点就会是这样。",
+                url=url,
+            ),
+            Bilingual(
+                "check the address; to change the chain on purpose: coop connect URL --replace",
+                "请核对地址；如确要换一本账：coop connect URL --replace",
+            ),
+            "member.other_chain",
+        )

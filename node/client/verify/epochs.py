@@ -1,0 +1,402 @@
+"""The epochs that a member has verified, and the detection of forks and rollbacks against them.
+
+Each step from one epoch to the next is a final header that names the next record (`protocol/light.py`). What
+was proved once is kept: a node that later shows another history has at least one quorum that signed twice,
+and the names of those are said. A step from BFT back to Raft is refused until its owner accepts it, however
+well it is certified: Raft bears no liar. It knows neither network nor files.
+
+*Source*: docs/internals/consensus.md#m4, #return-to-raft, #sync, #evidence.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+import msgspec
+
+from node.client.verify.fork import Fork
+from node.common.failure import Failure
+from node.common.i18n.message import Bilingual
+from protocol import codec
+from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
+from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, Certificate, decode_certificate
+from protocol.chain.conviction import compare_certificates
+from protocol.chain.genesis import Genesis
+from protocol.chain.restart import is_restart
+from protocol.chain.validators import EPOCH_BYTES_MAX, EngineKind, EpochRecord, read_epoch
+from protocol.errors import Code, Rejected
+from protocol.light import Trust, cross_epoch, trust_genesis, verify_header
+from protocol.types import Hash32, Height
+
+EPOCHS_MAX: Final = 10_000
+HASH_BYTES: Final = 32
+HEADERS_KEPT_MAX: Final = 32
+"""The last headers that were proved are remembered: another final one of such a height is a fork."""
+
+
+class Seal(msgspec.Struct, frozen=True):
+    """The end of an epoch: its last header, the certificate of that, and the record that follows."""
+
+    header: str
+    certificate: str
+    record: str
+
+
+class Seen(msgspec.Struct, frozen=True, rename="camel"):
+    """What a member's folder remembers of a chain: its seals, the newest header and the last ones that were
+    proved, what the owner accepted."""
+
+    seals: list[Seal]
+    newest: tuple[str, str] | None = None
+    accepted_raft: list[int] = []
+    accepted_restarts: list[str] = []
+    headers: list[tuple[str, str]] = []
+
+
+@dataclass(frozen=True, slots=True)
+class Proof:
+    """A header and the votes that made it final."""
+
+    header: Header
+    certificate: Certificate
+
+
+class EpochChain:
+    """Follow the epochs of one chain from genesis on."""
+
+    __slots__ = ("_accepted", "_ends", "_kept", "_newest", "_newest_text", "_restarts", "_seals", "_trusts")
+
+    def __init__(self, genesis: Genesis) -> None:
+        self._trusts = [trust_genesis(genesis)]
+        self._seals: list[Seal] = []
+        self._ends: list[Proof] = []
+        self._kept: dict[Height, Proof] = {}
+        self._newest: Proof | None = None
+        self._newest_text: tuple[str, str] | None = None
+        self._accepted: set[int] = set()
+        self._restarts: tuple[Hash32, ...] = ()
+
+    @classmethod
+    def restore(cls, genesis: Genesis, seen: Seen) -> "EpochChain":
+        """Prove again what was remembered; nothing that lies on a disk is trusted.
+
+        Raises:
+            Rejected: it does not hold.
+        """
+        chain = cls(genesis)
+        chain._accepted.update(seen.accepted_raft)
+        for record_hash in seen.accepted_restarts:
+            chain.accept_restart(record_hash)
+        chain.follow(seen.seals)
+        for header, certificate in seen.headers:
+            chain.check(read_proof(header, certificate))
+        if seen.newest is not None:
+            chain.see_newest(*seen.newest)
+        return chain
+
+    def remember(self) -> Seen:
+        """Return what is worth remembering."""
+        return Seen(
+            list(self._seals),
+            self._newest_text,
+            sorted(self._accepted),
+            ["0x" + one.hex() for one in self._restarts],
+            [_write_proof(proof) for proof in self._kept.values()],
+        )
+
+    @property
+    def genesis_hash(self) -> Hash32:
+        """Return the identity of the chain."""
+        return self._trusts[0].genesis_hash
+
+    @property
+    def records(self) -> tuple[EpochRecord, ...]:
+        """List the epochs that are proved, in order."""
+        return tuple(trust.record for trust in self._trusts)
+
+    @property
+    def restarts(self) -> tuple[EpochRecord, ...]:
+        """List the epochs that people began by hand, which the owner accepted."""
+        pairs = zip(self._ends, self.records[1:], strict=True)
+        return tuple(record for proof, record in pairs if is_restart(proof.header, record))
+
+    def explain_trust(self, epoch: int) -> list[str]:
+        """Say in lines what a proof up to an epoch rests on."""
+        passed = [record for record in self.restarts if record.number <= epoch]
+        if not passed:
+            return [Bilingual("No node was trusted for this.", "核对全在本机完成，不用相信任何服务器。")]
+        return [
+            *(
+                Bilingual(
+                    "People restarted the chain above block {first_height:,}; you accepted it by hand: "
+                    "0x{hash}",
+                    "账本在第 {first_height:,} 页之后由人工重新启动，您已亲自接受：0x{hash}",
+                    first_height=one.first_height - 1,
+                    hash=one.compute_hash().hex(),
+                )
+                for one in passed
+            ),
+            Bilingual(
+                "But for that no node was trusted: there you trust who published the hash.",
+                "这一处要相信公布校验码的人，其余不用相信任何服务器。",
+            ),
+        ]
+
+    @property
+    def seals(self) -> tuple[Proof, ...]:
+        """List the last headers of the epochs that have ended, in order."""
+        return tuple(self._ends)
+
+    def follow(self, seals: Sequence[Seal], first: int = 1) -> None:
+        """Take proofs of epochs in order; those that are known must lead to the same epochs.
+
+        Args:
+            first: the epoch that the first proof leads to.
+
+        Raises:
+            Rejected: MALFORMED, BAD_PROOF.
+            Failure: two final headers end one epoch; whoever signed both is named.
+        """
+        if first + len(seals) > EPOCHS_MAX:
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "{first} epochs, limit {epochs_max}",
+                    "共 {first} 届，上限为 {epochs_max}",
+                    first=first + len(seals),
+                    epochs_max=EPOCHS_MAX,
+                ),
+            )
+        if not 1 <= first <= len(self._trusts):
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "seals from epoch {first} on do not go on from {count}",
+                    "第 {first} 届起的交接记录接不上第 {count} 届",
+                    first=first,
+                    count=len(self._trusts),
+                ),
+            )
+        for number, seal in enumerate(seals, first):
+            proof = read_proof(seal.header, seal.certificate)
+            data = read_hex(seal.record, EPOCH_BYTES_MAX)
+            record = read_epoch(codec.decode(data, EPOCH_BYTES_MAX))
+            self._check_restart(proof.header, record)
+            known = replace(self._trusts[number - 1], accepted=self._restarts)
+            trust = cross_epoch(known, proof.header, proof.certificate, record)
+            if number == len(self._trusts):
+                self._trusts.append(trust)
+                self._seals.append(seal)
+                self._ends.append(proof)
+            elif proof.header.compute_id() != self._ends[number - 1].header.compute_id():
+                raise self._fork(self._ends[number - 1], proof)
+
+    def check(self, proof: Proof) -> Trust:
+        """Check that a header is final and in no conflict with what is known; return what it stands on.
+
+        *Rules*: 1. its epoch is proved and has not ended below it (M4). 2. at the height of a seal, or of a
+        header that is remembered, it is that header. 3. no step from BFT to Raft on the way that the owner
+        has not accepted.
+
+        Raises:
+            Rejected: BAD_PROOF.
+            Failure: a fork, or a step back that is not accepted.
+        """
+        header = proof.header
+        if header.epoch >= len(self._trusts):
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "epoch {epoch}: no proof leads there", "缺少第 {epoch} 届的交接证明", epoch=header.epoch
+                ),
+            )
+        trust = self._trusts[header.epoch]
+        verify_header(trust, header, proof.certificate)
+        if header.height < trust.record.first_height:
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual(
+                    "block {height} is below its epoch {epoch}",
+                    "区块 {height} 早于它所属的第 {epoch} 届",
+                    height=header.height,
+                    epoch=header.epoch,
+                ),
+            )
+        if header.epoch < len(self._ends):
+            end = self._ends[header.epoch]
+            is_same = header.compute_id() == end.header.compute_id()
+            if header.height > end.header.height or (header.height == end.header.height and not is_same):
+                raise self._fork(end, proof)
+        for known in (self._newest, self._kept.get(header.height)):
+            is_there = known is not None and known.header.height == header.height
+            if known is not None and is_there and known.header.compute_id() != header.compute_id():
+                raise self._fork(known, proof)
+        self._check_engines(header.epoch)
+        self._keep(proof)
+        return trust
+
+    def _keep(self, proof: Proof) -> None:
+        """Remember a header; the one that was proved longest ago makes room."""
+        self._kept.pop(proof.header.height, None)
+        self._kept[proof.header.height] = proof
+        if len(self._kept) > HEADERS_KEPT_MAX:
+            del self._kept[next(iter(self._kept))]
+
+    def see_newest(self, header: str, certificate: str) -> Proof:
+        """Take the newest header of a node.
+
+        Raises:
+            Rejected: BAD_PROOF.
+            Failure: as `check`, or it is older than the newest one known.
+        """
+        proof = read_proof(header, certificate)
+        self.check(proof)
+        if self._newest is not None and proof.header.height < self._newest.header.height:
+            raise Failure(
+                Bilingual("The node shows an old state of the chain.", "节点给出的是账本的旧状态。"),
+                Bilingual(
+                    "its newest block is {height:,}; you have proof of {newest:,}.",
+                    "其最新区块为 {height:,}；您已有 {newest:,} 的证明。",
+                    height=proof.header.height,
+                    newest=self._newest.header.height,
+                ),
+                Bilingual(
+                    "wait until it has caught up, or ask another node: coop connect URL",
+                    "请等它追上，或询问另一节点：coop connect URL",
+                ),
+                "member.stale",
+            )
+        self._newest, self._newest_text = proof, (header, certificate)
+        return proof
+
+    def accept_raft(self) -> None:
+        """Take note that the owner accepts every step from BFT to Raft that is proved now."""
+        self._accepted.update(self._steps_back())
+
+    def accept_restart(self, record_hash: str) -> None:
+        """Take note that the owner accepts one restart of the chain, by the hash of its record (M14).
+
+        Raises:
+            Rejected: MALFORMED.
+        """
+        data = read_hex(record_hash, HASH_BYTES)
+        if len(data) != HASH_BYTES:
+            raise Rejected(
+                Code.MALFORMED,
+                Bilingual("the hash of a record has 64 hexadecimal digits", "校验码须是 64 位十六进制"),
+            )
+        self._restarts = (*self._restarts, Hash32(data))
+
+    def _check_restart(self, header: Header, record: EpochRecord) -> None:
+        if is_restart(header, record) and record.compute_hash() not in self._restarts:
+            text = "0x" + record.compute_hash().hex()
+            raise Failure(
+                Bilingual(
+                    "Not accepted: the chain was restarted by people, no quorum handed it over.",
+                    "未接受：这本账由人工重新启动，没有足够多的运营方签名交接。",
+                ),
+                Bilingual(
+                    "from block {first_height:,} on only {names} certify; what the lost validators may have "
+                    "certified above it is gone.",
+                    "自区块 {first_height:,} 起仅 {names} 签名确认；"
+                    "失去的验证者在其上签名确认的内容已不存在。",
+                    first_height=record.first_height,
+                    names=", ".join(v.operator for v in record.validators),
+                ),
+                Bilingual(
+                    "ask the co-operative for its hash; only if it is the same: coop verify chain "
+                    "--accept-restart {text}",
+                    "请向合作社索取其哈希值；仅当相同时：coop verify chain --accept-restart {text}",
+                    text=text,
+                ),
+                "member.restart",
+            )
+
+    def _steps_back(self) -> list[int]:
+        engines = [trust.record.engine for trust in self._trusts]
+        return [
+            number
+            for number in range(1, len(engines))
+            if engines[number - 1] is EngineKind.BFT and engines[number] is EngineKind.RAFT
+        ]
+
+    def _check_engines(self, epoch: int) -> None:
+        for number in self._steps_back():
+            if number <= epoch and number not in self._accepted:
+                raise Failure(
+                    Bilingual(
+                        "Not accepted: the chain went back from BFT to Raft.",
+                        "未接受：这本账从 BFT 退回 Raft。",
+                    ),
+                    Bilingual(
+                        "from block {first_height:,} on, under epoch {number}, one operator who lies is "
+                        "enough to deceive you; before, it took two of four.",
+                        "自区块 {first_height:,} 起（第 {number} 届），一家运营方作假就能骗过您；"
+                        "以前要两家。",
+                        first_height=self._trusts[number].record.first_height,
+                        number=number,
+                    ),
+                    Bilingual(
+                        "ask the co-operative whether it decided so; if it did: coop verify chain "
+                        "--accept-raft",
+                        "请向合作社核实；若确已决定：coop verify chain --accept-raft",
+                    ),
+                    "member.fell_back",
+                )
+
+    def _fork(self, known: Proof, shown: Proof) -> Fork:
+        """Name who signed both histories: the evidence that a quorum of one epoch cannot deny."""
+        record = self._trusts[known.header.epoch].record
+        first, second = (set(proof.certificate.signer_indexes()) for proof in (known, shown))
+        is_one_epoch = known.header.epoch == shown.header.epoch
+        guilty = sorted(record.validators[i].operator for i in first & second) if is_one_epoch else []
+        return Fork(
+            Bilingual(
+                "final are {header} and, as this node shows, {name}; both are signed by: {names}.",
+                "{header} 已最终确认，这个节点却显示 {name}；两者都有签名的是：{names}。",
+                header=_name(known.header),
+                name=_name(shown.header),
+                names=", ".join(guilty) or Bilingual("different epochs", "不同的届"),
+            ),
+            tuple(compare_certificates(known.certificate, shown.certificate, record)),
+        )
+
+
+def _name(header: Header) -> str:
+    block = f"block {header.height:,} {header.compute_id().hex()[:16]}... of epoch {header.epoch}"
+    return block + (", its seal" if header.is_seal else "")
+
+
+def _write_proof(proof: Proof) -> tuple[str, str]:
+    return "0x" + proof.header.encode().hex(), "0x" + proof.certificate.encode().hex()
+
+
+def read_proof(header: str, certificate: str) -> Proof:
+    """Read a header and its certificate.
+
+    Raises:
+        Rejected: MALFORMED and others of the decoders.
+    """
+    return Proof(
+        decode_header(read_hex(header, HEADER_BYTES_MAX)),
+        decode_certificate(read_hex(certificate, CERTIFICATE_BYTES_MAX)),
+    )
+
+
+def read_hex(text: str, size_bytes_max: int) -> bytes:
+    """Read bytes that are written as 0x-hex.
+
+    Raises:
+        Rejected: MALFORMED.
+    """
+    if not text.startswith("0x") or len(text) > 2 + 2 * size_bytes_max:
+        raise Rejected(
+            Code.MALFORMED,
+            Bilingual("a part is not 0x-hex, or too long", "有一部分不是 0x 开头的十六进制，或者太长"),
+        )
+    try:
+        return bytes.fromhex(text[2:])
+    except ValueError:
+        raise Rejected(
+            Code.MALFORMED, Bilingual("a part is not 0x-hex", "有一部分不是 0x 开头的十六进制")
+        ) from None

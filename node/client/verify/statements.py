@@ -1,0 +1,168 @@
+"""Fetch an account statement and verify it against a certified header.
+
+Rows come from any node; one record of the state, under a header that a quorum signed, proves them all
+(`node/common/journal/postings.py`). The record of the asset proves its symbol and where the point of its
+amounts stands. A receipt proves a memo: a node can keep one back, but neither change nor invent one.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, Final
+
+import msgspec
+
+from node.client.exports.descriptions import SAVINGS_CLASSES
+from node.client.rows import decode_row
+from node.client.rpc import RpcClient
+from node.client.verify.epochs import EpochChain, Seal, read_hex, read_proof
+from node.client.verify.receipts import make_bundle, verify_bundle
+from node.common.i18n.message import Bilingual
+from node.common.journal.model import Asset
+from node.common.journal.postings import Posting, asset_of, check_statement, read_record
+from protocol.addresses import format_address
+from protocol.chain.block import Header
+from protocol.chain.receipt import RECEIPT_BYTES_MAX, Receipt
+from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
+from protocol.errors import Code, Rejected
+from protocol.light import verify_receipt, verify_state
+from protocol.merkle.proof import PAGE_BYTES_MAX, SIBLINGS_BYTES, ListProof, StateProof
+from protocol.params import JOURNAL_ROW_BYTES_MAX, STATE_VALUE_BYTES_MAX
+
+PAGE_ROWS: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class ProvenStatement:
+    """The whole journal of an account, proven by the record at a height.
+
+    Args:
+        receipt_ids: by height and index, the receipts that say more than their rows, as the node claims.
+    """
+
+    account: bytes
+    asset: Asset
+    postings: tuple[Posting, ...]
+    header: Header
+    signers: tuple[str, ...]
+    receipt_ids: Mapping[tuple[int, int], str]
+
+
+def open_pages(client: RpcClient, account: bytes, hrp: str) -> Callable[..., Any]:
+    """Return the call that answers with pages of an account's statement."""
+    name = AccountName.from_key(account)
+    if name.class_ in SAVINGS_CLASSES:  # It is the contract's: a gateway knows its member by the number.
+        return partial(client.call, "savings_getStatement", account=name.sub)
+    address = format_address(name.owner, hrp)
+    return partial(
+        client.call,
+        "member_getStatement",
+        address=address,
+        accountClass=name.class_,
+        asset=name.asset,
+        sub=name.sub,
+    )
+
+
+def fetch_statement(
+    client: RpcClient, account: bytes, hrp: str, epochs: EpochChain, pages: Callable[..., Any] | None = None
+) -> ProvenStatement:
+    """Fetch an account's whole journal and check it here.
+
+    Args:
+        pages: the call that answers with its pages, if not the usual one.
+
+    Raises:
+        Failure: the node does not answer, or the epochs do not follow from genesis.
+        Rejected: BAD_PROOF, MALFORMED.
+    """
+    ask = partial(pages or open_pages(client, account, hrp), limit=PAGE_ROWS)
+    page = ask(prove=True)
+    header, value, signers = check_record_proof(page.get("proof"), ACCOUNT.prefix + account, epochs)
+    record, asset = read_record(account, value), _check_asset(page.get("assetProof"), account, epochs)
+    rows = list(page["rows"])
+    while len(rows) < record.sequence and (more := ask(first=len(rows) + 1)["rows"]):
+        rows += more
+    del rows[record.sequence :]
+    raws = [read_hex(str(row["raw"]), JOURNAL_ROW_BYTES_MAX) for row in rows]
+    postings = check_statement(account, raws, record)
+    receipt_ids = {
+        (posting.height, posting.index): str(row["receipt"])
+        for posting, row in zip(postings, rows, strict=True)
+        if row.get("receipt")
+    }
+    return ProvenStatement(account, asset, postings, header, signers, receipt_ids)
+
+
+def _check_asset(proof: dict[str, Any] | None, account: bytes, epochs: EpochChain) -> Asset:
+    _, value, _ = check_record_proof(proof, ASSETS.key(asset_of(account)), epochs)
+    if value:
+        asset = decode_row(ASSETS, value)
+        return Asset(asset.symbol, asset.decimals)
+    raise Rejected(
+        Code.BAD_PROOF,
+        Bilingual(
+            "statement: the currency is not the one that the state proves", "对账单的币种或小数位与账本不符"
+        ),
+    )
+
+
+def fetch_remarks(
+    client: RpcClient, statement: ProvenStatement, postings: Sequence[Posting], epochs: EpochChain
+) -> list[Posting]:
+    """Return postings of whole days with their memos, each read from a receipt that is checked here.
+
+    Raises:
+        Failure, Rejected: as `fetch_statement`.
+    """
+    from node.client.exports.remarks import add_remarks
+
+    def find_receipt(height: int, index: int) -> Receipt | None:
+        if (height, index) not in statement.receipt_ids:
+            return None
+        receipt = _fetch_receipt(client, statement.receipt_ids[height, index], epochs)
+        if (receipt.height, receipt.index) != (height, index):
+            raise Rejected(
+                Code.BAD_PROOF,
+                Bilingual("statement: a memo is that of another payment", "对账单的附言属于另一笔付款"),
+            )
+        return receipt
+
+    return list(add_remarks(postings, find_receipt))
+
+
+def _fetch_receipt(client: RpcClient, receipt_id: str, epochs: EpochChain) -> Receipt:
+    bundle = make_bundle(client.call("tx_getReceipt", id=receipt_id, prove=True), "")
+    if bundle.job is not None:
+        return verify_bundle(bundle, epochs).receipt
+    final, raw = read_proof(bundle.header, bundle.certificate), read_hex(bundle.receipt, RECEIPT_BYTES_MAX)
+    path = ListProof.from_value(tuple(read_hex(step, 32) for step in bundle.proof))
+    return verify_receipt(epochs.check(final), final.header, final.certificate, raw, path)
+
+
+def check_record_proof(
+    proof: dict[str, Any] | None, key: bytes, epochs: EpochChain
+) -> tuple[Header, bytes | None, tuple[str, ...]]:
+    """Check what a node shows of one record of the state; returns its bytes and who certified them.
+
+    Raises:
+        Failure: the epochs do not follow from genesis.
+        Rejected: BAD_PROOF, MALFORMED.
+    """
+    if proof is None:
+        raise Rejected(
+            Code.BAD_PROOF,
+            Bilingual(
+                "the node sent no proof; its software may be too old", "服务器没有提供证明，它的软件可能太旧"
+            ),
+        )
+    epochs.follow(msgspec.convert(proof["seals"], list[Seal]))
+    final = read_proof(str(proof["header"]), str(proof["certificate"]))
+    trust = epochs.check(final)
+    value = None if proof["value"] is None else read_hex(str(proof["value"]), STATE_VALUE_BYTES_MAX)
+    siblings = tuple(read_hex(str(level), SIBLINGS_BYTES) for level in proof["siblings"])
+    path = StateProof.from_value((read_hex(str(proof["page"]), PAGE_BYTES_MAX), siblings))
+    verify_state(trust, final.header, final.certificate, key, value, path)
+    signers = tuple(trust.record.validators[i].operator for i in final.certificate.signer_indexes())
+    return final.header, value, signers

@@ -1,0 +1,112 @@
+"""The error that ends a request of a person or program: what happened, why, what to do, and an exit code."""
+
+from enum import IntEnum
+from typing import TYPE_CHECKING, Any, Final
+
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.translation import as_message
+from node.common.parsing import BadInput
+from protocol.errors import Rejected
+
+if TYPE_CHECKING:
+    from node.common.error_catalog import Entry
+
+UNREACHABLE_SLUGS: Final = frozenset({"rpc.unreachable", "ipc.unreachable", "node.not_ready"})
+
+
+class Exit(IntEnum):
+    """Exit codes of every command."""
+
+    OK = 0
+    REFUSED = 1
+    USAGE = 2
+    UNREACHABLE = 3
+    UNKNOWN = 4
+    MORE_SIGNATURES = 5
+    QUESTIONS = 6
+
+
+class Failure(Exception):
+    """End a command with three lines and an exit code.
+
+    Args:
+        label: number and slug, as the last line shows them.
+        is_applied_unknown: whether money can have moved.
+    """
+
+    def __init__(
+        self,
+        what: Bilingual,
+        why: Bilingual,
+        do: Bilingual,
+        label: str,
+        code: Exit = Exit.REFUSED,
+        *,
+        is_applied_unknown: bool = False,
+    ) -> None:
+        super().__init__(what)
+        self.what = what
+        self.why = why
+        self.do = do
+        self.label = label
+        self.code = code
+        self.is_applied_unknown = is_applied_unknown
+
+
+def slug_of(failure: Failure) -> str:
+    """Return the name of a failure, without its number."""
+    return failure.label.rpartition(" ")[2]
+
+
+def failure_of_error(error: OperationError) -> Failure:
+    """Return the failure for something that our machine could not do."""
+    from node.common.error_catalog import label_of
+
+    code = Exit.UNREACHABLE if error.slug in UNREACHABLE_SLUGS else Exit.REFUSED
+    if isinstance(error, BadInput):
+        code = Exit.USAGE
+    return Failure(error.what, error.why, error.do, label_of(error.slug), code)
+
+
+def failure_of_rejection(rejected: Rejected, language: str) -> Failure:
+    """Return the failure for data that was refused on this side."""
+    from node.common.error_catalog import by_code
+
+    return failure_of_entry(by_code(rejected.code), language, {"detail": rejected.detail})
+
+
+def failure_of_entry(entry: "Entry", language: str, params: dict[str, object]) -> Failure:
+    """Return the failure for an entry of the catalogue."""
+    from node.common.error_catalog import fill
+
+    text = fill(entry, language, params)
+    return Failure(
+        verbatim(text.what), verbatim(text.why), verbatim(text.fix), f"E{entry.number} {entry.slug}"
+    )
+
+
+def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
+    """Return the failure for an error object of JSON-RPC."""
+    from node.common.error_catalog import Outcome, by_slug, fill
+
+    data = error.get("data") or {}
+    slug = str(data.get("slug", "rpc.internal"))
+    code = Exit.REFUSED
+    is_unknown = data.get("outcome") == Outcome.UNKNOWN.value
+    if is_unknown:
+        code = Exit.UNKNOWN
+    elif slug in UNREACHABLE_SLUGS:
+        code = Exit.UNREACHABLE
+    elif slug == "tx.needs_signatures":
+        code = Exit.MORE_SIGNATURES
+    entry = by_slug(slug)
+    text = fill(entry, language, dict(data.get("params") or {}))
+    return Failure(
+        as_message(error.get("message") or text.what),
+        as_message(data.get("why") or text.why),
+        as_message(data.get("fix") or text.fix),
+        f"E{error.get('code', entry.number)} {slug}",
+        code,
+        is_applied_unknown=is_unknown,
+    )

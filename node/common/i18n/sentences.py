@@ -1,0 +1,41 @@
+"""Load a table of Chinese sentences, and fill one with the spaces that Chinese wants."""
+
+import re
+from collections.abc import Mapping
+from functools import cache
+from pathlib import Path
+from string import Formatter
+from typing import Any, Final
+
+from node.common.i18n.vocabulary import reword
+
+_SPACED: Final = r"[\u4e00-\u9fff][!-~]|[!-~][\u4e00-\u9fff]"
+
+
+@cache
+def load_table(name: str, folder: Path = Path(__file__).parent) -> dict[str, Any]:
+    """Return a table of sentences."""
+    import tomllib
+
+    return tomllib.loads((folder / f"{name}.toml").read_text(encoding="utf-8"))
+
+
+def list_gaps(sentence: str) -> list[str]:
+    """Return the names of the gaps of a sentence."""
+    return [gap for _, gap, _, _ in Formatter().parse(sentence) if gap is not None]
+
+
+def fill_gaps(sentence: str, values: Mapping[str, str]) -> str:
+    """Return a sentence in the co-op's words, with values that stay as they are."""
+    parts = []
+    for text, gap, _, _ in Formatter().parse(reword(sentence)):
+        parts += [text, "" if gap is None else values[gap]]
+    return join(*parts)
+
+
+def join(*parts: str) -> str:
+    """Join texts, with a space where Chinese meets Latin letters or digits."""
+    whole = ""
+    for part in parts:
+        whole += f" {part}" if re.fullmatch(_SPACED, whole[-1:] + part[:1]) else part
+    return whole

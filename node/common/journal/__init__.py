@@ -1,0 +1,1 @@
+"""Journal entries as the store, the gateway and the client all read and prove them."""

@@ -1,0 +1,394 @@
+"""Find, check and load the plugins that the settings name, in this order.
+
+A distribution that is installed and not named is not looked at, so no code becomes part of a node by being a
+dependency of something. What is loaded is bound to its source: the modules of the distribution that an entry
+point reaches by its imports, and no others, so that a later version beside it changes nothing. Whether a
+chain runs it is what the chain says (`protocol.contracts.registry`).
+
+*Source*: docs/internals/ledger.md#versions.
+"""
+
+import ast
+import importlib
+import sys
+import tomllib
+from dataclasses import dataclass
+from importlib import metadata
+from pathlib import Path
+from typing import Any, Final, NoReturn
+
+import protocol
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.shared_messages import SENTENCE
+from node.common.i18n.translation import as_message
+from node.common.parsing import read_text_file
+from node.common.plugins.lint import lint
+from protocol import codec, crypto
+from protocol.builtins import BUILTINS, REGISTRY
+from protocol.crypto import Domain
+from protocol.modules import MODULES
+from protocol.params import PLUGIN_ID_MIN
+from protocol.plugin.schema import with_code
+from protocol.vm.contract import Contract
+
+GROUP: Final = "coopd.contracts"
+MODULES_MAX: Final = 100
+MODULE_BYTES_MAX: Final = 256 * 1024
+BREACHES_SHOWN: Final = 20
+PROJECT_FILE: Final = "pyproject.toml"
+VERSION_FILES: Final = ("first", "second", "third", "fourth", "fifth")
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """A distribution, and where its modules lie.
+
+    Args:
+        entries: (module, name in it) of each version of a contract that it has.
+    """
+
+    name: str
+    version: str
+    root: Path
+    entries: tuple[tuple[str, str], ...]
+
+    @property
+    def package(self) -> str:
+        """Return what a vote calls it."""
+        return f"{self.name} {self.version}"
+
+
+def install_plugins(names: tuple[str, ...]) -> None:
+    """Add the contracts of the named distributions to what this process can run; once, before any block.
+
+    Args:
+        names: each `name==version`.
+
+    Raises:
+        OperationError: plugin.missing, plugin.version, plugin.malformed, plugin.refused, plugin.clash.
+    """
+    contracts = [contract for name in names for contract in load(find_installed(name))]
+    known = {(c.id, c.version) for c in REGISTRY.newer if c.code_hash}
+    fresh = tuple(contract for contract in contracts if (contract.id, contract.version) not in known)
+    _check_apart(fresh)
+    REGISTRY.install(fresh)
+
+
+def find_installed(name: str) -> Source:
+    """Find a distribution that is installed here, of exactly the version that is named.
+
+    Raises:
+        OperationError: plugin.missing, plugin.version, plugin.malformed.
+    """
+    wanted, _, version = name.partition("==")
+    try:
+        found = metadata.distribution(wanted)
+    except (metadata.PackageNotFoundError, ValueError):
+        raise OperationError(
+            "plugin.missing",
+            Bilingual(
+                "The plugin {wanted!r} is not installed.", "插件 {wanted!r} 没有安装。", wanted=wanted or name
+            ),
+            Bilingual(
+                "the setting plugins names it, and this Python does not find it.",
+                "设置 plugins 中有它，但这个 Python 找不到。",
+            ),
+            Bilingual(
+                "install it into {prefix}, or take it out of the settings",
+                "请装入 {prefix}，或从设置中去掉",
+                prefix=sys.prefix,
+            ),
+        ) from None
+    if not version or found.version != version:
+        raise OperationError(
+            "plugin.version",
+            Bilingual(
+                "The plugin {wanted} is not of the version that is wanted.",
+                "插件 {wanted} 的版本不符。",
+                wanted=wanted,
+            ),
+            Bilingual(
+                "the setting plugins says {name!r}; {wanted}=={version} is installed.",
+                "设置 plugins 写的是 {name!r}；已安装 {wanted}=={version}。",
+                name=name,
+                wanted=wanted,
+                version=found.version,
+            ),
+            Bilingual(
+                "install that version, or name this one: a plugin is always named with its version",
+                "请安装这个版本，或改写为已有版本：插件须连同版本指定",
+            ),
+        )
+    entries = [(entry.module, entry.attr) for entry in found.entry_points if entry.group == GROUP]
+    return _source(wanted, version, Path(str(found.locate_file(""))), entries)
+
+
+def find_project(folder: Path) -> Source:
+    """Find the plugin whose project lies in a folder: `pyproject.toml` beside its modules, or beside `src`.
+
+    Raises:
+        OperationError: plugin.malformed.
+    """
+    try:
+        project = tomllib.loads(read_text_file(folder / PROJECT_FILE))["project"]
+        points: dict[str, str] = project["entry-points"][GROUP]
+        entries = [(text.partition(":")[0], text.partition(":")[2]) for text in points.values()]
+        name, version = str(project["name"]), str(project["version"])
+    except (OSError, ValueError, KeyError, AttributeError, TypeError) as wrong:
+        _refuse(
+            str(folder),
+            Bilingual(
+                "{path} has no entry points {group!r}: {wrong}",
+                "{path} 没有入口点 {group!r}：{wrong}",
+                path=folder / PROJECT_FILE,
+                group=GROUP,
+                wrong=as_message(wrong),
+            ),
+        )
+    root = folder / "src" if (folder / "src").is_dir() else folder
+    return _source(name, version, root.absolute(), entries)
+
+
+def find_shipped(name: str) -> Source | None:
+    """Find a module that ships with the product by its name, with an entry for each version."""
+    versions = [one.version for one in MODULES if one.name == name]
+    entries = tuple([(f"protocol.modules.{name}.{VERSION_FILES[n - 1]}", "MODULE") for n in versions])
+    return Source(name, "", Path(protocol.__file__).parents[1], entries) if entries else None
+
+
+def _source(name: str, version: str, root: Path, entries: list[tuple[str, str]]) -> Source:
+    if not entries:
+        _refuse(
+            name,
+            Bilingual(
+                "it has no entry point of the group {group!r}", "它没有 {group!r} 组的入口点", group=GROUP
+            ),
+        )
+    for module, attribute in entries:
+        if not attribute.isidentifier() or not all(part.isidentifier() for part in module.split(".")):
+            _refuse(
+                name,
+                Bilingual(
+                    "the entry point {module}:{attribute} is not module:NAME",
+                    "入口点 {module}:{attribute} 不是 module:NAME 的形式",
+                    module=module,
+                    attribute=attribute,
+                ),
+            )
+    return Source(name, version, root, tuple(sorted(entries)))
+
+
+def load(source: Source) -> tuple[Contract, ...]:
+    """Read, check and load every version of a contract that a distribution has.
+
+    Raises:
+        OperationError: plugin.malformed, plugin.refused with every breach of the rules.
+    """
+    read = [(read_modules(source, module), module, attribute) for module, attribute in source.entries]
+    for modules, _, _ in read:
+        breaches = lint(modules)
+        if breaches:
+            shown = "; ".join(str(breach) for breach in breaches[:BREACHES_SHOWN])
+            raise OperationError(
+                "plugin.refused",
+                Bilingual(
+                    "The plugin {package} is refused: it breaks {count} rules for plugins.",
+                    "不能使用插件 {package}：它违反 {count} 条插件规则。",
+                    package=source.package,
+                    count=len(breaches),
+                ),
+                verbatim(shown),
+                Bilingual(
+                    "have its author correct it: coopd contract check shows all of it",
+                    "请作者更正：coopd contract check 列出全部",
+                ),
+            )
+    return tuple(_load(source, modules, module, attribute) for modules, module, attribute in read)
+
+
+def _load(source: Source, modules: dict[str, str], module: str, attribute: str) -> Contract:
+    try:
+        loaded: Any = importlib.import_module(module)
+        contract = getattr(loaded, attribute)
+    except Exception as wrong:
+        _refuse(
+            source.name,
+            Bilingual(
+                "{module} cannot be loaded: {kind}: {wrong}",
+                "无法加载 {module}：{kind}：{wrong}",
+                module=module,
+                kind=type(wrong).__name__,
+                wrong=as_message(wrong),
+            ),
+        )
+    for name in modules:
+        found = getattr(sys.modules.get(name), "__file__", None)
+        if found is None or Path(found).resolve() != find_file(source, name).resolve():
+            _refuse(
+                source.name,
+                Bilingual(
+                    "the module {name} was loaded from {found}, not from {root}",
+                    "模块 {name} 是从 {found} 加载的，而不是 {root}",
+                    name=name,
+                    found=found,
+                    root=source.root,
+                ),
+            )
+    if not isinstance(contract, Contract):
+        _refuse(
+            source.name,
+            Bilingual(
+                "{module}:{attribute} is no contract",
+                "{module}:{attribute} 不是 contract",
+                module=module,
+                attribute=attribute,
+            ),
+        )
+    return with_code(contract, compute_code_hash(modules))
+
+
+def read_modules(source: Source, module: str) -> dict[str, str]:
+    """Read a module and all modules of its distribution that it reaches by imports, by name.
+
+    Raises:
+        OperationError: plugin.malformed: one is not there, or there are too many or too large ones.
+    """
+    found: dict[str, str] = {}
+    waiting = [module]
+    while waiting:
+        name = waiting.pop()
+        if name in found:
+            continue
+        if len(found) == MODULES_MAX:
+            _refuse(
+                source.name,
+                Bilingual(
+                    "it has more than {modules_max} modules",
+                    "它的模块超过 {modules_max} 个",
+                    modules_max=MODULES_MAX,
+                ),
+            )
+        path = find_file(source, name)
+        try:
+            data = path.read_bytes()
+            found[name] = data.decode("utf-8")
+        except (OSError, UnicodeDecodeError) as wrong:
+            _refuse(
+                source.name,
+                Bilingual(
+                    "the module {name} cannot be read: {wrong}",
+                    "无法读取模块 {name}：{wrong}",
+                    name=name,
+                    wrong=as_message(wrong),
+                ),
+            )
+        if len(data) > MODULE_BYTES_MAX:
+            _refuse(
+                source.name,
+                Bilingual(
+                    "the module {name} has {count} bytes, limit {most}",
+                    "模块 {name} 有 {count} 字节，上限为 {most}",
+                    name=name,
+                    count=len(data),
+                    most=MODULE_BYTES_MAX,
+                ),
+            )
+        parent = name.rpartition(".")[0]
+        waiting += [parent] if parent else []
+        waiting += _list_imports(source, name, path, found[name])
+    return dict(sorted(found.items()))
+
+
+def read_shipped(source: Source, module: str) -> dict[str, str]:
+    """Read a version of a shipped module and the files of modules that it reaches by imports, by name."""
+    found: dict[str, str] = {}
+    waiting = [module]
+    while waiting:
+        name = waiting.pop()
+        path = find_file(source, name)
+        if name not in found:
+            found[name] = path.read_text("utf-8")
+            imported = _list_imports(source, name, path, found[name])
+            waiting += [one for one in imported if one.startswith("protocol.modules.")]
+    return dict(sorted(found.items()))
+
+
+def _list_imports(source: Source, name: str, path: Path, text: str) -> list[str]:
+    """List the modules of the same package that a module imports; others are the lint's affair."""
+    try:
+        tree = ast.parse(text)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        return []
+    top, found = name.split(".")[0], []
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            found += [alias.name for alias in node.names]
+        if isinstance(node, ast.ImportFrom):
+            base = node.module or ""
+            if node.level:
+                parts = name.split(".")
+                kept = parts[: len(parts) - node.level + (path.name == "__init__.py")]
+                base = ".".join([*kept, base] if base else kept)
+            found += [base, *[f"{base}.{alias.name}" for alias in node.names]]
+    return [one for one in found if one.split(".")[0] == top and find_file(source, one).is_file()]
+
+
+def find_file(source: Source, module: str) -> Path:
+    """Return where a module of a distribution lies."""
+    path = source.root.joinpath(*module.split("."))
+    return path / "__init__.py" if path.is_dir() else path.with_suffix(".py")
+
+
+def compute_code_hash(modules: dict[str, str]) -> bytes:
+    """Compute the digest of modules: names and text, ascending by name."""
+    value = tuple((name, crypto.sha256(text.encode())) for name, text in sorted(modules.items()))
+    return crypto.digest(Domain.CONTRACT_SCHEMA, codec.encode(value))
+
+
+def _check_apart(contracts: tuple[Contract, ...]) -> None:
+    """Check that no plugin has a number or a name of another contract.
+
+    Raises:
+        OperationError: plugin.clash.
+    """
+    taken = {c.id: c.name for c in (*BUILTINS, *REGISTRY.newer) if c.code_hash or c.id < PLUGIN_ID_MIN}
+    versions: set[tuple[int, int]] = set()
+    for contract in contracts:
+        other = taken.get(contract.id)
+        is_twice = (contract.id, contract.version) in versions
+        names = {name: number for number, name in taken.items()}
+        if (
+            is_twice
+            or other not in (None, contract.name)
+            or names.get(contract.name, contract.id) != contract.id
+        ):
+            raise OperationError(
+                "plugin.clash",
+                Bilingual(
+                    "Two contracts of this node have one number or one name.",
+                    "本节点有两个合约编号或名称相同。",
+                ),
+                Bilingual(
+                    "contract {id}, {name!r}, version {version} is there twice, or is {other!r} already.",
+                    "合约 {id}、{name!r}、版本 {version} 出现两次，或已是 {other!r}。",
+                    id=contract.id,
+                    name=contract.name,
+                    version=contract.version,
+                    other=other or contract.name,
+                ),
+                Bilingual("take one of the plugins out of the settings", "请从设置中去掉其中一个插件"),
+            )
+        versions.add((contract.id, contract.version))
+        taken[contract.id] = contract.name
+
+
+def _refuse(name: str, why: Bilingual) -> NoReturn:
+    raise OperationError(
+        "plugin.malformed",
+        Bilingual("The plugin {name} cannot be used.", "插件 {name} 不可用。", name=name),
+        SENTENCE(text=why),
+        Bilingual(
+            "see docs/plugins.md, or take it out of the settings", "请看 docs/plugins.md，或从设置中去掉"
+        ),
+    )

@@ -1,0 +1,120 @@
+"""RPC errors: a slug of the catalogue with its parameters, and its JSON form."""
+
+from collections.abc import Callable
+from typing import Any, Final
+
+from node.common.error_catalog import Entry, by_code, by_slug, fill
+from node.common.i18n.message import Bilingual
+from node.common.i18n.percent import write_percent
+from protocol.chain.receipt import Receipt
+from protocol.errors import Rejected
+from protocol.money import date_from_days
+from protocol.vm.contract import Registry
+
+MONEY_RULES: Final = frozenset(
+    {
+        *("assets.cap", "assets.daily_limit", "assets.float_limit", "grants.per_call", "grants.per_period"),
+        *("ledger.close_empty", "ledger.exceeds_hold", "ledger.nonneg_credit", "ledger.nonneg_debit"),
+        *("lending.auto_max", "lending.coverage_bp", "lending.fee", "lending.liquid", "lending.principal"),
+        *("lending.cap", "lending.cover_seen", "lending.forgive_max", "lending.score_limit"),
+        *("lending.shares", "lending.waive_max", "security.savings"),
+        *("schedule.instalment_unit", "schedule.last_instalment"),
+        *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),
+        *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),
+        *("treasury.budget", "treasury.line_used", "treasury.surplus", "treasury.tiers"),
+        *("surplus.business", "surplus.by_use", "surplus.cap_of_pool", "surplus.free", "treasury.loss"),
+        "surplus.kept_of_one_member",
+    }
+)
+"""Rules whose limit and actual value are amounts."""
+DAY_RULES: Final = frozenset({"members.kyc_until", "shares.redeem_after", "surplus.lapse_day"})
+"""Rules whose limit and actual value are days of the co-op's calendar."""
+
+
+class RpcFailure(Exception):
+    """Refuse a call with an entry of the catalogue.
+
+    Args:
+        slug: of the entry.
+        params: fill the placeholders of its texts, and travel along.
+    """
+
+    def __init__(self, slug: str, /, **params: Any) -> None:
+        super().__init__(slug, params)
+        self.entry = by_slug(slug)
+        self.params = params
+
+
+def failure_of_rejection(code: int, detail: str, **params: Any) -> RpcFailure:
+    """Return the failure for a kernel code, as a node answers a transaction."""
+    return RpcFailure(
+        by_code(code).slug, detail=detail or Bilingual("no detail", "没有更多说明"), code=int(code), **params
+    )
+
+
+def failure_of(rejected: Rejected) -> RpcFailure:
+    """Return the failure for something that was `Rejected`."""
+    return failure_of_rejection(rejected.code, rejected.detail)
+
+
+def failure_of_receipt(receipt: Receipt, registry: Registry) -> RpcFailure:
+    """Return the failure that a receipt tells of; the words for a contract's own code are in its schema."""
+    reason = receipt.reason
+    rule, limit, actual = ("", None, None) if reason is None else (reason.rule, reason.limit, reason.actual)
+    errors = [error for contract in (*registry.contracts, *registry.newer) for error in contract.errors]
+    meaning = next((e.doc for e in errors if e.code == receipt.code), "")
+    limit = room_left(limit)
+    return RpcFailure(
+        by_code(receipt.code).slug,
+        detail=(meaning.rstrip(".") or Bilingual("rule {rule}", "规则 {rule}", rule=rule))
+        if rule or meaning
+        else Bilingual("no rule named", "没有指明规则"),
+        code=int(receipt.code),
+        rule=rule or "-",
+        limit=_plain(limit),
+        actual=_plain(actual),
+        asked=_plain(actual),
+    )
+
+
+def room_left(limit: int | str | bytes | None) -> int | str | bytes | None:
+    """Return a limit as people read it: what was passed before leaves nothing, not less than that."""
+    return max(limit, 0) if isinstance(limit, int) else limit
+
+
+def say_bound(rule: str, value: int | str | bytes | None, say_amount: Callable[[int], str]) -> str | None:
+    """Write the limit of a rule, or what was found instead, if it is a day, an amount or a ratio."""
+    if not isinstance(value, int):
+        return None
+    if rule in DAY_RULES:
+        return "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
+    if rule in MONEY_RULES:
+        return say_amount(value)
+    return str(write_percent(value)) if rule.endswith("_bp") else None
+
+
+def error_object(entry: Entry, params: dict[str, Any], language: str) -> dict[str, Any]:
+    """Return the error object of JSON-RPC in a language; number and slug are the same in all of them."""
+    text = fill(entry, language, params)
+    return {
+        "code": entry.number,
+        "message": text.what,
+        "data": {
+            "slug": entry.slug,
+            "why": text.why,
+            "fix": text.fix,
+            "retry": entry.retry.value,
+            "outcome": entry.outcome.value,
+            "params": encode_params(params),
+            "doc": f"/e/{entry.number}",
+        },
+    }
+
+
+def encode_params(params: dict[str, Any]) -> dict[str, Any]:
+    """Return the parameters of a failure as JSON has them: a message is its English."""
+    return {name: str(value) if isinstance(value, Bilingual) else value for name, value in params.items()}
+
+
+def _plain(value: int | str | bytes | None) -> str:
+    return "-" if value is None else "0x" + value.hex() if isinstance(value, bytes) else str(value)

@@ -1,0 +1,201 @@
+"""Warnings and readiness of this node: a ready validator signs, any other ready node follows.
+
+`KINDS` is the list that /metrics counts and operators' alerts name. This file changes and logs nothing.
+"""
+
+from typing import Final, NamedTuple
+
+from node.common.clock import SystemClock
+from node.common.i18n.daemon_texts import (
+    BACKUP_OLD,
+    BLOCKS_DAMAGED,
+    CATCHING_UP,
+    CLOCK_MOVED,
+    DISK_FILLING,
+    DISK_FULL,
+    FETCHING_SNAPSHOT,
+    HEIGHT_UNKNOWN,
+    HISTORY_DAMAGED,
+    KEY_ABSENT,
+    NO_BACKUP,
+    NO_LEADER,
+    NO_LINK,
+    NO_PEER,
+    NO_QUORUM,
+    NOT_SIGNING,
+    STRANDED,
+    VALIDATOR_UNSEEN,
+)
+from node.daemon.monitoring.parts import Parts
+from node.daemon.net.transport import PeerId
+from node.store.backup.last_backup import load_last_backup
+from node.store.environment import DISK_FREE_BYTES_MIN, DISK_FREE_BYTES_WARNED, free_disk_bytes
+from protocol.chain.validators import EngineKind
+
+BACKUP_AGE_SECONDS_MAX: Final = 2 * 86_400
+"""A backup is made each day; an older one means that its timer stands still."""
+
+KINDS: Final = {
+    "no_quorum": False,
+    "not_signing": False,
+    "below_signing_record": False,
+    "behind": False,
+    "disk_full": False,
+    "disk_filling": True,
+    "peer_incompatible": True,
+    "not_prepared": True,
+    "restart_unknown": True,
+    "jobs_late": True,
+    "surplus_list": True,
+    "data_damaged": True,
+    "backup_old": True,
+    "clock_moved": True,
+}
+"""Every kind of warning, and whether a node that has it is ready all the same."""
+
+
+class Warned(NamedTuple):
+    """One warning: its kind, and a sentence for people."""
+
+    kind: str
+    text: str
+
+
+def find_warnings(parts: Parts) -> list[Warned]:
+    """Return all that is wrong with a node now, the gravest first."""
+    found = [*_find_quorum(parts), *_find_silence(parts), *_find_lag(parts), *_find_disk(parts)]
+    found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
+    found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
+    found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
+    found += [Warned("jobs_late", text) for text in parts.backlog.warnings]
+    found += [Warned("surplus_list", text) for text in parts.lists.warnings]
+    if damaged := len(parts.store.damaged):
+        found.append(Warned("data_damaged", BLOCKS_DAMAGED(damaged=damaged)))
+    if faults := len(parts.scrubber.history_faults):
+        text = HISTORY_DAMAGED(faults=faults)
+        found.append(Warned("data_damaged", text))
+    found += [Warned("backup_old", text) for text in _find_backup(parts)]
+    if isinstance(parts.clock, SystemClock) and parts.clock.offset_ms:
+        text = CLOCK_MOVED(offset_ms=parts.clock.offset_ms // 1000)
+        found.append(Warned("clock_moved", text))
+    return found
+
+
+def is_ready(warnings: list[Warned]) -> bool:
+    """Return whether a node with these warnings does its work."""
+    return all(KINDS[warning.kind] for warning in warnings)
+
+
+def is_named_validator(parts: Parts) -> bool:
+    """Return whether the epoch that runs names this node, with whatever consensus key."""
+    return any(PeerId(one.node_key) == parts.links.me for one in parts.driver.machine.record.validators)
+
+
+def is_signing(parts: Parts) -> bool:
+    """Return whether this node signs blocks now."""
+    is_held = bool(parts.permission.why) or parts.driver.is_disk_low
+    return parts.driver.machine.own_index is not None and not is_held
+
+
+def count_validators_up(parts: Parts) -> int:
+    """Return how many validators this node is connected to, itself included when it signs."""
+    up = set(parts.network.peers())
+    others = [PeerId(one.node_key) in up for one in parts.driver.machine.record.validators]
+    return sum(others) + is_signing(parts)
+
+
+def has_quorum(parts: Parts) -> bool:
+    """Return whether enough validators are there for the next block, as far as this one can see.
+
+    A Raft follower that hears its leader needs no other peer.
+    """
+    machine = parts.driver.machine
+    if machine.is_validating and machine.leader is None:
+        return False
+    is_raft = machine.record.engine is EngineKind.RAFT
+    is_led = is_raft and machine.is_validating and machine.leader != machine.own_index
+    return is_led or count_validators_up(parts) >= machine.record.quorum
+
+
+def _find_quorum(parts: Parts) -> list[Warned]:
+    machine = parts.driver.machine
+    if not is_named_validator(parts) or has_quorum(parts):
+        return []
+    waits = [Warned("no_quorum", VALIDATOR_UNSEEN(name=name)) for name in _list_unseen(parts)]
+    if machine.is_validating and machine.leader is None:
+        return [Warned("no_quorum", NO_LEADER()), *waits]
+    text = NO_QUORUM(
+        parts=count_validators_up(parts), count=len(machine.record.validators), quorum=machine.record.quorum
+    )
+    return [Warned("no_quorum", text), *waits]
+
+
+def _list_unseen(parts: Parts) -> list[str]:
+    """Name the validators that a chain waits for before its first block."""
+    if parts.executor.head.height:
+        return []
+    up = {*parts.network.peers(), parts.links.me}
+    return [one.operator for one in parts.driver.machine.record.validators if PeerId(one.node_key) not in up]
+
+
+def _find_silence(parts: Parts) -> list[Warned]:
+    """Look why a node that the epoch names as a validator does not sign."""
+    if not is_named_validator(parts):
+        return []
+    why = KEY_ABSENT() if parts.driver.machine.own_index is None else parts.permission.why
+    kind = "below_signing_record" if parts.permission.is_below_record else "not_signing"
+    return [Warned(kind, NOT_SIGNING(why=why))] if why else []
+
+
+def _find_lag(parts: Parts) -> list[Warned]:
+    sync, height = parts.sync, parts.executor.head.height
+    found = []
+    if not parts.driver.machine.is_validating and sync.is_unaware:
+        unknown = HEIGHT_UNKNOWN()
+        alone = NO_PEER()
+        found.append(unknown if parts.network.peers() else alone)
+    if parts.snapshots.is_fetching:
+        done, total = parts.snapshots.progress
+        found.append(FETCHING_SNAPSHOT(done=done, total=total))
+    if sync.is_stranded:
+        found.append(STRANDED(height=height + 1))
+    if sync.is_behind:
+        found.append(CATCHING_UP(height=height, target=sync.target))
+    return [Warned("behind", text) for text in found]
+
+
+def _find_incompatible(parts: Parts) -> list[str]:
+    """Name the nodes whose program speaks no version of the messages that this one speaks."""
+    names = {PeerId(peer.node_key): peer.operator for peer in parts.config.peers}
+    names |= {PeerId(one.node_key): one.operator for one in parts.driver.machine.record.validators}
+    return [
+        NO_LINK(names=names.get(peer) or peer.hex(), why=why) for peer, why in parts.links.refused.items()
+    ]
+
+
+def measure_backup_age(parts: Parts) -> float | None:
+    """Return for how many seconds there is a backup; None when this node never made one."""
+    last = load_last_backup(parts.config)
+    return None if last is None else max(parts.clock.wall_ms() - last.made_ms, 0) / 1_000
+
+
+def _find_backup(parts: Parts) -> list[str]:
+    """A chain of development needs none; where one is made, it is watched all the same."""
+    age = measure_backup_age(parts)
+    if age is None:
+        is_dev = parts.executor.rules.is_dev
+        return [] if is_dev else [NO_BACKUP()]
+    if age <= BACKUP_AGE_SECONDS_MAX:
+        return []
+    return [BACKUP_OLD(age=int(age) // 86400)]
+
+
+def _find_disk(parts: Parts) -> list[Warned]:
+    free = free_disk_bytes(parts.config.home)
+    if parts.driver.is_disk_low or free < DISK_FREE_BYTES_MIN:
+        text = DISK_FULL()
+        return [Warned("disk_full", text)]
+    if free < DISK_FREE_BYTES_WARNED:
+        text = DISK_FILLING(free=free >> 20, least=DISK_FREE_BYTES_MIN >> 20)
+        return [Warned("disk_filling", text)]
+    return []

@@ -1,0 +1,75 @@
+"""Fault injection for a local cluster: kill, pause, partition, and undo each.
+
+A cut is made inside the nodes: each drops the frames to and from the named others (test chains only).
+"""
+
+import signal
+from collections.abc import Sequence
+from pathlib import Path
+
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.ipc.messages import Admin
+from node.common.ipc.request import ask
+from node.devtools.localnet.cluster import LocalNet, LocalNode
+from node.devtools.localnet.processes import Started, send_signal, wait_gone
+
+
+def kill(node: LocalNode) -> None:
+    """End a daemon at once, as a power cut would (kill -9)."""
+    process = _running(node)
+    send_signal(process, signal.SIGKILL)
+    wait_gone([process], 5)
+
+
+def pause(node: LocalNode) -> None:
+    """Stop a daemon in its tracks: it keeps its sockets and says nothing."""
+    send_signal(_running(node), signal.SIGSTOP)
+
+
+def resume(node: LocalNode) -> None:
+    """Let a paused daemon go on."""
+    send_signal(_running(node), signal.SIGCONT)
+
+
+def cut(net: LocalNet, side: Sequence[LocalNode]) -> None:
+    """Part the nodes of one side from all others, in both directions."""
+    names = {node.name for node in side}
+    others = [node for node in net.state.nodes if node.name not in names]
+    for node in net.state.nodes:
+        far = others if node.name in names else list(side)
+        ask(_socket(node), Admin("cut", tuple(other.node_key for other in far)))
+
+
+def heal(net: LocalNet) -> None:
+    """Let all nodes talk to each other again."""
+    for node in net.state.nodes:
+        try:
+            ask(_socket(node), Admin("cut", ()))
+        except OperationError as failure:
+            if failure.slug != "ipc.unreachable":
+                raise
+
+
+def hand_over(node: LocalNode) -> None:
+    """Ask a leader to let another one lead."""
+    ask(_socket(node), Admin("handover"))
+
+
+def _running(node: LocalNode) -> Started:
+    if node.daemon is None:
+        raise OperationError(
+            "localnet.not_running",
+            Bilingual("{name} does not run.", "{name} 没有运行。", name=node.name),
+            Bilingual("it was not started, or was ended before.", "它没有启动，或已结束。"),
+            Bilingual(
+                "start it: coopd localnet restart {name}",
+                "请启动：coopd localnet restart {name}",
+                name=node.name,
+            ),
+        )
+    return node.daemon
+
+
+def _socket(node: LocalNode) -> Path:
+    return Path(node.home) / "daemon.sock"

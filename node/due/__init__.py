@@ -1,5 +1,0 @@
-"""The one list of what is due for an account, read from the state: for `coop due`, the page and the notifier.
-
-Read `matter.py`, then `own_matters.py` and `shared_matters.py`. To add a row, write a function in one of the
-two and name it in its `_SOURCES`.
-"""

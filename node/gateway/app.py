@@ -1,0 +1,233 @@
+"""The gateway process: opens the store read-only, connects to the daemon, serves HTTP until it is stopped.
+
+The composition root of `rpc/`. It may die and start again at any time without harm to the node.
+"""
+
+import asyncio
+import os
+import resource
+import stat
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, Final
+
+import uvicorn
+import uvloop
+
+from node.common.config import Config, is_loopback, read_token
+from node.common.errors import OperationError
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.log import get_logger, set_up
+from node.common.plugins.loading import install_plugins
+from node.common.process.garbage_collection import calm_collector
+from node.common.process.settings_reload import check_certificate
+from node.gateway.access import LOCAL_NAMES, AccessPolicy, name_of, read_origin
+from node.gateway.daemon_client import DaemonClient
+from node.gateway.dispatch import TRUSTED_LIMITS
+from node.gateway.http_protocol import CONNECTIONS_MAX, BoundedHttp, BoundedSocket
+from node.gateway.methods.table import build_methods
+from node.gateway.metrics_page import Exposition
+from node.gateway.page_files import Site
+from node.gateway.server import KEEP_ALIVE_SECONDS, Web
+from node.gateway.service import News, Service, facts_of
+from node.gateway.subscriptions import QUIET_SECONDS
+from node.store.store import Store
+from protocol.builtins import REGISTRY
+
+STORE_WAIT_SECONDS: Final = 120
+SOCKET_BYTES_MAX: Final = TRUSTED_LIMITS.body_bytes_max
+"""Of one text on a WebSocket. Callers without the token may send less, which the dispatcher looks after."""
+
+
+def run_gateway(config: Config) -> None:
+    """Serve until SIGTERM or SIGINT.
+
+    Raises:
+        OperationError: gateway.no_token, store.*.
+    """
+    set_up(config.log_level, config.log_format)
+    policy = load_access_policy(config)
+    allow_open_files()
+    install_plugins(config.plugins)
+    store = wait_for_store(config.store_path)
+    try:
+        with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+            trusting = replace(policy, trusts_machine=store.genesis().is_dev)
+            runner.run(_serve(config, trusting, store))
+    finally:
+        store.close()
+
+
+def allow_open_files() -> None:
+    """Make room for all connections, and those about to push them out: a shell allows 1,024 files."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    wanted = min(hard, 3 * CONNECTIONS_MAX)
+    if soft < wanted:
+        resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
+
+
+def load_access_policy(config: Config) -> AccessPolicy:
+    """Return who may call, from the settings and the token file.
+
+    Raises:
+        OperationError: gateway.no_token: it would be open to the network without one; gateway.certificate.
+    """
+    check_certificate(config)
+    token = _read_token(config.token_path)
+    if not is_loopback(config.gateway_host) and token is None:
+        raise OperationError(
+            "gateway.no_token",
+            Bilingual(
+                "The gateway did not start: it would be open to the network without a token.",
+                "网关未启动：没有令牌就会对网络开放。",
+            ),
+            Bilingual(
+                "gateway_host is {gateway_host}, and {token_path} is missing.",
+                "gateway_host 为 {gateway_host}，而 {token_path} 不存在。",
+                gateway_host=config.gateway_host,
+                token_path=config.token_path,
+            ),
+            Bilingual(
+                "make one with: coopd keys token, or set gateway_host to 127.0.0.1",
+                "请生成：coopd keys token，或将 gateway_host 设为 127.0.0.1",
+            ),
+        )
+    origins = [read_origin(text) for text in config.gateway_origins]
+    names = {read_origin(text).partition("://")[2] for text in config.gateway_names}
+    names = {name_of(name) for name in names} | LOCAL_NAMES | {config.gateway_host.lower()}
+    return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open)
+
+
+def wait_for_store(path: Path) -> Store:
+    """Open the store read-only; a node that starts beside this process founds or converts it first.
+
+    Raises:
+        OperationError: as `Store.open`, `store.missing` and `store.older` after `STORE_WAIT_SECONDS`.
+    """
+    deadline = time.monotonic() + STORE_WAIT_SECONDS
+    while True:
+        try:
+            return Store.open(path, readonly=True)
+        except OperationError as failure:
+            if failure.slug not in ("store.missing", "store.older") or time.monotonic() > deadline:
+                raise
+        time.sleep(0.05)
+
+
+async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
+    log = get_logger("gateway")
+    choose_vocabulary(config.chinese_words)
+    news = News()
+    daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
+    service = Service(
+        store,
+        facts_of(store.genesis(), REGISTRY),
+        daemon,
+        news,
+        _read_site(config),
+        config.lists_path,
+        home=config.home,
+    )
+
+    def on_bug(method: str, bug: BaseException) -> None:
+        log.error("method_failed", method=method, exc_info=bug)
+
+    web = Web(service, build_methods(REGISTRY), policy, Exposition(), on_bug)
+    server = uvicorn.Server(configure_server(web.app(), config.gateway_host, config.gateway_port))
+    beside = [asyncio.create_task(daemon.run())]
+    if config.metrics_port:
+        metrics = configure_server(web.metrics_app(), "127.0.0.1", config.metrics_port)
+        beside.append(asyncio.create_task(_SecondServer(metrics).serve()))
+    if config.tls_paths:
+        secure = configure_server(web.app(), config.gateway_tls_host, config.gateway_tls_port)
+        secure.ssl_certfile, secure.ssl_keyfile = config.tls_paths
+        beside.append(asyncio.create_task(_SecondServer(secure).serve()))
+    log.info(
+        "gateway_started",
+        host=config.gateway_host,
+        port=config.gateway_port,
+        metrics_port=config.metrics_port,
+        page=f"http://localhost:{config.gateway_port}/" if config.gateway_page else None,
+        # What programs of this machine need, unless the chain is one of development.
+        token_file=None if policy.trusts_machine else str(config.token_path),
+        pid=os.getpid(),
+    )
+    calm_collector()
+    try:
+        await server.serve()
+    finally:
+        for task in beside:
+            task.cancel()
+        service.lookout.close()
+    log.info("gateway_stopped")
+
+
+def _read_site(config: Config) -> Site:
+    domain = name_of(read_origin(config.page_domain).partition("://")[2])
+    origins = tuple(map(read_origin, config.page_origins))
+    return Site(config.gateway_page, config.page_name, config.operator, domain, origins, config.chinese_words)
+
+
+class _SecondServer(uvicorn.Server):
+    """Serve on a second port, and leave the signals to the first server."""
+
+    @contextmanager
+    def capture_signals(self) -> Iterator[None]:
+        yield
+
+
+def configure_server(app: Any, host: str, port: int, http: type[BoundedHttp] = BoundedHttp) -> uvicorn.Config:
+    """Return how an application is served: with bounded heads, bodies of sockets and waits."""
+    return uvicorn.Config(
+        app,
+        host=host,
+        port=port,
+        http=http,
+        ws=BoundedSocket,
+        ws_per_message_deflate=False,  # a few KiB would unpack to megabytes before anybody counts them
+        ws_max_size=SOCKET_BYTES_MAX,
+        ws_ping_interval=QUIET_SECONDS,
+        lifespan="off",
+        log_config=None,
+        access_log=False,
+        server_header=False,
+        proxy_headers=False,
+        timeout_keep_alive=KEEP_ALIVE_SECONDS,
+        timeout_graceful_shutdown=2,
+        backlog=CONNECTIONS_MAX,
+    )
+
+
+def _read_token(path: Path) -> str | None:
+    try:
+        mode, token = stat.S_IMODE(path.stat().st_mode), read_token(path)
+    except FileNotFoundError:
+        return None
+    except OSError as failure:
+        raise OperationError(
+            "gateway.no_token",
+            Bilingual("The gateway did not start: its token cannot be read.", "网关未启动：无法读取令牌。"),
+            SENTENCE_ABOUT(subject=path, text=as_message(failure.strerror)),
+            Bilingual("check owner and mode of {path}", "请检查 {path} 的所有者和权限", path=path),
+        ) from failure
+    if mode & 0o077:
+        raise OperationError(
+            "gateway.token_mode",
+            Bilingual(
+                "The gateway did not start: other people of this machine can read its token.",
+                "网关未启动：本机其他人可读其令牌。",
+            ),
+            Bilingual("{path} has mode {mode:o}.", "{path} 的权限为 {mode:o}。", path=path, mode=mode),
+            Bilingual(
+                "chmod 600 {path}, or make a new one: coopd keys token",
+                "请执行 chmod 600 {path}，或重新生成：coopd keys token",
+                path=path,
+            ),
+        )
+    return token

@@ -1,0 +1,260 @@
+"""What an engagement opens: the methods of its scope, for rows of its days; each call is logged.
+
+A method that is not named here is open to no reader. One that shows a state is of the day of that state, so a
+reader whose days are over gets statements and `audit_listHoldings`, but not what stands today.
+
+*Source*: docs/year/audit.md.
+"""
+
+import asyncio
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from typing import Any, Final, NamedTuple, TypeAlias
+
+from msgspec.structs import replace as replace_form
+
+from node.backoffice.audit.access_log import Reading
+from node.client.json_values import from_hex, read_address
+from node.common.journal.postings import decode_posting, format_day
+from node.common.rpc_errors import RpcFailure
+from node.gateway.access import Caller, Trust
+from node.gateway.dispatch import Method
+from node.gateway.redaction import Parties, list_legs
+from node.gateway.schemas import event_form, program_form
+from node.gateway.service import Call
+from protocol.addresses import parse_tx_id
+from protocol.chain.receipt import decode_receipt
+from protocol.chain.transaction import decode_signed
+from protocol.contracts.audit.readers import list_holding
+from protocol.contracts.audit.records import Scope, Terms
+from protocol.contracts.ledger.accounts import ACCOUNT_BYTES, account_key
+from protocol.contracts.lending import records as lending
+from protocol.contracts.members.records import MEMBER, find_by_account
+from protocol.contracts.savings import records as savings
+from protocol.contracts.treasury.queries import CASH
+from protocol.money import compute_day
+from protocol.types import Address, Seconds
+from protocol.vm.kinds import Kind
+from protocol.vm.view import View
+
+_LAST_DAY: Final = 2_932_896
+_ALWAYS: Final = ("0000-01-01", "9999-12-31")
+"""Days that no engagement has."""
+_SCOPE_OF_CONTRACT: Final = {
+    **dict.fromkeys(("kernel", "treasury", "ledger", "sched", "docs", "multisig", "registry"), Scope.BOOKS),
+    **dict.fromkeys(("lending", "security", "credit"), Scope.LOANS),
+    **dict.fromkeys(("voting", "members", "audit"), Scope.VOTES),
+}
+"""All others keep accounts of members."""
+
+
+class Need(NamedTuple):
+    """What a call asks of an engagement, and whose rows it gets.
+
+    Args:
+        days: first and last, as ISO dates; None for what is of no day.
+    """
+
+    scope: int
+    days: tuple[str, str] | None
+    whose: Iterable[Address] = ()
+
+    def is_met_by(self, terms: Terms) -> bool:
+        """Return whether an engagement covers it."""
+        if self.scope & ~terms.scope:
+            return False
+        first, last = _write_days(terms)
+        return self.days is None or (first <= self.days[0] and self.days[1] <= last)
+
+
+_Rule: TypeAlias = Callable[[Call, Parties, Any], Need]
+
+
+def _write_days(terms: Terms) -> tuple[str, str]:
+    return format_day(min(terms.first_day, _LAST_DAY)), format_day(min(terms.last_day, _LAST_DAY))
+
+
+def _find_days(call: Call, height: int) -> tuple[str, str]:
+    day = _find_day(call, call.time_ms_of(call.height_of(height)) // 1_000)
+    return day, day
+
+
+def _find_day(call: Call, time: int) -> str:
+    return format_day(compute_day(Seconds(time), call.facts.genesis.utc_offset_seconds))
+
+
+def _of_state(scope: int, param: str = "", kind: Kind | None = None) -> _Rule:
+    """Return the rule of a method that shows the state at a height; a param without a kind is an address."""
+
+    def rule(call: Call, parties: Parties, params: Any) -> Need:
+        days, value = _find_days(call, call.state_height_of(params.at)), getattr(params, param, None)
+        if kind is not None:
+            return Need(scope, days, parties.of_value(kind, value))
+        if param and not isinstance(value, str):
+            return Need(scope, _ALWAYS)
+        return Need(scope, days, [read_address(str(value), call.facts.hrp)] if param else ())
+
+    return rule
+
+
+def _of_postings(scope: int, params: Any, whose: Iterable[Address]) -> Need:
+    """A proof would be of today's balance."""
+    if not (params.from_day and params.to_day) or getattr(params, "prove", False):
+        return Need(scope, _ALWAYS, whose)
+    first, last = sorted((params.from_day, params.to_day))
+    return Need(scope, (first, last), whose)
+
+
+def _of_statement(call: Call, parties: Parties, params: Any) -> Need:
+    owner = read_address(params.address, call.facts.hrp)
+    whose = parties.of_account(account_key(owner, params.account_class, params.asset, params.sub))
+    contract = next((one.name for one in call.facts.registry.contracts if one.address == owner), "")
+    if contract == "treasury" or params.account_class // 1_000 in (4, 5) or params.account_class in CASH:
+        return _of_postings(Scope.BOOKS, params, ())
+    return _of_postings(_SCOPE_OF_CONTRACT.get(contract, Scope.ACCOUNTS), params, whose)
+
+
+def _of_export(call: Call, parties: Parties, params: Any) -> Need:
+    """The log could not tell whose rows a document of the co-op's own accounts has."""
+    need = _of_statement(call, parties, params)
+    return need if need.scope == Scope.ACCOUNTS and need.whose else need._replace(days=_ALWAYS)
+
+
+def _of_savings(call: Call, parties: Parties, params: Any) -> Need:
+    return _of_postings(Scope.ACCOUNTS, params, parties.of_value(savings.ACCOUNT, params.account))
+
+
+def _of_holdings(call: Call, parties: Parties, params: Any) -> Need:
+    first = params.day
+    if params.before is not None:
+        first = min(first, _find_days(call, min(params.before - 1, call.height))[0])
+    return Need(Scope.LOANS if params.of == "loans" else Scope.ACCOUNTS, (first, params.day))
+
+
+def _of_names(call: Call, parties: Parties, params: Any) -> Need:
+    """The record of a member has the commitment by which the register knows the name."""
+    return Need(Scope.NAMES, None, parties.of_value(MEMBER, params.member))
+
+
+def _of_transaction(call: Call, parties: Parties, params: Any) -> Need:
+    tx_id = parse_tx_id(params.id) if params.id.startswith("tx1") else from_hex(params.id, "id")
+    found = call.store.receipt(tx_id)
+    if found is None:
+        return Need(Scope.BOOKS, _ALWAYS)
+    receipt, signed = decode_receipt(found[2]), call.store.transaction(tx_id)
+    contracts, whose = {event_form(event, call.facts).contract for event in receipt.events}, set[Address]()
+    if signed is not None:
+        tx = decode_signed(signed[2], call.facts.genesis_hash).tx
+        contracts.update(
+            one.contract
+            for one in program_form(tx.program, [call.name(one) for one in tx.actors], call.facts)
+        )
+        whose.update(tx.actors)
+    legs = list_legs(call.store.journal_rows(receipt.height), receipt.index)
+    whose.update(*map(parties.of_leg, legs), *map(parties.of_event, receipt.events))
+    scope = Scope.ACCOUNTS if legs else 0  # a leg is shown with the balances that it left
+    for name in contracts:
+        scope |= _SCOPE_OF_CONTRACT.get(name, Scope.ACCOUNTS)
+    return Need(scope or Scope.BOOKS, _find_days(call, receipt.height), whose)
+
+
+def _all_of(methods: str, rule: _Rule) -> dict[str, _Rule]:
+    return dict.fromkeys(methods.split(), rule)
+
+
+SCOPED: Final[dict[str, _Rule]] = {
+    **_all_of(
+        """assets_cashier assets_custodians treasury_booking treasury_bookings treasury_payment
+        treasury_stream treasury_waiting""",
+        _of_state(Scope.BOOKS),
+    ),
+    **_all_of("assets_balance assets_balances savings_get", _of_state(Scope.ACCOUNTS, "address")),
+    **_all_of(
+        "savings_accounts shares_holdings shares_requests", _of_state(Scope.ACCOUNTS, "member", MEMBER)
+    ),
+    **_all_of("savings_account", _of_state(Scope.ACCOUNTS, "account", savings.ACCOUNT)),
+    **_all_of("savings_export savings_getStatement", _of_savings),
+    **_all_of("loan_list", _of_state(Scope.LOANS, "address")),
+    **_all_of("lending_loans security_given", _of_state(Scope.LOANS, "member", MEMBER)),
+    **_all_of(
+        """lending_claim lending_decision lending_loan lending_rows lending_state loan_get loan_getSchedule
+        security_case security_collateral security_cover security_guarantees""",
+        _of_state(Scope.LOANS, "loan", lending.LOAN),
+    ),
+    **_all_of("voting_ballot voting_delegate voting_mayVote", _of_state(Scope.VOTES, "member", MEMBER)),
+    **_all_of("auth_roles gov_getVote", _of_state(Scope.VOTES, "address")),
+    **_all_of("members_offices", _of_state(Scope.VOTES, "holder")),
+    "member_getStatement": _of_statement,
+    "audit_export": _of_export,
+    "audit_explain": _of_transaction,
+    "audit_listHoldings": _of_holdings,
+    "members_member": _of_names,
+}
+
+
+def list_engagements(call: Call, view: View, reader: Address) -> list[tuple[int, Terms]]:
+    """List the engagements by which somebody reads at this moment."""
+    return list_holding(call.facts.registry, view, reader, call.now())
+
+
+async def read_engaged(call: Call, reader: Address, method: Method[Call], params: Any) -> Any:
+    """Answer a call by an engagement, once it is in the log.
+
+    Raises:
+        RpcFailure: rpc.not_yours: he has none; reader.outside; reader.no_log; those of the method.
+    """
+    with call.view() as view:
+        holding = list_engagements(call, view, reader) if method.name in SCOPED else []
+        if not holding:
+            raise RpcFailure("rpc.not_yours", method=method.name)
+        need = SCOPED[method.name](call, Parties(call, view), params)
+    engagement = next((number for number, terms in holding if need.is_met_by(terms)), None)
+    if engagement is None:
+        raise _refuse(method.name, need, holding[-1])
+    trusted = replace(call, caller=Caller(Trust.TRUSTED))
+    result = await method.run(trusted, params)
+    if method.name.endswith("_getStatement"):
+        if params.first > result.last_row + 1:  # its opening balance is that of a later day
+            result = await method.run(trusted, replace_form(params, first=result.last_row + 1))
+        result = replace_form(result, rows_total=result.last_row)
+    now = call.now()
+    reading = Reading(
+        now, call.name(reader), engagement, method.name, _list_members(call, method, need, result)
+    )
+    try:
+        await asyncio.to_thread(call.service.read_log.append, _find_day(call, now), reading)
+    except OSError as failure:
+        raise RpcFailure("reader.no_log") from failure
+    return result
+
+
+def _list_members(call: Call, method: Method[Call], need: Need, result: Any) -> tuple[int, ...]:
+    """List whose rows an answer has."""
+    if method.name == "audit_listHoldings":
+        return tuple(sorted({one.member for one in result.items}))
+    whose = set(need.whose)
+    with call.view() as view:
+        parties = Parties(call, view)
+        for row in result.rows if method.name.endswith("_getStatement") else ():
+            whose |= parties.of_posting(decode_posting(bytes(ACCOUNT_BYTES), 0, from_hex(row.raw)))
+        return tuple(sorted(filter(None, [find_by_account(view, one) for one in whose])))
+
+
+def _name_scope(scope: int) -> str:
+    """Write a scope as it is typed."""
+    return ",".join(name.lower() for name, bit in vars(Scope).items() if name.isupper() and scope & bit)
+
+
+def _refuse(method: str, need: Need, holding: tuple[int, Terms]) -> RpcFailure:
+    number, terms = holding
+    first, last = _write_days(terms)
+    days = f" ({' - '.join(sorted(set(need.days)))})" if need.days and need.days != _ALWAYS else ""
+    return RpcFailure(
+        "reader.outside",
+        method=method,
+        asked=_name_scope(need.scope) + days,
+        number=number,
+        scope=_name_scope(terms.scope),
+        first=first,
+        last=last,
+    )

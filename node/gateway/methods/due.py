@@ -1,0 +1,237 @@
+"""RPC methods for what is due: the list of one account, and those of many for a notifier."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Annotated, Any, Final, Literal
+
+import msgspec
+
+from node.backoffice.reminders.account import Owner, get_key_version, list_own, list_owners
+from node.backoffice.reminders.officers import list_limits, list_shared, select_shared
+from node.backoffice.reminders.reminder import ACCOUNTS_MAX, Matter, Moment, Shared
+from node.backoffice.risk.limits import Watch
+from node.client.json_values import read_address
+from node.common.amounts import format_amount
+from node.common.errors import OperationError
+from node.common.i18n.message import verbatim
+from node.common.i18n.translation import translate
+from node.common.ipc.messages import AskPeers, Peers
+from node.common.rpc_errors import RpcFailure
+from node.gateway.dispatch import Method
+from node.gateway.methods.param_types import AddressParam, HeightParam, Params
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol import crypto
+from protocol.contracts.assets.records import get_asset
+from protocol.contracts.auth import holds_role
+from protocol.contracts.members.records import BOARD, find_by_account
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.types import Address
+from protocol.vm.view import View
+
+_SHARED_SECONDS: Final = 10
+"""For so long the shared matters of one height are read once."""
+
+
+class DueParams(Params):
+    """An account, and the version of its keys that the caller knows: a later one is listed as a change."""
+
+    address: AddressParam
+    key_version: Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)] | None = None
+
+
+class Reader(DueParams):
+    """An account, and the language of its list."""
+
+    language: Literal["en", "zh"] = "en"
+
+
+class ReadersParams(Params):
+    """Accounts."""
+
+    readers: Annotated[list[Reader], msgspec.Meta(max_length=ACCOUNTS_MAX)]
+
+
+class ChangesParams(Params):
+    """The height of the answer before."""
+
+    after: HeightParam = 0
+
+
+class DueItem(Form):
+    """Something that is due by `time`, in seconds; 0: now.
+
+    `kind` and `subject` name it. A notifier tells each `stage` once; an empty one is too early to be told.
+    """
+
+    kind: str
+    subject: str
+    stage: str
+    time: int
+    is_urgent: bool
+    text: str
+    command: str
+    facts: dict[str, int | str]
+
+
+class DueList(Form):
+    """What is due for an account, and the version of its keys."""
+
+    key_version: int
+    items: list[DueItem]
+
+
+class DueChanges(Form):
+    """Whose lists may have something new to tell, at the time `now`.
+
+    `accounts` are of changes to own rows, null where these are kept no longer. `few` has a stamp for each
+    account with shared matters; `many` is that of the day and of what concerns all members. Who kept another
+    stamp asks for those lists again.
+    """
+
+    height: int
+    now: int
+    accounts: list[str] | None
+    few: dict[str, str]
+    many: str
+
+
+async def get_due(call: Call, params: DueParams) -> DueList:
+    """List what is due for an account."""
+    with call.view() as view:
+        is_on_board = holds_role(view, read_address(params.address, call.facts.hrp), BOARD)
+    watches = await _find_watches(call) if is_on_board else {}
+    return _make_list(call, await _find_missing(call), watches, params, call.language)
+
+
+async def list_due(call: Call, params: ReadersParams) -> list[Any]:
+    """List what is due for each of some accounts."""
+    missing, watches = await _find_missing(call), await _find_watches(call)
+    return await call.work.collect(
+        _make_list(call, missing, watches, one, one.language) for one in params.readers
+    )
+
+
+async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
+    """Say whose lists are worth asking for. Cost: the changes of the new blocks, and what is open."""
+    accounts, missing = await _list_changed(call, params.after), await _find_missing(call)
+    watches = await _find_watches(call)
+    few: dict[Address, list[Matter]] = {}
+    with _open_moment(call) as at:
+        shared = [*_get_shared(call, at, missing), *list_limits(at, watches)]
+    for one in shared:
+        for account in one.accounts:
+            few.setdefault(account, []).append(one.matter)
+    stamps = {call.name(account): _stamp(matters) for account, matters in few.items()}
+    many = f"{at.today} {_stamp([one.matter for one in shared if one.concerns])}"
+    return DueChanges(call.height, at.now, accounts, stamps, many)
+
+
+async def _list_changed(call: Call, after: int) -> list[str] | None:
+    if not call.store.oldest_state() <= after <= call.height:
+        return None
+    found: set[Address] = set()
+    for height in range(after + 1, call.height + 1):
+        changed = call.store.undo(height)
+        if changed is None:
+            return None
+        with call.store.view() as state:
+            found.update(list_owners(View(state), changed))
+        await call.work.turn()
+    return sorted(map(call.name, found))
+
+
+def _stamp(matters: list[Matter]) -> str:
+    told = [(one.kind, one.subject, one.stage) for one in matters if one.stage]
+    return crypto.sha256(msgspec.json.encode(told))[:8].hex()
+
+
+async def _find_missing(call: Call) -> tuple[str, ...]:
+    """Return the validators that the node does not reach; itself when it does not answer."""
+    with suppress(RpcFailure):
+        answer = await call.service.ask(AskPeers())
+        assert isinstance(answer, Peers)
+        validators = {one.node_key for one in call.store.epoch_at(call.height + 1).validators}
+        return tuple(one.operator for one in answer.peers if one.node_key in validators and not one.connected)
+    return (call.service.site.operator or "-",)
+
+
+async def _find_watches(call: Call) -> dict[int, Watch]:
+    """Return the newest indicators that take no long wait, by asset; none on a node without the journal."""
+    with suppress(OperationError):
+        if look := await call.service.lookout.glance():
+            return {asset: watch for (asset, _), watch in look.watches.items()}
+    return {}
+
+
+@contextmanager
+def _open_moment(call: Call) -> Iterator[Moment]:
+    """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
+    with call.store.view() as state:
+        view = View(state)
+
+        def show_amount(minor: int, number: int) -> str:
+            asset = get_asset(view, number)
+            sum_ = format_amount(minor, asset.decimals)
+            return verbatim(
+                f"{sum_} {asset.symbol}", f"{sum_} {'元' if asset.symbol == 'CNY' else asset.symbol}"
+            )
+
+        registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
+        yield Moment(view, registry, call.now(), call.facts.genesis.utc_offset_seconds, show_amount)
+
+
+def _get_shared(call: Call, at: Moment, missing: tuple[str, ...]) -> list[Shared]:
+    room = call.service.waiting
+    read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing)
+    if room.shared_read_at != read_at:
+        room.shared = list_shared(at, room.list_applications(at.view), missing)
+        room.shared_read_at = read_at
+    return room.shared
+
+
+def _make_list(
+    call: Call, missing: tuple[str, ...], watches: dict[int, Watch], params: DueParams, language: str
+) -> DueList:
+    account = read_address(params.address, call.facts.hrp)
+    with _open_moment(call) as at:
+        owner = Owner(account, find_by_account(at.view, account), params.key_version)
+        matters = [*list_own(at, owner), *select_shared(at.view, _get_shared(call, at, missing), owner)]
+        if holds_role(at.view, account, BOARD):
+            matters += [one.matter for one in list_limits(at, watches)]
+        version = get_key_version(at.view, account)
+    return DueList(
+        version,
+        [
+            DueItem.of(one, text=translate(one.text, language), command=translate(one.command, language))
+            for one in matters
+        ],
+    )
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "member_getDue",
+        DueParams,
+        DueList,
+        "What is due for an account, in words.",
+        get_due,
+        param_texts={"keyVersion": "as an earlier answer gave it; a later one is listed as a change of keys"},
+    ),
+    Method(
+        "notify_listDue",
+        ReadersParams,
+        list[DueList],
+        "What is due for each of some accounts.",
+        list_due,
+        param_texts={"readers": "accounts, each with the version of its keys and its language"},
+    ),
+    Method(
+        "notify_getChanges",
+        ChangesParams,
+        DueChanges,
+        "Whose lists of what is due may have something new.",
+        get_changes,
+        param_texts={"after": "height of the last answer"},
+    ),
+)

@@ -1,0 +1,295 @@
+"""RPC methods for the members' page: setup, activity, payees, and explanations of failures."""
+
+import time
+from contextlib import suppress
+from typing import Any, Final
+
+import msgspec
+
+from node.client.describe.error_values import say_bounds
+from node.client.describe.module_formatter import Wording
+from node.client.exports.descriptions import find_movement
+from node.client.json_values import from_hex, read_address, to_hex
+from node.common.amounts import format_amount
+from node.common.i18n.translation import speak
+from node.common.ipc.messages import AskStatus, Status
+from node.common.rpc_errors import (
+    RpcFailure,
+    encode_params,
+    error_object,
+    failure_of_receipt,
+    room_left,
+    say_bound,
+)
+from node.gateway.dispatch import Method, NoParams
+from node.gateway.methods.books import load_postings
+from node.gateway.methods.contracts import read_query
+from node.gateway.methods.modules import GatewayBooks, list_running
+from node.gateway.methods.param_types import AddressParam, HeightParam, Hex, Limit, Number, Params
+from node.gateway.page_files import load_page
+from node.gateway.schemas import Form, read_words
+from node.gateway.service import Call
+from protocol import crypto
+from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.contracts import auth
+from protocol.contracts.assets.queries import query_asset, query_assets, query_statement
+from protocol.contracts.ledger.accounts import Side, account_key
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.queries import StatementEntry
+from protocol.contracts.members.records import find_by_account
+from protocol.contracts.policies import list_keys
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.params import JOB_INDEX_FIRST
+from protocol.vm.view import View
+
+_KIND_BY_CLASS: Final = {
+    Chart.FREE_BALANCE: "payment",
+    Chart.CASH: "cash",
+    Chart.FEE_INCOME: "fee",
+    Chart.INTEREST_RECEIVABLE: "interest",
+}
+_KIND_BY_CONTRACT: Final = {"savings": "savings", "lending": "loan", "security": "loan", "shares": "shares"}
+_CODES_A_CONTRACT: Final = 100
+_LIVE_BLOCKS: Final = 5
+"""A node that is further behind shows old figures."""
+
+
+class Setup(Form):
+    """Where a page is.
+
+    `chain` is the name in transactions, `domain` that of passkeys, `page` the digest of the files. Sign-ins
+    count from `clock`, transactions from `time`, in seconds: on a chain of development the two can differ.
+    `modules` are those that are on, with their titles in the caller's language.
+    """
+
+    genesis_hash: str
+    chain: str
+    name: str
+    hrp: str
+    utc_offset: int
+    is_dev: bool
+    domain: str | None
+    page: str
+    operator: str
+    operators: list[str]
+    assets: list[Any]
+    browser_keys: bool
+    is_live: bool
+    clock: int
+    time: int
+    chinese_words: str
+    modules: list[dict[str, str]]
+
+
+class ActivityParams(Params):
+    """An account, a currency, and `next` of the page before."""
+
+    address: AddressParam
+    asset: Number = 1
+    before: HeightParam | None = None
+    limit: Limit = 30
+
+
+class Movement(Form):
+    """A change of the free balance; `id` is of its transaction or job, null for the founding.
+
+    `kind` is payment, cash, savings, loan, interest, shares, fee or coop. `amount` is negative for what went
+    out. `with` and `member` are address and number of the other side of a payment.
+    """
+
+    id: str | None
+    time: int
+    height: int
+    index: int
+    kind: str
+    amount: str
+    balance: str
+    words: str | None
+    member: int | None
+    with_: str | None = msgspec.field(name="with")
+
+
+class Activity(Form):
+    """Movements, newest first."""
+
+    items: list[Movement]
+    next: int | None
+
+
+class PayeeParams(Params):
+    """An address."""
+
+    address: AddressParam
+
+
+class Payee(Form):
+    """Whether an address has an account, and whose membership that is."""
+
+    is_open: bool
+    member: int | None
+
+
+class SignerParams(Params):
+    """An account, and a signature by one of its keys over any digest."""
+
+    address: AddressParam
+    digest: Hex
+    signature: Hex
+
+
+class Signer(Form):
+    """A public key."""
+
+    key: str
+
+
+class FailureParams(Params):
+    """The bytes of a receipt, and the currency in which its amounts are meant."""
+
+    receipt: Hex
+    asset: Number = 1
+
+
+async def get_setup(call: Call, params: NoParams) -> Setup:
+    """Say where a page is, and what time it is."""
+    facts, site, status = call.facts, call.service.site, None
+    with suppress(RpcFailure):
+        status = await call.service.ask(AskStatus())
+    with call.state(call.height) as state:
+        assets = read_query(call, state, query_assets.question(after=0))
+        running = facts.registry.at(get_versions(View(state)))
+    return Setup(
+        genesis_hash=to_hex(facts.genesis_hash),
+        chain=facts.genesis.name,
+        name=site.name or facts.genesis.name,
+        hrp=facts.hrp,
+        utc_offset=facts.genesis.utc_offset_seconds,
+        is_dev=facts.genesis.is_dev,
+        domain=site.domain or None,
+        page=load_page().digest,
+        operator=site.operator,
+        operators=sorted([one.operator for one in call.store.epoch_at(call.height + 1).validators]),
+        assets=[
+            {"asset": one.asset, "symbol": one.record.symbol, "decimals": one.record.decimals}
+            for one in assets
+        ],
+        browser_keys=running is not None and auth.takes_browser_keys(running),
+        is_live=isinstance(status, Status) and status.target_height <= status.height + _LIVE_BLOCKS,
+        clock=int(time.time()),
+        time=call.now(),
+        chinese_words=site.chinese_words,
+        modules=[
+            {"name": one.name, "title": Wording(one, call.language).pick(one.words.title)}
+            for one in list_running(call)
+        ],
+    )
+
+
+async def get_activity(call: Call, params: ActivityParams) -> Activity:
+    """List the movements of a free balance, with the words of payments."""
+    own = read_address(params.address, call.facts.hrp)
+    with call.state(call.height) as state:
+        rows = read_query(
+            call, state, query_statement.question(own, params.asset, params.before, params.limit)
+        )
+    first, last = (rows[-1].sequence, rows[0].sequence) if rows else (1, 0)
+    postings = await load_postings(call, account_key(own, Chart.FREE_BALANCE, params.asset), first, last)
+    memos = {posting.sequence: posting.memo for posting in postings}
+
+    def show(row: StatementEntry) -> Movement:
+        of_jobs, place = divmod(row.index, JOB_INDEX_FIRST)
+        with call.view() as view, call.sound() as chain:
+            header = chain.header(row.height) if row.height else None
+            raws = () if header is None else chain.runs(header) if of_jobs else chain.receipts(header)
+            receipt = decode_receipt(raws[place]) if place < len(raws) else None
+            return _show(call, view, row, receipt, memos[row.sequence])
+
+    items = await call.work.collect(map(show, rows))
+    has_older = len(rows) == params.limit and rows[-1].sequence > 1
+    return Activity(items, rows[-1].sequence if has_older else None)
+
+
+def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, memo: bytes) -> Movement:
+    other = row.contra_owner
+    contract = call.facts.registry.by_id.get(row.code // _CODES_A_CONTRACT)
+    kind = _KIND_BY_CLASS.get(row.contra_class) or _KIND_BY_CONTRACT.get(
+        contract.name if contract else "", "coop"
+    )
+    moved = find_movement(row.code, row.ref)
+    return Movement.of(
+        row,
+        id=to_hex(receipt.tx_id) if receipt else None,
+        kind=kind,
+        amount=row.amount if row.side == Side.CREDIT else -row.amount,
+        words=speak(call.language)(*moved[0], number=moved[1]) if moved else read_words(memo) or None,
+        member=find_by_account(view, other) if kind == "payment" else None,
+        with_=call.name(other) if kind == "payment" else None,
+    )
+
+
+async def get_payee(call: Call, params: PayeeParams) -> Payee:
+    """Say whether an address can be paid."""
+    address = read_address(params.address, call.facts.hrp)
+    with call.view() as view:
+        return Payee(auth.is_open(view, address), find_by_account(view, address))
+
+
+async def find_key(call: Call, params: SignerParams) -> Signer:
+    """Return which key signed: a passkey that came to a new phone knows its account, and not its key."""
+    digest, signature = from_hex(params.digest, "digest"), from_hex(params.signature, "signature")
+    with call.view() as view:
+        policy = auth.find_policy(view, read_address(params.address, call.facts.hrp))
+    for key in list_keys(policy) if policy else ():
+        if crypto.verify_any(key, digest, signature):
+            return Signer(to_hex(key))
+    raise RpcFailure("signin.wrong_key")
+
+
+async def explain_failure(call: Call, params: FailureParams) -> dict[str, Any] | None:
+    """Return the error object of a receipt, with amounts and days as people read them; null: it succeeded."""
+    receipt = decode_receipt(from_hex(params.receipt, "receipt"))
+    if receipt.is_ok:
+        return None
+    with call.state(call.height) as state:
+        asset = read_query(call, state, query_asset.question(params.asset))
+    decimals, symbol = (0, "") if asset is None else (asset.record.decimals, asset.record.symbol)
+    failure, reason = failure_of_receipt(receipt, call.facts.registry), receipt.reason
+    told = encode_params(failure.params)
+    if reason is not None:
+        for name, value in (
+            ("limit", room_left(reason.limit)),
+            ("actual", reason.actual),
+            ("asked", reason.actual),
+        ):
+            said = say_bound(reason.rule, value, lambda minor: format_amount(minor, decimals, symbol))
+            told[name] = said or told[name]
+        told |= say_bounds(receipt.code, reason, GatewayBooks(call), call.language)
+    return error_object(failure.entry, told, call.language)
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method("page_getSetup", NoParams, Setup, "Chain, currencies and time, for a page.", get_setup),
+    Method(
+        "member_getActivity",
+        ActivityParams,
+        Activity,
+        "Movements of a free balance, with their words.",
+        get_activity,
+    ),
+    Method("member_getPayee", PayeeParams, Payee, "Whether an address can be paid.", get_payee),
+    Method(
+        "member_findKey",
+        SignerParams,
+        Signer,
+        "The key of an account that made a signature.",
+        find_key,
+        ("signin.wrong_key",),
+    ),
+    Method(
+        "tx_explainFailure",
+        FailureParams,
+        dict[str, Any] | None,
+        "Why a receipt failed, in three lines.",
+        explain_failure,
+    ),
+)

@@ -1,0 +1,364 @@
+"""RPC methods for officers: pending work and cash. Of other members they see only that work."""
+
+import asyncio
+from collections import Counter
+from collections.abc import Iterator
+from itertools import islice
+from typing import Annotated, Any, Final
+
+import msgspec
+
+from node.backoffice.reminders.officers import count_needed, may_approve, may_decide
+from node.client.json_values import read_address, record_json, to_hex
+from node.common.rpc_errors import RpcFailure
+from node.gateway.dispatch import Method
+from node.gateway.methods.contracts import read_query
+from node.gateway.methods.loan import find_security
+from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from node.wallet.activation import DESK
+from protocol.chain.transaction import decode_signed
+from protocol.contracts import auth, recovery
+from protocol.contracts.assets.queries import query_cashier
+from protocol.contracts.assets.records import AUDITOR, CASHIERS
+from protocol.contracts.assets.records import ID as ASSETS_ID
+from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
+from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.ledger.holds import get_hold
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import APPROVALS, get_loan
+from protocol.contracts.members.records import (
+    BOARD,
+    MEMBERS,
+    MemberStatus,
+    find_by_account,
+    find_member,
+    get_member,
+)
+from protocol.contracts.treasury.queries import query_waiting
+from protocol.contracts.treasury.records import PaymentState, get_fund, get_line
+from protocol.money import compute_day
+from protocol.types import Address
+from protocol.vm.view import StateReader, View
+
+TASKS_MAX: Final = 50
+"""Items of one list in an answer."""
+AUDITED_TXS_MAX: Final = 50
+"""Newest transactions of an account in which an audit looks who stood beside it."""
+
+
+class AssetParams(Params):
+    """A currency."""
+
+    asset: Number = 1
+
+
+class WorkParams(Params):
+    """An officer, and a currency."""
+
+    officer: AddressParam
+    asset: Number = 1
+
+
+class MemberNumberParams(Params):
+    """An officer, and the number that a member says at the counter."""
+
+    officer: AddressParam
+    member: Number
+
+
+class AuditParams(Params):
+    """An auditor or one of the board, and the last member of the page before."""
+
+    officer: AddressParam
+    after: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
+
+
+class CashParams(Params):
+    """A cashier or a member, a currency, and the last hold of the page before."""
+
+    address: AddressParam
+    asset: Number = 1
+    after: HeightParam = 0
+
+
+class Cash(Form):
+    """Cash in that waits for a second cashier, or cash out that waits for its own."""
+
+    hold: int
+    member: str
+    member_number: int | None
+    cashier: str
+    amount: str
+    is_in: bool
+    ref: str
+    expires: int
+
+
+class CashPage(Form):
+    """Cash that waits, oldest first; ask again after `next`."""
+
+    items: list[Cash]
+    next: int | None
+
+
+class Cashiers(Form):
+    """Addresses."""
+
+    items: list[str]
+
+
+class Person(Form):
+    """A membership and its account."""
+
+    member: int | None
+    address: str
+
+
+class Registered(Person):
+    """A member, with the commitment by which a desk finds name and papers in its register."""
+
+    kyc_commit: str
+
+
+class Served(Person):
+    """A member who has acted so many `times`, always beside one `officer`."""
+
+    officer: str
+    times: int
+
+
+class ServedPage(Form):
+    """Ask again after `next`, also when there are no items."""
+
+    items: list[Served]
+    next: int | None
+
+
+class Applicant(Person):
+    """How far somebody has come with admission."""
+
+    kyc_level: int
+    fee_paid: str
+    shares_paid: str
+
+
+class Application(Person):
+    """A loan that waits for its committee; `service` is what a year's instalments take."""
+
+    loan: int
+    principal: str
+    rows: int
+    purpose: str
+    income: str
+    service: str
+    cover: str
+    guarantors: int
+    approvals: int
+    needed: int
+    has_approved: bool
+
+
+class Payment(Person):
+    """A payment of the treasury to somebody, which waits for approvals; `line` names its budget line."""
+
+    payment: int
+    line: str
+    amount: str
+    approvals: int
+    needed: int
+    has_approved: bool
+
+
+class Recovery(Person):
+    """A recovery that waits for a second member of the board."""
+
+    begun_by: str
+    ready_at: int
+
+
+class Work(Form):
+    """What waits for an officer; `till` is as `assets_cashier` tells it."""
+
+    roles: list[str]
+    till: Any
+    cash: list[Cash]
+    applicants: list[Applicant]
+    loans: list[Application]
+    payments: list[Payment]
+    recoveries: list[Recovery]
+
+
+async def get_work(call: Call, params: WorkParams) -> Work:
+    """List what waits for the offices that an account holds."""
+    officer, asset = read_address(params.officer, call.facts.hrp), params.asset
+    # The newest state, whatever the height of the body: the waiting room only goes forward.
+    with call.store.view() as state:
+        view = View(state)
+        roles = list(auth.list_roles(view, officer))
+        work = Work(roles, None, [], [], [], [], [])
+        if (officer, asset) in _list_cashiers(view):
+            work.till = record_json(
+                read_query(call, state, query_cashier.question(officer, asset)), call.facts.hrp
+            )
+            mine = [
+                one
+                for one in _list_cash(call, view, asset)
+                if one.is_in != (one.cashier == call.name(officer))
+            ]
+            work.cash = mine[:TASKS_MAX]
+        if auth.REGISTRAR in roles or BOARD in roles:
+            work.applicants = list(islice(_list_applicants(call, view), TASKS_MAX))
+        if BOARD in roles:
+            work.recoveries = list(islice(_list_recoveries(call, view), TASKS_MAX))
+        if roles:
+            work.loans = list(islice(_list_applications(call, view, officer, asset), TASKS_MAX))
+            work.payments = list(islice(_list_payments(call, state, officer, asset), TASKS_MAX))
+    return work
+
+
+async def get_person(call: Call, params: MemberNumberParams) -> Registered:
+    """Return the account of a member, to who serves members."""
+    officer = read_address(params.officer, call.facts.hrp)
+    with call.view() as view:
+        serves = any(auth.holds_role(view, officer, role) for role in (DESK, auth.REGISTRAR, BOARD))
+        if not serves and officer not in dict(_list_cashiers(view)):
+            raise RpcFailure("rpc.not_yours", method="desk_findMember")
+        found = find_member(view, params.member)
+    if found is None:
+        raise RpcFailure("members.unknown_member", rule="members.member", limit="-", actual=params.member)
+    return Registered(params.member, call.name(found.account), to_hex(found.kyc_commit))
+
+
+async def list_served(call: Call, params: AuditParams) -> ServedPage:
+    """List who acts at one desk alone: that officer has seen their codes, and could act without them."""
+    auditor, items = read_address(params.officer, call.facts.hrp), []
+    numbers = range(params.after + 1, params.after + TASKS_MAX + 1)
+    with call.view() as view:
+        if not any(auth.holds_role(view, auditor, role) for role in (AUDITOR, BOARD)):
+            raise RpcFailure("rpc.not_yours", method="desk_listServed")
+        accounts = {number: found.account for number in numbers if (found := find_member(view, number))}
+    for number, account in accounts.items():
+        match list(Counter(_list_companions(call, account)).items()):
+            case [((officer,), times)]:
+                items.append(Served(number, call.name(account), call.name(officer), times))
+        await asyncio.sleep(0)
+    return ServedPage(items, numbers[-1] if numbers[-1] in accounts else None)
+
+
+async def get_waiting(call: Call, params: CashParams) -> CashPage:
+    """List the cash that waits at a cashier's counter, or for a member."""
+    address = call.name(read_address(params.address, call.facts.hrp))
+    with call.view() as view:
+        found = [
+            one
+            for one in _list_cash(call, view, params.asset)
+            if address in (one.member, one.cashier) and one.hold > params.after
+        ]
+    return CashPage(found[:TASKS_MAX], found[TASKS_MAX - 1].hold if len(found) > TASKS_MAX else None)
+
+
+async def get_cashiers(call: Call, params: AssetParams) -> Cashiers:
+    """List who gives cash."""
+    with call.view() as view:
+        return Cashiers([call.name(one) for one, asset in _list_cashiers(view) if asset == params.asset])
+
+
+def _list_companions(call: Call, account: Address) -> Iterator[tuple[Address, ...]]:
+    """Yield who else acted, for each of the newest transactions in which an account did."""
+    for place in call.store.account_transactions(account, (call.height + 1, 0), AUDITED_TXS_MAX):
+        if found := call.store.transaction(place.tx_id):
+            *_, raw = found
+            actors = decode_signed(raw, call.facts.genesis_hash).tx.actors
+            if account in actors:
+                yield tuple([one for one in actors if one != account])
+
+
+def _list_cashiers(view: View) -> list[tuple[Address, int]]:
+    serving = [CASHIERS.parts(key) for key, row in CASHIERS.scan(view) if row.float_limit]
+    return [(Address(cashier), int(asset)) for cashier, asset in serving if isinstance(cashier, bytes)]
+
+
+def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
+    for _, number in HOLDS.scan_index(view, HOLD_DUE):
+        row = get_hold(view, number)
+        assert row is not None, "the index names it"
+        debtor, creditor = AccountName.from_key(row.debit), AccountName.from_key(row.credit)
+        is_in, is_out = row.code == PostingCode.CASH_IN, row.code == PostingCode.CASH_OUT
+        if (row.keeper, debtor.asset) == (ASSETS_ID, asset) and (is_in or is_out):
+            member, cashier = (creditor.owner, debtor.owner) if is_in else (debtor.owner, creditor.owner)
+            parties = call.name(member), find_by_account(view, member), call.name(cashier)
+            yield Cash(number, *parties, str(row.amount), is_in, to_hex(row.ref), row.expires)
+
+
+def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
+    """Newest first: who stands at the desk has just applied."""
+    waiting = call.service.waiting.applicants
+    for number in reversed(
+        waiting.renew(view, MEMBERS, lambda one: get_member(view, one).status == MemberStatus.APPLICANT)
+    ):
+        who = get_member(view, number)
+        yield Applicant.of(who, member=number, address=call.name(who.account))
+
+
+def _list_applications(call: Call, view: View, officer: Address, asset: int) -> Iterator[Application]:
+    today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
+    for number in call.service.waiting.list_applications(view):
+        loan = get_loan(view, number)
+        product, borrower = get_product(view, loan.product), get_member(view, loan.member)
+        if product.asset == asset and may_decide(view, officer, loan):
+            cover, guarantors = find_security(view, number, today)
+            yield Application.of(
+                loan,
+                address=call.name(borrower.account),
+                loan=number,
+                cover=cover,
+                guarantors=guarantors,
+                needed=product.approvals,
+                has_approved=APPROVALS.get(view, APPROVALS.key(number, officer)) is not None,
+            )
+
+
+def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:
+    view = View(state)
+    for one in read_query(call, state, query_waiting.question(PaymentState.REQUESTED, after=None)):
+        payment, line = one.record, get_line(view, one.record.line)
+        if may_approve(view, officer, payment) and get_fund(view, line.fund).asset == asset:
+            yield Payment(
+                member=find_by_account(view, payment.payee),
+                address=call.name(payment.payee),
+                payment=one.payment,
+                line=line.name,
+                amount=str(payment.amount),
+                approvals=len(payment.approvals),
+                needed=count_needed(view, payment),
+                has_approved=officer in payment.approvals,
+            )
+
+
+def _list_recoveries(call: Call, view: View) -> Iterator[Recovery]:
+    for key, row in recovery.RECOVERIES.scan(view):
+        account = Address(key.removeprefix(recovery.RECOVERIES.prefix))
+        if not row.confirmed:
+            yield Recovery(
+                find_by_account(view, account), call.name(account), call.name(row.begun_by), row.ready_at
+            )
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method("desk_getWork", WorkParams, Work, "What waits for the offices of an account.", get_work),
+    Method(
+        "desk_findMember",
+        MemberNumberParams,
+        Registered,
+        "The account of a member, for officers.",
+        get_person,
+        ("members.unknown_member",),
+    ),
+    Method(
+        "desk_listServed", AuditParams, ServedPage, "Who acts at one desk alone, for auditors.", list_served
+    ),
+    Method("assets_waiting", CashParams, CashPage, "Cash that waits, of a cashier or a member.", get_waiting),
+    Method("assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers),
+)

@@ -1,0 +1,119 @@
+"""The table of all methods of a gateway: the explicit ones, and the queries of the chain's contracts."""
+
+from typing import Any
+
+import msgspec
+
+from node.gateway.dispatch import Method, NoParams
+from node.gateway.events import EventFilter, Reading, parse_cursor, parse_topic
+from node.gateway.methods import (
+    audit,
+    audit_findings,
+    books,
+    chain,
+    claims,
+    credit_score,
+    due,
+    epochs,
+    evidence,
+    gov,
+    loan,
+    members,
+    modules,
+    node,
+    notice_requests,
+    officers,
+    oversight,
+    readers,
+    savings_accounts,
+    surplus_part,
+    tools,
+    tx,
+)
+from node.gateway.methods.contracts import query_methods
+from node.gateway.methods.param_types import CursorParam, Limit, Params
+from node.gateway.methods.subscribe import SOCKET_METHODS
+from node.gateway.openrpc import describe
+from node.gateway.read_permissions import check_topic, guard
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.vm.contract import Registry
+
+
+class EventsParams(Params):
+    """A topic, a filter, and where to go on."""
+
+    topic: str
+    filter: EventFilter | None = None
+    cursor: CursorParam = None
+    limit: Limit = 30
+
+
+class EventItem(Form):
+    """One event with the cursor behind it."""
+
+    cursor: str
+    height: int
+    event: Any
+
+
+class EventPage(Form):
+    """Events in order; ask again from `cursor`, at once unless this was the end."""
+
+    items: list[EventItem]
+    cursor: str
+    is_end: bool
+
+
+async def get_events(call: Call, params: EventsParams) -> EventPage:
+    """Read the events behind a cursor: the polling twin of a subscription."""
+    topic = parse_topic(params.topic, params.filter, call.facts)
+    after = parse_cursor(params.cursor, call.height, call.store.base())
+    page = Reading(call, topic, after, check_topic(call, topic), params.limit)
+    items = [EventItem(str(cursor), cursor.height, event) async for cursor, event in page]
+    return EventPage(items, str(page.reached), page.is_end)
+
+
+def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
+    """Return every method of a gateway of this chain, `rpc.discover` among them, each behind its guard."""
+    methods: list[Method[Any]] = [
+        *node.METHODS,
+        *chain.METHODS,
+        *epochs.METHODS,
+        *evidence.METHODS,
+        *tx.METHODS,
+        *books.METHODS,
+        *credit_score.METHODS,
+        *surplus_part.METHODS,
+        *loan.METHODS,
+        *savings_accounts.METHODS,
+        *gov.METHODS,
+        *audit.METHODS,
+        *audit_findings.METHODS,
+        *readers.METHODS,
+        *tools.METHODS,
+        *members.METHODS,
+        *due.METHODS,
+        *notice_requests.METHODS,
+        *claims.METHODS,
+        *modules.METHODS,
+        *officers.METHODS,
+        *oversight.METHODS,
+        Method(
+            "coop_getEvents",
+            EventsParams,
+            EventPage,
+            "Events of a topic behind a cursor.",
+            get_events,
+            ("chain.no_topic", "chain.cursor_too_old"),
+        ),
+        *SOCKET_METHODS,
+        *query_methods(registry),
+    ]
+
+    async def discover(call: Call, params: NoParams) -> Any:
+        return document
+
+    methods.append(Method("rpc.discover", NoParams, dict[str, Any], "This document.", discover))
+    document = msgspec.Raw(msgspec.json.encode(describe(methods)))
+    return tuple(map(guard, methods))

@@ -1,0 +1,77 @@
+"""Serve the members' page: by exact name, packed once, under a policy that lets no text become a script."""
+
+import gzip
+import json
+from functools import cache
+from pathlib import PurePosixPath
+from threading import Lock
+from typing import Final
+
+import brotli
+from starlette.requests import Request
+from starlette.responses import Response
+
+from node.gateway.page_files import MEDIA_TYPES, Site, load_page
+
+POLICY: Final = (
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    "manifest-src 'self'; worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'; trusted-types page"
+)
+HEADERS: Final = {
+    "Content-Security-Policy": POLICY,
+    "X-Content-Type-Options": "nosniff",
+    "Referrer-Policy": "no-referrer",
+    "Cross-Origin-Opener-Policy": "same-origin",
+    "Cross-Origin-Resource-Policy": "same-origin",
+    "Permissions-Policy": (
+        "camera=(self), publickey-credentials-get=(self), publickey-credentials-create=(self)"
+    ),
+    "Vary": "Accept-Encoding",
+}
+RELATED_ORIGINS: Final = "/.well-known/webauthn"
+PATHS: Final = ("/", "/sw.js", "/page/{name:path}", RELATED_ORIGINS)
+
+
+class Pages:
+    """Answer requests for `PATHS`. No request ever names a file on the disk."""
+
+    def __init__(self, site: Site) -> None:
+        self._site = site
+        self._page = load_page()
+        self._packing = Lock()
+
+    def answer(self, request: Request) -> Response:
+        """Return a file, or that it has not changed, or that there is none.
+
+        Cost: half a second when the script is first packed; call it beside the loop.
+        """
+        path = request.scope["path"]
+        if path == RELATED_ORIGINS:
+            return Response(json.dumps({"origins": self._site.origins}), media_type="application/json")
+        if path not in self._page.files or not self._site.is_served:
+            return Response(status_code=404)
+        tag = f'"{self._page.digest}"'
+        kept = "public, max-age=31536000, immutable" if path.startswith("/page/") else "no-cache"
+        headers = {**HEADERS, "ETag": f"W/{tag}", "Cache-Control": kept}
+        if tag in request.headers.get("if-none-match", ""):
+            return Response(status_code=304, headers=headers)
+        media_type = MEDIA_TYPES[PurePosixPath(path).suffix or ".html"]
+        for coding in ("br", "gzip"):
+            if takes(request, coding):
+                with self._packing:
+                    packed = pack(self._page.files[path], coding)
+                return Response(packed, 200, {**headers, "Content-Encoding": coding}, media_type)
+        return Response(self._page.files[path], 200, headers, media_type)
+
+
+@cache
+def pack(content: bytes, coding: str) -> bytes:
+    """Pack a file of the page as tightly as a coding can."""
+    return bytes(brotli.compress(content)) if coding == "br" else gzip.compress(content, mtime=0)
+
+
+def takes(request: Request, coding: str) -> bool:
+    """Return whether a caller has asked for answers in a coding."""
+    codings = request.headers.get("accept-encoding", "").lower().replace(" ", "").split(",")
+    return any(one.partition(";")[0] == coding and one.rstrip("0.") != f"{coding};q=" for one in codings)

@@ -1,0 +1,115 @@
+"""The gateway's thread for oversight: walks of loans and of the journal stay out of the loop that serves."""
+
+import asyncio
+from collections.abc import Callable
+from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Final, TypeVar
+
+from node.backoffice.annual_report.build import make_basis, state_year_ends
+from node.backoffice.annual_report.figures import Figures, Stated, read_figures
+from node.backoffice.risk.budget import BudgetFile, load_budget, read_planned_income
+from node.backoffice.risk.day_balances import Books
+from node.backoffice.risk.limits import Watch, Watcher
+from node.common.errors import OperationError
+from node.common.log import get_logger
+from node.store.store import Store
+from protocol.contracts.assets.records import ASSETS
+
+SCRAPE_WAIT_SECONDS: Final = 2
+"""For which /metrics waits; then it has the indicators of the look before."""
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """What was seen at a height, by the number and the symbol of each currency."""
+
+    height: int
+    utc_offset_seconds: int
+    watches: dict[tuple[int, str], Watch]
+
+
+class Lookout:
+    """Read the books for one caller after the other."""
+
+    def __init__(self, store: Store, home: Path) -> None:
+        self._store, self._home, self._is_closed = store, home, False
+        self._thread = ThreadPoolExecutor(1, "lookout")
+        self._watchers: dict[int, Watcher] = {}
+        self._year_ends: dict[tuple[int, int], tuple[Stated, Stated]] = {}
+        self._reading: dict[tuple[int, int], Future[tuple[Figures, int]]] = {}
+        self._newest: Look | None = None
+        self._scraping: Future[Look] | None = None
+
+    async def look(self, day: int | None = None) -> Look:
+        """Return the indicators of a day; without one, of the newest block.
+
+        Raises:
+            NoJournal: the day lies before what this node has.
+        """
+        return await asyncio.wrap_future(self._thread.submit(self._open, partial(self._look, day=day)))
+
+    async def glance(self) -> Look | None:
+        """Return the newest indicators that can be had without a long wait; the look goes on."""
+        if self._scraping is None or self._scraping.done():
+            self._scraping = self._thread.submit(self._open, self._look)
+        done, _ = await asyncio.wait([asyncio.wrap_future(self._scraping)], timeout=SCRAPE_WAIT_SECONDS)
+        return done.pop().result() if done else self._newest
+
+    async def read_year(self, asset: int, year: int) -> tuple[Figures, int]:
+        """Return the figures of a year that has ended, and their height. All who wait share one reading."""
+        coming = self._reading.get((asset, year))
+        if coming is None or coming.done():
+            work = partial(self._read_year, asset=asset, year=year)
+            coming = self._reading[asset, year] = self._thread.submit(self._open, work)
+        return await asyncio.shield(asyncio.wrap_future(coming))
+
+    def close(self) -> None:
+        """End what runs; then the store may be closed."""
+        self._is_closed = True
+        self._thread.shutdown(cancel_futures=True)
+
+    def _open(self, work: Callable[[Books], T]) -> T:
+        with self._store.view() as state:
+            return work(Books(self._store, state, self._pulse))
+
+    def _find_watcher(self, asset: int) -> Watcher:
+        return self._watchers.setdefault(asset, Watcher(asset))
+
+    def _pulse(self) -> None:
+        if self._is_closed:
+            raise CancelledError
+
+    def _read_year(self, books: Books, asset: int, year: int) -> tuple[Figures, int]:
+        if (asset, year) not in self._year_ends:
+            today = self._find_watcher(asset).loans.catch_up(books)
+            self._year_ends[asset, year] = state_year_ends(books, asset, year, today)
+        basis = make_basis(
+            books, asset, year, self._year_ends[asset, year], self._load_budget(books, asset, year)
+        )
+        return read_figures(books.state.get, basis, books.genesis, books.time), books.state.height
+
+    def _load_budget(self, books: Books, asset: int, year: int) -> BudgetFile | None:
+        """A file that cannot be used keeps no member from the rest of the report."""
+        try:
+            if budget := load_budget(books.view, self._home, asset, year, None):
+                read_planned_income(books.view, budget, asset, year, books.genesis.utc_offset_seconds)
+        except OperationError as failure:
+            get_logger("gateway").warning("report.budget_unused", why=str(failure.why))
+            return None
+        return budget
+
+    def _look(self, books: Books, day: int | None = None) -> Look:
+        if day is None and self._newest is not None and self._newest.height == books.state.height:
+            return self._newest
+        assets = [(ASSETS.parts(key)[0], row.symbol) for key, row in ASSETS.scan(books.view)]
+        asked = books.last_day if day is None else day
+        watches = {one: self._find_watcher(one[0]).look(books, asked) for one in assets}
+        look = Look(books.state.height, books.genesis.utc_offset_seconds, watches)
+        if day is None:
+            self._newest = look
+        return look

@@ -1,0 +1,159 @@
+"""Incremental backup of a running node.
+
+Committed blocks never change, so no long read transaction is needed: each block is read alone, and verified
+against its certificate before it is written.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from node.common.errors import OperationError, disk_errors
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.store.backup.folder import GENESIS, BackupFolder, StoredBlock, Stretch
+from node.store.snapshots import create_snapshot
+from node.store.store import Store
+from protocol import codec
+from protocol.types import Height
+
+PRUNED_MEANWHILE: Final = 16
+"""So many old states may be given up by the running node while a snapshot of the oldest one is made."""
+
+OnHeight = Callable[[int], None]
+"""Told after each block."""
+
+
+class Written(NamedTuple):
+    """What a backup has now.
+
+    Args:
+        first: height of its first block.
+        last: height of its last block.
+        added: blocks that were written now.
+    """
+
+    first: int
+    last: int
+    added: int
+
+
+def write_backup(store: Store, folder: BackupFolder, on_height: OnHeight = lambda height: None) -> Written:
+    """Write every block that a backup lacks, up to the head of this moment.
+
+    Raises:
+        OperationError: backup.other, backup.gap, backup.unsound, backup.disk.
+    """
+    head = store.head().height
+    _write_founding(store, folder)
+    first = _find_first(store, folder)
+    _check_same_chain(store, folder, head)
+    added = 0
+    for gap in find_gaps(folder.stretches(), first, head):
+        if gap.first <= store.base():
+            raise _gap(gap.first, store.base())
+        folder.save(Height(gap.first), _read_blocks(store, gap, on_height))
+        added += gap.last - gap.first + 1
+    return Written(first, max([head, *[stretch.last for stretch in folder.stretches()]]), added)
+
+
+def find_gaps(stretches: Sequence[Stretch], first: int, last: int) -> list[Stretch]:
+    """List which heights of a range no stretch has."""
+    gaps, at = [], first
+    for stretch in (*stretches, Stretch(last + 1, last + 1)):
+        if at < stretch.first and at <= last:
+            gaps.append(Stretch(at, min(stretch.first - 1, last)))
+        at = max(at, stretch.last + 1)
+    return gaps
+
+
+def _write_founding(store: Store, folder: BackupFolder) -> None:
+    """Write the founding document, or check that it is the one that is there."""
+    founding, path = store.genesis().encode(), folder.path / GENESIS
+    with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
+        folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if not path.exists():
+            write_whole(path, founding)
+        is_same = path.read_bytes() == founding
+    if not is_same:
+        raise _other(folder, Bilingual("its founding document is another one", "创立文件不同"))
+
+
+def _find_first(store: Store, folder: BackupFolder) -> int:
+    """Return the first height of a backup; where this node lacks the first blocks, begin with a snapshot."""
+    snapshots = folder.snapshots
+    if not (snapshots.heights() or folder.stretches() or not store.base()):
+        height = min(store.head().height, store.oldest_state() + PRUNED_MEANWHILE)
+        with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
+            create_snapshot(store, snapshots, height)
+    return max(snapshots.heights(), default=0) + 1
+
+
+def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
+    """Check that the newest block of a backup is one of this chain, if this node has it."""
+    last = max((one for one in folder.stretches() if one.last <= head), default=None)
+    if last is None or last.last <= store.base():
+        return
+    *_, newest = folder.read(last)
+    if newest.block != store.block_bytes(last.last):
+        raise _other(
+            folder, Bilingual("its block {last:,} is another one", "区块 {last:,} 不同", last=last.last)
+        )
+
+
+def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterator[StoredBlock]:
+    for height in range(stretch.first, stretch.last + 1):
+        found = store.served_block(height)
+        if found is None:
+            raise OperationError(
+                "backup.unsound",
+                Bilingual(
+                    "The backup was not finished: a block is damaged on the disk of this node.",
+                    "备份没有完成：本节点磁盘上有一个区块已损坏。",
+                ),
+                Bilingual(
+                    "block {height:,} is not the one that was committed.",
+                    "区块 {height:,} 与已提交的不符。",
+                    height=height,
+                ),
+                Bilingual(
+                    "let the node run: it fetches the block again from its peers; then run this again",
+                    "请让节点运行，它会从其他节点重新取得该区块；然后再运行一次",
+                ),
+            )
+        record = store.epoch_at(height)
+        begins = record.number > 0 and record.first_height == height
+        yield StoredBlock(*found, codec.encode(record.to_value()) if begins else b"")
+        on_height(height)
+
+
+def _other(folder: BackupFolder, why: Bilingual) -> OperationError:
+    return OperationError(
+        "backup.other",
+        Bilingual(
+            "Nothing was written: the folder has the backup of another chain.",
+            "没有写入：该文件夹中是另一本账的备份。",
+        ),
+        SENTENCE_ABOUT(subject=folder.path, text=why),
+        Bilingual("name another folder", "请指定另一个文件夹"),
+    )
+
+
+def _gap(height: int, base: int) -> OperationError:
+    return OperationError(
+        "backup.gap",
+        Bilingual(
+            "Nothing was written: this node does not have the blocks that the backup lacks.",
+            "没有写入：备份缺少的区块，本节点也没有。",
+        ),
+        Bilingual(
+            "the backup lacks block {height:,}, and this node has those above {base:,} only.",
+            "备份缺少区块 {height:,}，本节点只有 {base:,} 以上的区块。",
+            height=height,
+            base=base,
+        ),
+        Bilingual(
+            "run it on a node that has them, or begin a backup in a new folder",
+            "请在有这些区块的节点上运行，或在新文件夹中另做备份",
+        ),
+    )

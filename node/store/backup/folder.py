@@ -1,0 +1,162 @@
+"""The layout of a backup: the genesis document, and every block with its certificate.
+
+    genesis.bin                         founding document
+    coopd.toml                          settings of the node that made it
+    blocks-000000000001-000000000193.gz blocks of these heights
+    snapshot/<height>/                  only where the node has no blocks below it
+    keys.json                           only when asked for, and sealed
+
+All else in a database follows from the blocks, so a backup serves every later version of it. A file of blocks
+never changes once it is there: a copy to another town carries each block once. What is read here is proved by
+certificates and hashes (`restore.py`), so nothing needs a checksum of its own.
+
+A file of blocks is compressed by gzip. For each block it has block, certificate and, where an epoch begins,
+its record, each as length u32 and bytes.
+"""
+
+import gzip
+import re
+import struct
+import zlib
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from node.common.errors import OperationError, disk_errors
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import ABOUT, SENTENCE
+from node.common.i18n.translation import as_message
+from node.store.snapshot_files import SnapshotFolder
+from protocol.chain.certificate import CERTIFICATE_BYTES_MAX
+from protocol.chain.validators import EPOCH_BYTES_MAX
+from protocol.params import BLOCK_BYTES_MAX
+from protocol.types import Height
+
+GENESIS: Final = "genesis.bin"
+SETTINGS: Final = "coopd.toml"
+KEYS: Final = "keys.json"
+SNAPSHOT: Final = "snapshot"
+
+FILE_BYTES_MAX: Final = 16 << 20
+"""A file of blocks ends when its blocks have so many bytes, before they are compressed."""
+
+_NAME: Final = re.compile(r"blocks-(\d{12})-(\d{12})\.gz", re.ASCII)
+_LENGTH: Final = struct.Struct(">I")
+_PARTS_BYTES_MAX: Final = (BLOCK_BYTES_MAX, CERTIFICATE_BYTES_MAX, EPOCH_BYTES_MAX)
+
+
+class StoredBlock(NamedTuple):
+    """A block as it was committed, all encoded.
+
+    Args:
+        record: of the epoch that begins with this block; empty for all other blocks.
+    """
+
+    block: bytes
+    certificate: bytes
+    record: bytes
+
+
+class Stretch(NamedTuple):
+    """Heights whose blocks lie in one file."""
+
+    first: int
+    last: int
+
+
+class BackupFolder:
+    """A folder with the backup of one chain."""
+
+    __slots__ = ("path",)
+
+    def __init__(self, path: Path) -> None:
+        self.path = path
+
+    @property
+    def snapshots(self) -> SnapshotFolder:
+        """Return the folder of the snapshot with which it begins, where the first blocks are missing."""
+        return SnapshotFolder(self.path / SNAPSHOT)
+
+    def stretches(self) -> tuple[Stretch, ...]:
+        """List which blocks are there, ascending."""
+        names = [entry.name for entry in self.path.iterdir()] if self.path.is_dir() else []
+        found = [Stretch(int(match[1]), int(match[2])) for name in names if (match := _NAME.fullmatch(name))]
+        return tuple(sorted(found))
+
+    def save(self, first: Height, blocks: Iterable[StoredBlock]) -> None:
+        """Write blocks that follow each other, in as many files as they need; each is there whole or not."""
+        waiting, size, at = list[bytes](), 0, first
+        for height, stored in enumerate(blocks, first):
+            for part in stored:
+                waiting += [_LENGTH.pack(len(part)), part]
+                size += _LENGTH.size + len(part)
+            if size >= FILE_BYTES_MAX:
+                self._write(Stretch(at, height), waiting)
+                waiting, size, at = [], 0, Height(height + 1)
+        if waiting:
+            self._write(Stretch(at, height), waiting)
+
+    def read(self, stretch: Stretch) -> Iterator[StoredBlock]:
+        """Read the blocks of a file; nothing of it is proved yet.
+
+        Raises:
+            OperationError: backup.damaged.
+        """
+        path = self.path / _name(stretch)
+        try:
+            with gzip.open(path) as file:
+                for _ in range(stretch.first, stretch.last + 1):
+                    yield StoredBlock(*[_read_part(file, most) for most in _PARTS_BYTES_MAX])
+                if file.read(1):
+                    raise ValueError("it has more blocks than its name says")
+        except (OSError, EOFError, ValueError, zlib.error) as failure:
+            raise damaged(ABOUT(subject=path.name, text=as_message(failure))) from failure
+
+    def _write(self, stretch: Stretch, parts: list[bytes]) -> None:
+        with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
+            write_whole(self.path / _name(stretch), gzip.compress(b"".join(parts), mtime=0))
+
+
+def missing(folder: BackupFolder) -> OperationError:
+    """Return the error of a folder that has no backup."""
+    return OperationError(
+        "backup.missing",
+        Bilingual("There is no backup here.", "这里没有备份。"),
+        Bilingual("{path} has no blocks.", "{path} 中没有区块。", path=folder.path),
+        Bilingual(
+            "name the folder of a backup, or make one: coopd backup run FOLDER",
+            "请指定备份所在的文件夹，或新做一份：coopd backup run FOLDER",
+        ),
+    )
+
+
+def damaged(why: Bilingual) -> OperationError:
+    """Return the error of a backup that is not what was committed."""
+    return OperationError(
+        "backup.damaged",
+        Bilingual("The backup is not whole.", "备份不完整。"),
+        SENTENCE(text=why),
+        Bilingual(
+            "remove that file and run: coopd backup run, which writes what is missing; or take another copy",
+            "请删除该文件，再运行 coopd backup run 补写缺少的部分；或另取一份备份",
+        ),
+    )
+
+
+def _name(stretch: Stretch) -> str:
+    return f"blocks-{stretch.first:012}-{stretch.last:012}.gz"
+
+
+def _read_part(file: gzip.GzipFile, bytes_max: int) -> bytes:
+    length = _LENGTH.unpack(_read_exactly(file, _LENGTH.size))[0]
+    if length > bytes_max:
+        raise ValueError(f"a part of {length:,} bytes")
+    return _read_exactly(file, length)
+
+
+def _read_exactly(file: gzip.GzipFile, count: int) -> bytes:
+    data = file.read(count)
+    if len(data) != count:
+        raise EOFError("it ends too early")
+    return data

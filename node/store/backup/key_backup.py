@@ -1,0 +1,98 @@
+"""Optional backup of a node's keys, encrypted with a passphrase of their own.
+
+No signing record goes with them: a restored key may have signed more than any backup knows, so it signs
+nothing until its operator adopts it. Keys that came after the set-up are never kept, else a destroyed one
+could come back.
+"""
+
+from pathlib import Path
+
+import msgspec
+
+from node.common.config import CONSENSUS_KEY, NODE_KEY, Config
+from node.common.errors import OperationError, disk_errors
+from node.common.files import write_whole
+from node.common.i18n.message import Bilingual
+from node.common.parsing import BadInput, read_passphrase_text
+from node.store.backup.folder import KEYS, BackupFolder
+from node.wallet.keyring import Keyring
+
+NAMES = (NODE_KEY, CONSENSUS_KEY)
+
+
+def save_keys(folder: BackupFolder, config: Config, opened_by: str | None, passphrase: str) -> None:
+    """Write the keys of a node into its backup.
+
+    Args:
+        opened_by: passphrase of the node's own key files; None when they lie open.
+        passphrase: seals them in the backup.
+
+    Raises:
+        OperationError: key.*, backup.disk.
+    """
+    from node.wallet import keystore
+
+    ring = Keyring(config.keys_path)
+    sealed = {
+        name: keystore.encrypt(ring.load(name, opened_by), passphrase)
+        for name in NAMES
+        if name in ring.names()
+    }
+    with disk_errors("backup.disk", Bilingual("write the keys into the backup", "把密钥写入备份")):
+        write_whole(folder.path / KEYS, msgspec.json.encode(sealed))
+
+
+def restore_keys(folder: BackupFolder, config: Config, passphrase: str, sealed_by: str | None) -> None:
+    """Put the keys of a backup into the folder of a node that has none.
+
+    Args:
+        sealed_by: passphrase of the node's own key files; None leaves them open.
+
+    Raises:
+        OperationError: backup.keys, key.*.
+    """
+    from node.wallet import keystore
+
+    try:
+        found = msgspec.json.decode((folder.path / KEYS).read_bytes(), type=dict[str, msgspec.Raw])
+    except (OSError, msgspec.MsgspecError, UnicodeDecodeError) as failure:
+        raise OperationError(
+            "backup.keys",
+            Bilingual(
+                "Nothing was restored: the backup has no keys that can be read.",
+                "没有恢复：备份中没有可读的密钥。",
+            ),
+            Bilingual("{path} is missing or damaged.", "{path} 不存在或已损坏。", path=folder.path / KEYS),
+            Bilingual(
+                "put the copies of the node's keys into its folder `keys`, and leave the option out",
+                "请把节点密钥的副本放入其文件夹 `keys`，并去掉该选项",
+            ),
+        ) from failure
+    ring = Keyring(config.keys_path)
+    for name in NAMES:
+        if name in found:
+            ring.save(name, keystore.decrypt(bytes(found[name]), passphrase), sealed_by)
+
+
+def read_passphrase_file(path: Path) -> str:
+    """Read a passphrase from a file as people save them.
+
+    Raises:
+        OperationError: backup.keys.
+    """
+    try:
+        text = read_passphrase_text(path)
+    except BadInput:
+        text = ""
+    if not text:
+        raise OperationError(
+            "backup.keys",
+            Bilingual(
+                "The passphrase for the keys in the backup cannot be read.", "无法读取备份中密钥的口令。"
+            ),
+            Bilingual(
+                "{path} is missing, empty or not UTF-8.", "{path} 不存在、为空或不是 UTF-8 编码。", path=path
+            ),
+            Bilingual("write it into that file, in one line", "请把口令写入该文件，只写一行"),
+        )
+    return text

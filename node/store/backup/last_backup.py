@@ -1,0 +1,33 @@
+"""The time of this node's last backup, for health checks."""
+
+import msgspec
+
+from node.common.config import Config
+from node.common.files import write_whole
+
+
+class LastBackup(msgspec.Struct, frozen=True):
+    """A backup that was made whole.
+
+    Args:
+        made_ms: Unix time in milliseconds.
+        height: of the newest block in it.
+        place: folder that it lies in.
+    """
+
+    made_ms: int
+    height: int
+    place: str
+
+
+def load_last_backup(config: Config) -> LastBackup | None:
+    """Return the last backup that this node made; None when there is none, or it is unknown."""
+    try:
+        return msgspec.json.decode(config.last_backup_path.read_bytes(), type=LastBackup)
+    except (OSError, msgspec.MsgspecError, UnicodeDecodeError):
+        return None
+
+
+def save_last_backup(config: Config, backup: LastBackup) -> None:
+    """Note a backup that was made."""
+    write_whole(config.last_backup_path, msgspec.json.encode(backup))

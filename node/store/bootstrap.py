@@ -1,0 +1,99 @@
+"""Open a node's store, or create it from the genesis document on the first start."""
+
+from pathlib import Path
+
+from node.common.config import Config
+from node.common.errors import OperationError
+from node.common.files import REMOTE_FILE_SYSTEMS, find_file_system
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.common.log import get_logger
+from node.store.history import list_journal_rows
+from node.store.migrations import convert_store
+from node.store.store import Store
+from protocol.chain.genesis import Genesis, decode_genesis
+from protocol.errors import Rejected
+from protocol.merkle.tree import StateTree
+from protocol.transition import apply_genesis
+
+
+def open_store(config: Config) -> Store:
+    """Open the store of a node; found it from the genesis document the first time.
+
+    Raises:
+        OperationError: genesis.missing, genesis.other, and those of the store.
+    """
+    genesis = load_genesis(config.genesis_path)
+    _warn_of_remote_disk(config.home)
+    convert_store(config.store_path)
+    if not config.store_path.exists():
+        found_store(config.store_path, genesis)
+    store = Store.open(config.store_path, past_blocks=config.past_blocks)
+    if store.genesis() != genesis:
+        store.close()
+        raise OperationError(
+            "genesis.other",
+            Bilingual(
+                "Node did not start: the data folder holds another chain.",
+                "节点未启动：数据文件夹中是另一本账。",
+            ),
+            Bilingual(
+                "{genesis_path} is not the genesis of {store_path}.",
+                "{genesis_path} 不是 {store_path} 的创世。",
+                genesis_path=config.genesis_path,
+                store_path=config.store_path,
+            ),
+            Bilingual("use a data folder of its own for each chain", "每本账请用单独的数据文件夹"),
+        )
+    return store
+
+
+def _warn_of_remote_disk(home: Path) -> None:
+    kind = find_file_system(home)
+    if kind in REMOTE_FILE_SYSTEMS:
+        get_logger("store").error(
+            "store.remote",
+            file_system=kind,
+            why="the database can be destroyed there: its locks and its map need a disk of this machine",
+            do="stop the node and move its folder to a local disk; a backup may lie on the other one",
+        )
+
+
+def found_store(path: Path, genesis: Genesis) -> None:
+    """Make the store of a chain at its genesis.
+
+    Raises:
+        OperationError: as `Store.create`.
+    """
+    execution = apply_genesis(genesis)
+    items = ((key, value) for key, value in execution.writes.items() if value is not None)
+    root = StateTree.build(genesis.tree_bits, items).root
+    Store.create(path, genesis, execution.writes, root, list_journal_rows(execution))
+
+
+def load_genesis(path: Path) -> Genesis:
+    """Read a genesis document.
+
+    Raises:
+        OperationError: genesis.missing, genesis.malformed.
+    """
+    try:
+        return decode_genesis(path.read_bytes())
+    except FileNotFoundError:
+        raise OperationError(
+            "genesis.missing",
+            Bilingual("Node did not start: it has no chain.", "节点未启动：没有账本。"),
+            MISSING_FILE(path=path),
+            Bilingual(
+                "copy genesis.bin of the co-op there, or found a local one: coopd localnet up",
+                "请把合作社的 genesis.bin 复制到那里，或建本地账本：coopd localnet up",
+            ),
+        ) from None
+    except Rejected as refusal:
+        raise OperationError(
+            "genesis.malformed",
+            Bilingual("Node did not start: its genesis cannot be read.", "节点未启动：无法读取创世。"),
+            SENTENCE_ABOUT(subject=path, text=as_message(refusal)),
+            Bilingual("copy genesis.bin of the co-op there again", "请重新复制合作社的 genesis.bin"),
+        ) from refusal

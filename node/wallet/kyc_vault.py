@@ -1,0 +1,332 @@
+"""The papers of members, as a registrar keeps them: each sealed under a key of its own, to be erased with it.
+
+    pepper        the secret of registrars by which a national number becomes a tag, sealed
+    <digest>.key  key of one record, sealed
+    <digest>.box  salt and papers of one record, sealed under that key
+
+What the chain has of them is a commitment, sha256(salt || content), which names the record here; and a tag,
+which is the same for the same number and tells nothing to whoever lacks the pepper. To erase is to destroy
+the key and then the rest: a copy of the box that somebody made opens no more. A copy of the key file does,
+together with the registrar's own key; so the folder belongs on no backup that cannot forget.
+
+This file knows no node and no chain: whether a record may be erased yet is the contract docs' to say.
+
+*Source*: docs/internals/ledger.md#members, #privacy, #d21; SP 800-38D, RFC 2104.
+"""
+
+import hashlib
+import hmac
+import os
+import secrets
+import unicodedata
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from typing import Final
+
+from cryptography.exceptions import InvalidTag
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+from node.common.errors import OperationError, disk_errors
+from node.common.files import wipe, write_unsynced, write_whole
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import KEEP_THE_PAPERS, MISSING_FILE, SENTENCE
+from protocol import codec, crypto
+from protocol.codec import Reader
+from protocol.crypto import Domain, SecretKey
+from protocol.errors import Rejected
+from protocol.params import UINT32_MAX
+from protocol.types import Hash32
+
+PAPERS_BYTES_MAX: Final = 16 * 1024 * 1024
+SALT_BYTES: Final = 32
+PEPPER_BYTES: Final = 32
+KEY_BYTES: Final = 32
+NAME_BYTES_MAX: Final = 200
+_LENGTH_BYTES: Final = 4
+_NONCE_BYTES: Final = 12
+_FILE_BYTES_MAX: Final = PAPERS_BYTES_MAX + 4_096
+
+
+@dataclass(frozen=True, slots=True)
+class Papers:
+    """What a registrar has seen of a member.
+
+    Args:
+        name: of the file that was brought.
+        salt: of the commitment; empty: there is none.
+    """
+
+    member: int
+    name: str
+    salt: bytes
+    content: bytes
+
+    def compute_commitment(self) -> Hash32:
+        """Compute what the chain has of them."""
+        return compute_commitment(self.salt, self.content)
+
+
+def shape_name(text: str, bytes_max: int = NAME_BYTES_MAX) -> str:
+    """Return the name of a file as a record holds it: what can be shown, composed, and cut to size."""
+    shown = "".join([char for char in text if char.isprintable()])
+    composed = unicodedata.ucd_3_2_0.normalize("NFC", shown)  # as the codec compares
+    return composed.encode()[:bytes_max].decode(errors="ignore")
+
+
+def compute_commitment(salt: bytes, content: bytes) -> Hash32:
+    """Compute the commitment to papers: the digest of salt and content."""
+    return Hash32(crypto.sha256(salt + content))
+
+
+def plain_number(number: str) -> str:
+    """Return the digits and letters of a national number, in one width and case."""
+    return "".join(c for c in unicodedata.normalize("NFKC", number).upper() if c.isalnum())
+
+
+class Vault:
+    """Open the folder of one registrar; it is made by the first record.
+
+    Args:
+        secret: the registrar's own key, under which all keys here are sealed.
+        load_earlier: gives the keys that he had before; asked only for what this one does not open.
+    """
+
+    __slots__ = ("_folder", "_key", "_load_earlier")
+
+    def __init__(
+        self, folder: Path, secret: SecretKey, load_earlier: Callable[[], Iterable[SecretKey]] = tuple
+    ) -> None:
+        self._folder = folder
+        self._load_earlier = load_earlier
+        self._key = crypto.digest(Domain.PAPERS, secret.reveal())
+
+    # --- tags
+
+    def compute_tag(self, number: str) -> Hash32:
+        """Compute the tag of a national number; spaces, dashes, width and case do not count.
+
+        Raises:
+            OperationError: papers.number, or the pepper cannot be read.
+        """
+        plain = plain_number(number)
+        if not plain:
+            raise _refused(
+                "number",
+                Bilingual("No tag was made.", "没有生成查重码。"),
+                Bilingual("the number has neither digits nor letters.", "这个号码既无数字也无字母。"),
+                Bilingual("type it as it stands on the paper", "请照证件上的写法输入"),
+            )
+        return self.make_tagger()(number)
+
+    def make_tagger(self) -> Callable[[str], Hash32]:
+        """Return what computes the tags of many numbers; the pepper is read once, and only when needed."""
+        pepper = cache(self.pepper)
+        return lambda number: Hash32(hmac.digest(pepper(), plain_number(number).encode(), hashlib.sha256))
+
+    def pepper(self) -> bytes:
+        """Return the secret of the registrars; one is drawn when there is none yet."""
+        path = self._folder / "pepper"
+        if not path.exists():
+            self.set_pepper(secrets.token_bytes(PEPPER_BYTES))
+        return self._unseal_own(path, b"pepper")
+
+    def set_pepper(self, pepper: bytes) -> None:
+        """Take over the secret of another registrar, so that both make the same tags.
+
+        Raises:
+            OperationError: papers.pepper: it is none, or there is another one already.
+        """
+        path = self._folder / "pepper"
+        if len(pepper) != PEPPER_BYTES:
+            why = Bilingual(
+                "it has {pepper_bytes} bytes; this has {count}.",
+                "应有 {pepper_bytes} 字节；这里有 {count} 字节。",
+                pepper_bytes=PEPPER_BYTES,
+                count=len(pepper),
+            )
+            raise _refused(
+                "pepper",
+                Bilingual("This is no pepper.", "这不是查重密钥。"),
+                why,
+                Bilingual("copy it again: coop papers pepper", "请重新复制：coop papers pepper"),
+            )
+        if path.exists() and self._unseal_own(path, b"pepper") != pepper:
+            why = Bilingual(
+                "{path} holds another one: the tags made with it would match no more.",
+                "{path} 中另有一个：用它生成的查重码将不再匹配。",
+                path=path,
+            )
+            do = Bilingual("keep it, or move that file away by hand", "请保留它，或手工移走这份文件")
+            raise _refused("pepper", Bilingual("The pepper was not replaced.", "没有更换查重密钥。"), why, do)
+        self._write(path, _seal(self._key, pepper, b"pepper"))
+
+    # --- records
+
+    def keep(self, papers: Papers) -> Hash32:
+        """Seal papers under a fresh key; returns their commitment, by which they are found.
+
+        Raises:
+            OperationError: papers.too_large, papers.disk.
+        """
+        if len(papers.content) > PAPERS_BYTES_MAX:
+            why = Bilingual(
+                "they have {count:,} bytes, the limit is {most:,}.",
+                "共 {count:,} 字节，上限 {most:,}。",
+                count=len(papers.content),
+                most=PAPERS_BYTES_MAX,
+            )
+            raise _refused(
+                "too_large",
+                Bilingual("The papers were not kept.", "没有保存证件。"),
+                why,
+                Bilingual("scan them smaller", "请缩小扫描件"),
+            )
+        for path, data in self._seal_record(papers):
+            self._write(path, data)
+        return papers.compute_commitment()
+
+    def keep_all(self, records: Iterable[Papers]) -> None:
+        """Seal many short records, and wait for the disk once. Repeat it after an interruption.
+
+        Raises:
+            OperationError: papers.disk.
+        """
+        with disk_errors("papers.disk", KEEP_THE_PAPERS):
+            self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            for papers in records:
+                with suppress(OperationError):
+                    if self.open(papers.compute_commitment()) == papers:
+                        continue
+                for path, data in self._seal_record(papers):
+                    write_unsynced(path, data)
+            os.sync()
+
+    def _seal_record(self, papers: Papers) -> tuple[tuple[Path, bytes], ...]:
+        found, key = papers.compute_commitment(), secrets.token_bytes(KEY_BYTES)
+        head = codec.encode((papers.member, papers.name, papers.salt))
+        record = len(head).to_bytes(_LENGTH_BYTES, "big") + head + papers.content
+        return (
+            (self._path(found, "box"), _seal(key, record, found)),
+            (self._path(found, "key"), _seal(self._key, key, found)),
+        )
+
+    def open(self, commitment: bytes) -> Papers:
+        """Open a record.
+
+        Raises:
+            OperationError: papers.missing, papers.damaged, papers.disk.
+        """
+        key = self._unseal_own(self._path(commitment, "key"), commitment)
+        record = self._unseal(key, self._path(commitment, "box"), commitment)
+        end = _LENGTH_BYTES + int.from_bytes(record[:_LENGTH_BYTES], "big")
+        try:
+            fields = Reader(codec.decode(record[_LENGTH_BYTES:end], end), "papers", 3)
+            member, name = fields.integer(0, UINT32_MAX), fields.text(NAME_BYTES_MAX)
+            papers = Papers(member, name, fields.data_up_to(SALT_BYTES), record[end:])
+        except Rejected:
+            raise _damaged(Bilingual("its fields cannot be read", "无法读取其字段")) from None
+        if papers.compute_commitment() != commitment:
+            raise _damaged(Bilingual("it is of another commitment", "它属于另一个校验码"))
+        return papers
+
+    def has(self, commitment: bytes) -> bool:
+        """Return whether a record can still be opened."""
+        return self._path(commitment, "key").exists()
+
+    def commitments(self) -> tuple[Hash32, ...]:
+        """List the commitments of all records, ascending."""
+        names = sorted(path.stem for path in self._folder.glob("*.key"))
+        return tuple([Hash32(bytes.fromhex(name)) for name in names])
+
+    def erase(self, commitment: bytes) -> None:
+        """Destroy the key of a record, then its papers; nothing when there are none.
+
+        Raises:
+            OperationError: papers.disk.
+        """
+        with disk_errors("papers.disk", Bilingual("erase the papers", "销毁证件")):
+            for suffix in ("key", "box"):
+                path = self._path(commitment, suffix)
+                if path.exists():
+                    wipe(path)
+
+    # --- files
+
+    def seal(self, data: bytes, bound: bytes) -> bytes:
+        """Seal data for a file outside the vault; it opens only together with `bound`."""
+        return _seal(self._key, data, bound)
+
+    def unseal_file(self, path: Path, bound: bytes) -> bytes:
+        """Open a file of any size that holds what `seal` returned.
+
+        Raises:
+            OperationError: papers.missing, papers.damaged, papers.disk.
+        """
+        return self._unseal_own(path, bound, any_size=True)
+
+    def _path(self, commitment: bytes, suffix: str) -> Path:
+        return self._folder / f"{commitment.hex()}.{suffix}"
+
+    def _write(self, path: Path, data: bytes) -> None:
+        with disk_errors("papers.disk", KEEP_THE_PAPERS):
+            self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            write_whole(path, data)
+
+    def _unseal_own(self, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
+        try:
+            return self._unseal(self._key, path, bound, any_size=any_size)
+        except OperationError:
+            for secret in self._load_earlier() if path.exists() else ():
+                with suppress(OperationError):
+                    return self._unseal(
+                        crypto.digest(Domain.PAPERS, secret.reveal()), path, bound, any_size=any_size
+                    )
+            raise
+
+    def _unseal(self, key: bytes, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
+        with disk_errors("papers.disk", Bilingual("read the papers", "读取证件")):
+            try:
+                with path.open("rb") as file:
+                    data = file.read(None if any_size else _FILE_BYTES_MAX)
+            except FileNotFoundError:
+                do = Bilingual(
+                    "name others, or look where they were brought: coop papers list",
+                    "请指定其他证件，或到提交处查看：coop papers list",
+                )
+                raise _refused(
+                    "missing",
+                    Bilingual("There are no such papers here.", "这里没有这些证件。"),
+                    MISSING_FILE(path=path),
+                    do,
+                ) from None
+        try:
+            return AESGCM(key).decrypt(data[:_NONCE_BYTES], data[_NONCE_BYTES:], bound)
+        except (InvalidTag, ValueError):
+            raise _damaged(
+                Bilingual(
+                    "{path} was changed, or was sealed with another key",
+                    "{path} 被改动，或由另一密钥密封",
+                    path=path,
+                )
+            ) from None
+
+
+def _seal(key: bytes, data: bytes, bound: bytes) -> bytes:
+    nonce = secrets.token_bytes(_NONCE_BYTES)
+    return nonce + AESGCM(key).encrypt(nonce, data, bound)
+
+
+def _damaged(why: Bilingual) -> OperationError:
+    do = Bilingual(
+        "restore the folder, or ask the member for the papers again", "请恢复文件夹，或请社员重新提交证件"
+    )
+    return _refused(
+        "damaged", Bilingual("The papers cannot be opened.", "无法打开证件。"), SENTENCE(text=why), do
+    )
+
+
+def _refused(kind: str, what: Bilingual, why: Bilingual, do: Bilingual) -> OperationError:
+    return OperationError(f"papers.{kind}", what, why, do)

@@ -1,0 +1,121 @@
+"""No payment twice: what is signed is on disk first, is sent again as it is, and an equal one warns."""
+
+from dataclasses import replace
+
+import pytest
+
+from node.client.outbox import Outbox
+from node.client.transactions import EXPIRY_SECONDS
+from node.common.ipc.messages import Verdict
+from protocol.errors import Code
+from tests.node.cli.member.typing_member import Village
+
+PAY = "--as ada -y pay cy 4"
+
+
+def time_out(typed: Village, line: str = PAY) -> str:
+    typed.daemon.commits = False
+    code, text = typed(line)
+    typed.daemon.commits = True
+    ref = typed.json("tx list")[0]["id"]
+    assert code == 4 and f"coop tx resend {ref}" in text
+    return str(ref)
+
+
+def test_the_payment_without_an_answer_is_the_one_that_is_sent_again(typed: Village) -> None:
+    before = typed.balance("cy")
+    typed.ok("--as ada -y pay cy 3")
+    ref = time_out(typed)
+    typed.ok("--as bo -y pay ada 1")
+    assert ref in typed.ok("--as ada me") and ref not in typed.ok("--as bo tx resend")
+    text = typed.ok("tx resend")
+    assert f"{ref} was done once" in text and "4.00 CNY" in text and " cy" in text
+    assert typed.daemon.submitted[-1] == typed.daemon.submitted[1] and typed.balance("cy") == before + 700
+    assert "Nothing waits" in typed.ok("--as ada tx resend")
+    typed.advance(3_600)
+    assert "was done once" in typed.ok(f"--as ada tx resend {ref}")
+    assert "Warning" not in typed.ok(PAY)
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ("pay cy 4 --memo a", "pay CY 4.00"),
+        ("shares buy 1", "call shares buy 1 1"),
+        ("escrow open cy 5 --arbiter bo", "escrow open cy 5 --arbiter bo"),
+        ("order create cy 5 +3d", "order create cy 5 +3d"),
+    ],
+)
+def test_a_script_is_warned_of_an_equal_one(typed: Village, first: str, second: str) -> None:
+    ref = time_out(typed, f"--as ada -y {first}")
+    assert "is still open" in typed(f"--as ada {second}").text
+    typed.commit_what_waits()
+    warning = f"was done. This is a second one. For the first: coop tx resend {ref}"
+    assert warning in typed.ok(f"--as ada -y --quiet {second}")
+
+
+def test_a_person_is_warned_and_asked_and_other_payments_go_on(typed: Village) -> None:
+    time_out(typed)
+    code, text = typed("--as ada pay cy 4", b"\n", is_terminal=True)
+    assert code == 1 and text.index("Warning") < text.index("Sign and send?")
+    for other in ("--as ada -y pay cy 5", "--as ada -y pay bo 4", "--as bo -y pay cy 4"):
+        assert "Warning" not in typed.ok(other)
+
+
+@pytest.mark.parametrize("lost", ["tx_submitAndWait", "tx_getReceipt"])
+def test_an_answer_that_a_proxy_lost_is_found_after_the_expiry(typed: Village, lost: str) -> None:
+    typed.is_lost = lambda method: method == lost
+    code, text = typed(PAY)
+    assert code == 4 and "the outcome is unknown" in text
+    typed.is_lost = lambda method: False
+    typed.advance(3_600)
+    assert "was done once" in typed.ok("tx resend") and len(typed.daemon.submitted) == 1
+    assert "valid" in typed.ok("verify receipt")
+
+
+def test_only_a_later_block_shows_that_it_will_never_be_done(typed: Village) -> None:
+    time_out(typed)
+    typed.advance(EXPIRY_SECONDS)
+    typed.daemon.verdict = Verdict(Code.EXPIRED)
+    assert typed("tx resend").code == 4
+    typed.advance(1)
+    code, text = typed("tx resend")
+    assert code == 1 and "never will be" in text and typed.json("tx list") == []
+
+
+def test_what_was_refused_or_has_failed_waits_for_nothing(typed: Village) -> None:
+    assert typed("--as ada -y pay cy 9999999").code == 1
+    typed.daemon.verdict = Verdict(Code.EXPIRED)
+    assert typed(PAY).code == 1 and typed.json("tx list") == []
+
+
+def test_what_cannot_be_saved_is_not_sent_and_an_interrupt_loses_nothing(typed: Village) -> None:
+    def interrupt(method: str) -> bool:
+        if method == "tx_submitAndWait":
+            raise KeyboardInterrupt
+        return False
+
+    (typed.home.path / "outbox").touch()
+    assert "member.disk" in typed(PAY).text and not typed.daemon.submitted
+    (typed.home.path / "outbox").unlink()
+    typed.is_lost = interrupt
+    assert typed(PAY).code == 130
+    assert [one.signed.raw for one in Outbox(typed.home).load()] == typed.daemon.submitted
+
+
+def test_a_trial_runs_when_the_newest_block_is_hours_old(typed: Village) -> None:
+    typed.idle_seconds = 7_200
+    assert "would be applied" in typed.ok("--as ada shares buy 1 --dry-run")
+
+
+def test_after_a_stop_the_expiry_counts_from_the_clock_of_the_node(
+    typed: Village, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ask, clock_ms = typed.daemon.ask, typed.chain.executor.head.time_ms + 7_200_000
+
+    async def ask_later(request):
+        return replace(await ask(request), clock_ms=clock_ms)
+
+    monkeypatch.setattr(typed.daemon, "ask", ask_later)
+    time_out(typed)
+    assert Outbox(typed.home).load()[0].signed.tx.valid_until == clock_ms // 1_000 + EXPIRY_SECONDS

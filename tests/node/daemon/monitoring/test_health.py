@@ -1,0 +1,160 @@
+"""Readiness that is true: a validator that is ready signs, and whatever keeps it from that is seen."""
+
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import trio
+
+from node.common.config import CONSENSUS_KEY
+from node.common.i18n.translation import translate
+from node.common.metrics import DAEMON_METRICS
+from node.daemon.ipc import metric_samples
+from node.daemon.monitoring import health
+from node.daemon.monitoring.health import BACKUP_AGE_SECONDS_MAX, DISK_FREE_BYTES_WARNED, KINDS
+from node.store.backup.last_backup import LastBackup, save_last_backup
+from node.store.environment import DISK_FREE_BYTES_MIN
+from node.wallet.keyring import Keyring
+from protocol.chain.validators import EngineKind
+from tests.node.common.i18n.test_message import COMMAND, ENGLISH
+from tests.node.daemon.test_app import ADA, ASSET, CASHIER, Cluster, address_of, cluster
+from tests.protocol.calls import assets
+
+
+class Seen:
+    """What a node says of itself."""
+
+    def __init__(self, net: Cluster, index: int) -> None:
+        status = net.nodes[index].ipc._handlers.status()
+        self.is_ready = status.ready
+        self.text = "; ".join(status.warnings)
+        for warning in status.warnings:
+            assert not ENGLISH.search(COMMAND.sub("", translate(warning, "zh"))), f"no Chinese for: {warning}"
+        self.samples = {(s.name, *[value for _, value in s.labels]): s.micro / 1e6 for s in status.samples}
+        self.kinds = {kind for kind in KINDS if self.samples["warnings", kind]}
+        self.names = {(s.name, *[name for name, _ in s.labels]) for s in status.samples}
+
+
+async def height_everywhere(net: Cluster, height: int) -> None:
+    await net.until(lambda: all(node.executor.head.height >= height for node in net.nodes.values()))
+
+
+async def make_blocks(net: Cluster, count: int) -> None:
+    for number in range(count):
+        program = assets.cash_in(address_of(CASHIER), address_of(ADA), ASSET, amount=10, ref=b"r%d" % number)
+        cash = net.sign(CASHIER, program, sequence=number)
+        await net.nodes[0].intake.submit([cash.raw])
+        await net.committed(cash.id)
+
+
+async def test_a_validator_that_signs_is_ready_and_every_number_is_described(tmp_path: Path) -> None:
+    async with cluster(tmp_path) as net:
+        leader = await net.has_leader()
+        await height_everywhere(net, 1)
+        place = net.configs[leader].snapshots_path / "1"
+        place.mkdir(parents=True)
+        (place / "manifest").write_bytes(b"")
+        save_last_backup(net.configs[leader], LastBackup(net.nodes[leader].clock.wall_ms(), 1, "/backup"))
+        await net.until(lambda: Seen(net, leader).is_ready)
+        seen = Seen(net, leader)
+        assert not seen.kinds & {kind for kind, is_ready in KINDS.items() if not is_ready}
+        assert (seen.samples["signing",], seen.samples["quorum",]) == (1, 1)
+        assert 2 <= seen.samples["certificate_signers",] <= 3
+        assert 0 <= seen.samples["snapshot_age_seconds",] < 600
+        assert seen.names == {(metric.name, *metric.labels) for metric in DAEMON_METRICS}
+        await make_blocks(net, 2)
+        # A certificate may lack the third one; whoever led has heard it.
+        await net.until(
+            lambda: all(
+                max(Seen(net, node).samples["last_signed_height", f"n{i}"] for node in range(3)) >= 2
+                for i in range(3)
+            )
+        )
+
+
+async def test_a_validator_without_signing_record_or_key_is_not_ready(tmp_path: Path) -> None:
+    async with cluster(tmp_path) as net:
+        await height_everywhere(net, 1)
+        await net.kill(1)
+        net.configs[1].guard_path.unlink()
+        await net.start(1)
+        await net.until(lambda: Seen(net, 1).kinds == {"not_signing"})
+        seen = Seen(net, 1)
+        assert not seen.is_ready and seen.samples["signing",] == 0 and seen.samples["quorum",] == 1
+        assert "no signing record" in seen.text
+        await net.kill(1)
+        shutil.rmtree(net.configs[1].keys_path)
+        Keyring(net.configs[1].keys_path).create(CONSENSUS_KEY, None)
+        await net.start(1)
+        await net.until(lambda: "not_signing" in Seen(net, 1).kinds)
+        seen = Seen(net, 1)
+        assert not seen.is_ready and seen.samples["signing",] == 0
+        assert "its consensus key is not on this machine" in seen.text
+
+
+async def test_nodes_that_lost_their_books_are_not_ready(tmp_path: Path) -> None:
+    """All three forget their databases in one evening: nobody may say that all is well at height 0."""
+    async with cluster(tmp_path) as net:
+        await make_blocks(net, 3)
+        for index in range(3):
+            await net.kill(index)
+            shutil.rmtree(net.configs[index].store_path)
+        for index in range(3):
+            await net.start(index)
+        with trio.move_on_after(2):
+            await net.until(lambda: any(Seen(net, index).is_ready for index in range(3)))
+            pytest.fail("a node without its books called itself ready")
+        # Two votes make a block: on a busy machine the third node may never have cast one.
+        voters = [seen for index in range(3) if "below_signing_record" in (seen := Seen(net, index)).kinds]
+        assert len(voters) >= 2 and all("lost the record of it" in seen.text for seen in voters)
+
+
+@pytest.mark.parametrize("engine", list(EngineKind))
+async def test_a_missing_quorum_is_seen(tmp_path: Path, engine: EngineKind) -> None:
+    count = 3 if engine is EngineKind.RAFT else 4
+    async with cluster(tmp_path, validators_count=count, engine=engine) as net:
+        await height_everywhere(net, 1)
+        await net.until(lambda: Seen(net, 0).is_ready)
+        for index in range(1, 3):
+            await net.kill(index)
+        await net.until(lambda: "no_quorum" in Seen(net, 0).kinds)
+        seen = Seen(net, 0)
+        assert not seen.is_ready and seen.samples["quorum",] == 0 and "the chain cannot go on" in seen.text
+
+
+async def test_an_old_backup_is_seen_and_ends_nothing(tmp_path: Path) -> None:
+    async with cluster(tmp_path, validators_count=1) as net:
+        await height_everywhere(net, 1)
+        assert Seen(net, 0).kinds == set(), "a chain of development needs none"
+        for age, kinds in (
+            (BACKUP_AGE_SECONDS_MAX - 60, set()),
+            (BACKUP_AGE_SECONDS_MAX + 60, {"backup_old"}),
+        ):
+            made_ms = net.nodes[0].clock.wall_ms() - age * 1_000
+            save_last_backup(net.configs[0], LastBackup(made_ms, 1, "/backup"))
+            seen = Seen(net, 0)
+            assert (seen.kinds, seen.is_ready) == (kinds, True)
+            assert age <= seen.samples["backup_age_seconds",] < age + 60
+        net.configs[0].last_backup_path.unlink()
+        rules = replace(net.nodes[0].executor.rules, is_dev=False)
+        net.nodes[0].executor.rules = rules
+        assert Seen(net, 0).kinds == {"backup_old"}
+
+
+async def test_a_full_disk_is_seen_before_the_next_block(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with cluster(tmp_path, validators_count=1) as net:
+        await height_everywhere(net, 1)
+        for free, kinds, is_ready in (
+            (DISK_FREE_BYTES_WARNED, set(), True),
+            (DISK_FREE_BYTES_WARNED - 1, {"disk_filling"}, True),
+            (DISK_FREE_BYTES_MIN, {"disk_filling"}, True),
+            (DISK_FREE_BYTES_MIN - 1, {"disk_full"}, False),
+        ):
+            for module in (health, metric_samples):
+                monkeypatch.setattr(module, "free_disk_bytes", lambda path, free=free: free)
+            seen = Seen(net, 0)
+            assert (seen.kinds, seen.is_ready) == (kinds, is_ready)
+            assert seen.samples["disk_free_bytes",] == free

@@ -1,0 +1,79 @@
+"""How a gateway serves the members' page, and packs its answers."""
+
+import shutil
+
+import pytest
+from starlette.requests import Request
+
+from node.gateway import server
+from node.gateway.page_files import FOLDER, Site, load_page
+from node.gateway.page_script import join_modules, strip_layout
+from node.gateway.pages import POLICY, RELATED_ORIGINS, Pages
+
+PAGE = load_page()
+
+
+@pytest.mark.parametrize(("taken", "chosen"), [("gzip, br", "br"), ("gzip, br;q=0", "gzip")])
+def test_a_closed_gateway_serves_every_file_under_the_policy(real_gateway, taken, chosen):
+    for path, content in PAGE.files.items():
+        answer = real_gateway.request("GET", path, client="192.0.2.7", headers={"accept-encoding": taken})
+        assert (answer.content, answer.headers["content-encoding"]) == (content, chosen)
+        assert answer.headers["content-security-policy"] == POLICY
+        assert ("immutable" in answer.headers["cache-control"]) == (PAGE.digest in path)
+    assert (
+        real_gateway.request("GET", "/", headers={"if-none-match": answer.headers["etag"]}).status_code == 304
+    )
+    assert real_gateway.request("GET", "/version").json()["page"] == PAGE.digest
+    for coding in ("identity", "gzip;q=0", "zstd, gzip; q=0.0"):
+        assert (
+            "content-encoding"
+            not in real_gateway.request("GET", "/", headers={"accept-encoding": coding}).headers
+        )
+
+
+def test_nothing_else_is_served(gateway):
+    for path in (f"/page/{PAGE.digest}/%2e%2e/config.py", "/page/0000000000000000/main.js", "/page/"):
+        assert gateway.request("GET", path).status_code == 404
+    assert gateway.request("GET", "/", headers={"host": "other.example"}).status_code == 403
+    off = Pages(Site(is_served=False, origins=("https://south.example",)))
+    assert off.answer(Request({"type": "http", "path": "/"})).status_code == 404
+    assert (
+        off.answer(Request({"type": "http", "path": RELATED_ORIGINS})).body
+        == b'{"origins": ["https://south.example"]}'
+    )
+
+
+def test_the_digest_is_of_the_content_alone(tmp_path):
+    same, other = (shutil.copytree(FOLDER, tmp_path / name) for name in "ab")
+    (other / "screens" / "pay.js").write_text("")
+    assert load_page(same).digest == PAGE.digest != load_page(other).digest
+
+
+@pytest.mark.parametrize(("least", "most", "is_packed"), [(0, 0, True), (1, 9, False), (-9, -1, False)])
+def test_answers_are_packed_between_two_sizes(gateway, monkeypatch, least, most, is_packed):
+    body = {"jsonrpc": "2.0", "method": "chain_getGenesis", "id": 1}
+    plain = gateway.request("POST", "/", json=body).content
+    monkeypatch.setattr(server, "PACKED_BYTES_MIN", len(plain) + least)
+    monkeypatch.setattr(server, "PACKED_BYTES_MAX", len(plain) + most)
+    answer = gateway.request("POST", "/", json=body)
+    assert (answer.content, "content-encoding" in answer.headers) == (plain, is_packed)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "export let a;",
+        "export default 1;",
+        "import { a as b } from './c.js';",
+        "f(`a\n  b`);",
+        "import('./a.js');",
+    ],
+)
+def test_what_would_mean_something_else_once_joined_is_refused(text):
+    with pytest.raises(AssertionError, match=r"screens/one\.js"):
+        join_modules({"screens/one.js": text + "\n"})
+
+
+def test_only_layout_is_stripped():
+    kept = "/* a */ f('  // b');\ng(); /* c */\n"
+    assert strip_layout(f"// one\n  /**\n   * two\n   */\n\n  {kept}") == kept

@@ -33,8 +33,10 @@ def gateway_stopped(village):
 @contextmanager
 def other_gateway(village, folder=FOLDER, **environ):
     """Let a gateway with other files or settings stand at the same address."""
-    start = "import node.gateway.page_files as p; "
+    start = (
+        "import node.gateway.page_files as p; "
         f"p.load_page.__wrapped__.__defaults__ = (p.Path({str(folder)!r}),)"
+    )
     with gateway_stopped(village) as node:
         command = [
             sys.executable,

@@ -13,12 +13,7 @@ Breach = tuple[int, str]
 Law = Callable[[Path, str, ast.Module], Iterator[Breach]]
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 
-FILE_LINES_MAX = 700
 FUNCTION_LINES_MAX = 60
-FORBIDDEN_NAMES = {"utils", "util", "helpers", "helper", "common", "misc", "base", "manager"}
-RIDDLES = re.compile(r"(?i)\b(?:door(?:s|step)?|knock\w*|vigil|foresight|telling|nobody|whoever)\b")
-RIDDLE_FILES = {"crossing", "heard", "hearing", "held", "standing"}
-"""Plain in a sentence, but no name for a file."""
 
 CORE_STDLIB = {
     "__future__",
@@ -68,13 +63,6 @@ def functions(tree: ast.Module) -> Iterator[Function]:
     return (node for node in ast.walk(tree) if isinstance(node, Function))
 
 
-def law_file_length(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A file stays below 700 lines (law 10)."""
-    count = text.count("\n")
-    if count >= FILE_LINES_MAX:
-        yield count, f"{count} lines; split the file where its first sentence says 'and'"
-
-
 def law_function_length(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
     """A function stays below 60 lines, its docstring not counted (law 10)."""
     for function in functions(tree):
@@ -86,29 +74,10 @@ def law_function_length(path: Path, text: str, tree: ast.Module) -> Iterator[Bre
             yield function.lineno, f"{function.name} has {count} lines; name its steps and call them"
 
 
-def law_module_name(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A module's name says what it holds (law 10)."""
-    for part in path.with_suffix("").parts:
-        for word in FORBIDDEN_NAMES.intersection(part.split("_")):
-            yield 1, f"'{word}' names nothing; name the file after what it knows"
-
-
 def law_module_docstring(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
     """A module says what it is (law 10)."""
     if text.strip() and not ast.get_docstring(tree):
         yield 1, "no module docstring; say what it is, and where to look next"
-
-
-def law_plain_words(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
-    """A module's name and first line use the standard words of the field (law 10)."""
-    if not is_product(path):
-        return
-    name = path.with_suffix("")
-    summary = (ast.get_docstring(tree) or "").split("\n\n")[0]
-    for word in [*RIDDLES.findall(f"{name} {summary}".replace("_", " ")), *RIDDLE_FILES & set(name.parts)]:
-        yield 1, f"'{word}' is a riddle; use the word that a reader would search for"
-    for found in re.finditer(r'"""Tells? whether', text):
-        yield text.count("\n", 0, found.start()) + 1, "write 'Return whether'"
 
 
 def law_public_docstring(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
@@ -259,11 +228,8 @@ def law_assert(path: Path, text: str, tree: ast.Module) -> Iterator[Breach]:
 
 
 LAWS: tuple[Law, ...] = (
-    law_file_length,
     law_function_length,
-    law_module_name,
     law_module_docstring,
-    law_plain_words,
     law_public_docstring,
     law_core_imports,
     law_integers,

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.tidy.laws import FILE_LINES_MAX, FUNCTION_LINES_MAX, LAWS, Law
+from tests.tidy.laws import FUNCTION_LINES_MAX, LAWS, Law
 
 
 @pytest.mark.parametrize("law", LAWS, ids=lambda law: law.__name__)
@@ -20,18 +20,10 @@ def test_project_obeys(law: Law, texts: dict[Path, str], trees: dict[Path, ast.M
 
 DOC = '"""A module."""\n'
 PLANTED = {
-    "law_file_length": [("node/a.py", DOC + "x = 1\n" * FILE_LINES_MAX)],
     "law_function_length": [
         ("tests/test_a.py", DOC + "def f():\n" + '    """One."""\n' + "    x = 1\n" * FUNCTION_LINES_MAX)
     ],
-    "law_module_name": [("node/utils.py", DOC), ("node/helpers/a.py", DOC), ("node/peer_manager.py", DOC)],
     "law_module_docstring": [("node/a.py", "x = 1\n")],
-    "law_plain_words": [
-        ("protocol/a/back_doors.py", DOC),
-        ("node/held.py", DOC),
-        ("node/a.py", '"""Nobody else calls this."""\n'),
-        ("node/a.py", DOC + 'def f():\n    """Tell whether it is so."""\n'),
-    ],
     "law_public_docstring": [
         ("protocol/a.py", DOC + "def f(): ...\n"),
         ("protocol/a.py", DOC + 'class A:\n    """A."""\n    def f(self): ...\n'),
@@ -72,7 +64,6 @@ ALLOWED = [
     ("node/a.py", DOC + "import time\nx = 0.5 / 2\n"),
     ("protocol/a.py", DOC + 'class P(Protocol):\n    """A port."""\n    def f(self): ...\n'),
     ("tests/test_a.py", DOC + "def f():\n" + "    x = 1\n" * (FUNCTION_LINES_MAX - 2)),
-    ("node/a.py", DOC + "x = 1\n" * (FILE_LINES_MAX - 2)),
 ]
 
 

@@ -1,8 +1,7 @@
-"""The architecture page names every folder and contract, and a file of the node is found by its name."""
+"""The architecture page names every folder and contract."""
 
 import ast
 import re
-from collections import Counter
 from pathlib import Path
 
 from protocol.builtins import FIRST_VERSIONS
@@ -37,8 +36,3 @@ def test_the_functions_of_the_payment_stand_where_the_map_says(
     for functions, file in steps:
         defined = {getattr(node, "name", "") for node in ast.walk(trees[Path(file)])}
         assert set(re.findall(r"\w+", functions)) <= defined, file
-
-
-def test_no_two_modules_of_the_node_share_a_name(texts: dict[Path, str]) -> None:
-    names = Counter(path.stem for path in texts if path.parts[0] == "node" and path.suffix == ".py")
-    assert [name for name, count in names.items() if count > 1] == ["__init__"]

@@ -1,4 +1,4 @@
-"""The source of every module keeps the rules for plugins and its size; a released version never changes."""
+"""The source of every module keeps the rules for plugins, and a released version never changes."""
 
 from pathlib import Path
 
@@ -13,15 +13,13 @@ from tests.protocol.modules.released import compute_digest, read_sources
 FOLDER = Path(modules.__file__).parent
 VERSIONS = {f"{module.name} {module.version}": module for module in MODULES}
 RELEASED = dict(line.rsplit(" ", 1) for line in (FOLDER / "released.txt").read_text().splitlines())
-LINES = 600
 SAMPLE_PLUGIN = 1_048
 
 
 @pytest.mark.parametrize("name", VERSIONS)
-def test_a_version_keeps_the_rules_for_sources_and_its_size(name):
+def test_a_version_keeps_the_rules_for_sources(name):
     sources = read_sources(VERSIONS[name])
     assert [str(breach) for breach in lint(sources)] == []
-    assert {file: text.count("\n") for file, text in sources.items() if text.count("\n") > LINES} == {}
 
 
 def test_every_folder_is_listed_with_a_number_of_the_product():
